@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Bridges.Events;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Bridges;
 
@@ -43,6 +44,7 @@ public static class BridgesServiceCollectionExtensions
         if (options.Incoming.Count + options.Outgoing.Count == 0)
             return [];
 
+        Integration.Nats.Require();
         services.AddSingleton(options);
         services.AddSingleton<NatsLink>();
         services.AddSingleton<IEventHandler, NatsForwarder>();
@@ -59,6 +61,7 @@ public static class BridgesServiceCollectionExtensions
         if (options.Incoming.Count + options.Outgoing.Count == 0)
             return [];
 
+        Integration.Kafka.Require();
         services.AddSingleton(options);
         services.AddSingleton<KafkaLink>();
         services.AddSingleton<KafkaSentEvents>();

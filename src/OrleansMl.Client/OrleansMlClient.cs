@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using OrleansMl.Client.Code;
 using OrleansMl.Client.Datasets;
@@ -54,6 +55,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
 
     /// <summary>Creates a client.</summary>
     /// <exception cref="InvalidInputException">An option is out of range. The error message names the option.</exception>
+    [OverloadResolutionPriority(1)]
     public OrleansMlClient(OrleansMlClientOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);

@@ -38,6 +38,7 @@ using OrleansMl.Services.History;
 using OrleansMl.Services.Limits;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Maintenance;
+using OrleansMl.Services.Models;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Security;
@@ -75,7 +76,7 @@ public static class GatewayServiceCollectionExtensions
         );
         services.TryAddSingleton(TimeProvider.System);
         services.AddMetrics();
-        services.AddSingleton<ClusterLinks>();
+        services.TryAddSingleton<ClusterLinks>();
         services.AddSingleton<ConfiguredKeys>();
         services.AddOrleansMlTrust();
         services.AddSingleton<JwtAuthenticator>();
@@ -102,6 +103,7 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<IConnections, ConfiguredConnections>();
         services.AddSingleton<ImportResponder>();
         services.AddSingleton<ModelImports>();
+        services.AddSingleton<IModelImporter, UploadedModelImporter>();
         services.AddSingleton<ModelReviews>();
         services.AddSingleton<ReferenceExport>().AddSingleton<BundledFeatures>();
         services.TryAddSingleton<Derivations>();

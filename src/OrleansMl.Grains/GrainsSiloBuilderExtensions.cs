@@ -6,6 +6,7 @@ using Microsoft.Extensions.Options;
 using Orleans.Metadata;
 using Orleans.Placement;
 using Orleans.Runtime.Placement;
+using Orleans.Serialization;
 using OrleansMl.Core.Connections;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Events;
@@ -180,6 +181,7 @@ public static class GrainsSiloBuilderExtensions
         );
         services.AddSingleton<IModelSource, GrainModelSource>();
         services.AddOrleansMlServing();
+        services.AddSingleton<InClusterPredictions>();
         services.AddCheckedOptions<ResponseCacheOptions>(ResponseCacheOptions.Section);
         services.AddSingleton<ISequenceRunner, ClusterSequences>();
         services.AddModelTraffic();
@@ -212,6 +214,8 @@ public static class GrainsSiloBuilderExtensions
 
         builder.AddFederatedJobs();
         builder.AddOutgoingGrainCallFilter<MessageSizeFilter>();
+        builder.AddIncomingGrainCallFilter<DatabaseErrorFilter>();
+        services.Configure<ExceptionSerializationOptions>(DatabaseErrorFilter.AllowOwnExceptions);
         return builder;
     }
 
@@ -242,6 +246,9 @@ public static class GrainsSiloBuilderExtensions
 
     private static void AddScaling(this IServiceCollection services)
     {
+        services.AddKeyedSingleton<IClusterMembershipService, ParticipatingSilos>(
+            ParticipatingSilos.Key
+        );
         services.AddSingleton<WarmSilos>();
         services.AddSingleton<PeerReports>();
         services.AddHostedService<WarmUpWatcher>();

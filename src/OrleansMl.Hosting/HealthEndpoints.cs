@@ -29,6 +29,7 @@ internal static class HealthEndpoints
             .AddCheck<LinkHealth>("links", tags: [Ready])
             .AddCheck<KeyRingHealth>("keys", tags: [Ready])
             .AddCheck<DatabaseCheck>("database")
+            .AddCheck<ArtifactStoreCheck>("artifacts")
             .AddCheck<SiloDisks>("disk");
         services.AddSingleton<SiloCondition>();
         services.AddSingleton<IHealthCheckPublisher>(provider =>

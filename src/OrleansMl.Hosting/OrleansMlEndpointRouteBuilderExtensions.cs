@@ -1,3 +1,4 @@
+using OrleansMl.Console;
 using OrleansMl.Hosting.Applications;
 
 namespace Microsoft.AspNetCore.Builder;
@@ -7,7 +8,7 @@ public static class OrleansMlEndpointRouteBuilderExtensions
 {
     /// <summary>
     /// Maps the HTTP API under a prefix, and the gRPC services under their own names. OrleansMl authenticates these requests with its
-    /// own keys or token issuers. If it has none, the application starts only on loopback addresses.
+    /// own keys, token issuers or <c>MapUser</c>. If it has none, the application starts only on loopback addresses.
     /// </summary>
     /// <param name="endpoints">The application.</param>
     /// <param name="prefix">The path that clients add to the application's URL.</param>
@@ -28,7 +29,27 @@ public static class OrleansMlEndpointRouteBuilderExtensions
     public static IEndpointConventionBuilder MapOrleansMlConsole(
         this IEndpointRouteBuilder endpoints,
         string? prefix = null
-    ) => GetRoutes(endpoints).MapConsole(endpoints, prefix);
+    ) =>
+        GetRoutes(endpoints)
+            .MapPart(endpoints, prefix, ConsoleEndpoints.Root, nameof(MapOrleansMlConsole));
+
+    /// <summary>Maps the routes of federated devices at <c>PREFIX/fl</c>, without the API's requirements. It also works without the API.</summary>
+    /// <inheritdoc cref="MapOrleansMlConsole"/>
+    public static IEndpointConventionBuilder MapOrleansMlDevices(
+        this IEndpointRouteBuilder endpoints,
+        string? prefix = null
+    ) =>
+        GetRoutes(endpoints)
+            .MapPart(endpoints, prefix, AppRoutes.Devices, nameof(MapOrleansMlDevices));
+
+    /// <summary>Maps the health checks at <c>PREFIX/health</c>, without the API's requirements. It also works without the API.</summary>
+    /// <inheritdoc cref="MapOrleansMlConsole"/>
+    public static IEndpointConventionBuilder MapOrleansMlHealth(
+        this IEndpointRouteBuilder endpoints,
+        string? prefix = null
+    ) =>
+        GetRoutes(endpoints)
+            .MapPart(endpoints, prefix, AppRoutes.Health, nameof(MapOrleansMlHealth));
 
     private static AppRoutes GetRoutes(IEndpointRouteBuilder endpoints)
     {

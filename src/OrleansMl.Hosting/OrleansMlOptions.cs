@@ -1,3 +1,4 @@
+using System.Security.Claims;
 using Azure.Core;
 using Azure.Storage.Blobs;
 using Npgsql;
@@ -29,6 +30,15 @@ public sealed class OrleansMlOptions
 
     /// <summary>All other settings, such as <c>Security:ApiKeys</c>. Default: the application's section <c>OrleansMl</c>.</summary>
     public IConfiguration? Configuration { get; set; }
+
+    /// <summary>
+    /// Signs your application's users in to the API and the console. It is called for each authenticated request, and returns null for a
+    /// user without access. Setting it turns authentication on.
+    /// </summary>
+    public Func<ClaimsPrincipal, OrleansMlUser?>? MapUser { get; set; }
+
+    /// <summary>Whether the cluster's silos share one SQLite file, which works only within one process.</summary>
+    internal bool SharesProcess { get; set; }
 
     internal StorageClients Clients { get; private set; } = new();
 

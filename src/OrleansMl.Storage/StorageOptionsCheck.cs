@@ -2,6 +2,7 @@ using Microsoft.Data.Sqlite;
 using Npgsql;
 using OrleansMl.Core.Connections;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Artifacts;
 using OrleansMl.Storage.Artifacts.Blobs;
 using OrleansMl.Storage.Entra;
@@ -126,7 +127,10 @@ internal static class StorageOptionsCheck
             blobs.Endpoint is not (null or { IsAbsoluteUri: true, Scheme: "https", Query: "" })
         )
             yield return $"{Key}:Endpoint is invalid: expected the storage account's https address, without a signature.";
-        else if (blobs.Endpoint is null && !BlobClients.IsValid(blobs.ConnectionString))
+        else if (
+            blobs.Endpoint is null
+            && !Integration.Azure.Use(() => BlobClients.IsValid(blobs.ConnectionString))
+        )
             yield return $"{Key}:ConnectionString is invalid: expected 'AccountName=…;AccountKey=…' or 'BlobEndpoint=…;SharedAccessSignature=…'.";
     }
 

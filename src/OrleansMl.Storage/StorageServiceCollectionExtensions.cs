@@ -69,7 +69,9 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton(provider => CreateDatabase(provider, options));
         services.AddSingleton<IOrleansDatabase>(provider => new OrleansDatabase(
             provider.GetRequiredService<Database>(),
-            CreateRetry(provider, options.Database.OrleansRetrySeconds)
+            CreateRetry(provider, options.Database.OrleansRetrySeconds),
+            // A suspended silo remains a member.
+            CreateRetry(provider, options.Database.OrleansRetrySeconds, isSuspendable: false)
         ));
         services.AddSingleton<DatabaseMigrator>();
         services.AddAlias<IDatabaseMigrator, DatabaseMigrator>();
@@ -222,6 +224,7 @@ public static class StorageServiceCollectionExtensions
             )
         );
         services.AddAlias<IArtifactStore, SplitArtifactStore>();
+        services.AddAlias<IArtifactStoreHealth, SplitArtifactStore>();
         services.AddSingleton(provider =>
             (ILocalArtifacts)provider.GetRequiredService<IArtifactStore>()
         );
@@ -248,19 +251,23 @@ public static class StorageServiceCollectionExtensions
                 new PostgreSqlArtifactStore(provider.GetRequiredService<Database>(), time)
             ),
             ArtifactKind.S3 => Cached(
-                new S3ArtifactStore(
-                    S3Clients.Create(options.S3, null, time),
-                    options.S3,
-                    local,
-                    provider.GetRequiredService<ILogger<S3ArtifactStore>>()
+                Integration.Aws.Use<IArtifactStore>(() =>
+                    new S3ArtifactStore(
+                        S3Clients.Create(options.S3, null, time),
+                        options.S3,
+                        local,
+                        provider.GetRequiredService<ILogger<S3ArtifactStore>>()
+                    )
                 )
             ),
             ArtifactKind.AzureBlob => Cached(
-                BlobArtifactStore.Open(
-                    options.AzureBlob,
-                    storage.Clients.BlobService?.Invoke(provider),
-                    provider.GetRequiredService<EntraIdentities>(),
-                    local
+                Integration.Azure.Use<IArtifactStore>(() =>
+                    BlobArtifactStore.Open(
+                        options.AzureBlob,
+                        storage.Clients.BlobService?.Invoke(provider),
+                        provider.GetRequiredService<EntraIdentities>(),
+                        local
+                    )
                 )
             ),
             _ when options.Peers.Secret.Length > 0
@@ -308,10 +315,17 @@ public static class StorageServiceCollectionExtensions
                 provider.GetRequiredService<EntraIdentities>().GetClusterTokenAsync
             );
 
-    private static DatabaseRetry CreateRetry(IServiceProvider provider, int seconds) =>
+    private static DatabaseRetry CreateRetry(
+        IServiceProvider provider,
+        int seconds,
+        bool isSuspendable = true
+    ) =>
         new(
             TimeSpan.FromSeconds(seconds),
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<DatabaseRetry>>()
-        );
+        )
+        {
+            Links = isSuspendable ? provider.GetService<ClusterLinks>() : null,
+        };
 }

@@ -70,6 +70,13 @@ internal static class House
                 "OrleansMl.Gateway",
                 "OrleansMl.Console",
                 "OrleansMl.Engines.Onnx",
+                "OrleansMl.Client",
+            ],
+            ["OrleansMl.Testing"] =
+            [
+                "OrleansMl.Contracts",
+                "OrleansMl.Client",
+                "OrleansMl.Hosting",
             ],
             ["OrleansMl.Silo"] =
             [

@@ -79,7 +79,7 @@ public sealed partial class LayoutTests
             "OrleansMl.Install.Tests",
             "OrleansMl.Architecture.Tests",
             "OrleansMl.Benchmarks",
-            "OrleansMl.Testing",
+            "OrleansMl.TestSupport",
             "OrleansMl.WarmCli",
         ];
         var orphans = Directory

@@ -14,6 +14,7 @@ public sealed class PublicApiTests
         ["OrleansMl.Contracts"] = "d3eefa1575fb854a",
         ["OrleansMl.Devices"] = "074b98316eda6e35",
         ["OrleansMl.Hosting"] = "aefaa14fcc70c3f9",
+        ["OrleansMl.Testing"] = "3c3b422dddb1efeb",
         ["OrleansMl.Updates"] = "a4823b5df471a08e",
     };
 

@@ -47,6 +47,7 @@ return await BenchCommand.RunAsync(
         ["models"] = ModelsBench.RunAsync,
         ["pipelines"] = PipelinesBench.RunAsync,
         ["serving"] = ServingBench.RunAsync,
+        ["typed"] = TypedBench.RunAsync,
         ["latency"] = LatencyBench.RunAsync,
         ["aggregation"] = AggregationBench.RunAsync,
         ["check-ins"] = CheckInBench.RunAsync,

@@ -160,15 +160,15 @@ public sealed partial class OwnSiloTests(Packages packages) : IAsyncLifetime
         await Shell.CheckAsync(
             "env",
             $"--chdir={AppFolder}",
-            $"ROOT={SourceTree.Root}",
             "MSBUILDDISABLENODEREUSE=1",
             "bash",
             "-ec",
-            $"cp \"$ROOT/examples/parcels.yaml\" . && rm -r out && {Build} --no-restore"
+            $"rm -r out && {Build} --no-restore"
         );
 
         using var silo = new ShopSilo(AppFolder, primary: null, "--OrleansMl:DataDirectory=readme");
         await silo.WaitForAsync("GET /ml/v2/models/parcels-late/ready", "200 ");
+        await silo.WaitForAsync("GET /ml/v2/models/parcels-late/stats", "\"inference_count\":1");
     }
 
     private async Task<string> StartDatabaseAsync()

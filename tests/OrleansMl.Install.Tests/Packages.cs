@@ -20,7 +20,12 @@ public sealed class Packages : IAsyncLifetime
 
     private readonly string _folder = Directory.CreateTempSubdirectory("oml-install-").FullName;
 
-    public string Folder => Path.Combine(_folder, "packages");
+    // The output of an earlier scripts/package, which saves minutes when one test is repeated.
+    private static readonly string? Existing = Environment.GetEnvironmentVariable(
+        "OML_TEST_PACKAGES"
+    );
+
+    public string Folder => Existing ?? Path.Combine(_folder, "packages");
 
     /// <summary>A machine with Debian's smallest system and nothing else.</summary>
     public async Task<Machine> StartMachineAsync()
@@ -35,13 +40,14 @@ public sealed class Packages : IAsyncLifetime
     {
         if (Lacking() is not null)
             return;
-        await Shell.CheckAsync(
-            Path.Combine(SourceTree.Root, "scripts", "package"),
-            "--no-build",
-            "--fast",
-            "--to",
-            Folder
-        );
+        if (Existing is null)
+            await Shell.CheckAsync(
+                Path.Combine(SourceTree.Root, "scripts", "package"),
+                "--no-build",
+                "--fast",
+                "--to",
+                Folder
+            );
         if (File.Exists(Image))
             return;
         Directory.CreateDirectory(Path.GetDirectoryName(Image)!);

@@ -21,7 +21,6 @@ internal sealed partial class ShopSilo : IDisposable
     {
         Timeout = Limit,
     };
-    private readonly int _siloPort = FindFreePort();
     private readonly Process _process;
 
     public ShopSilo(string folder, ShopSilo? primary, params string[] settings)
@@ -32,9 +31,9 @@ internal sealed partial class ShopSilo : IDisposable
             $"out/{Path.GetFileName(folder)}.dll",
             "--environment=Development",
             $"--urls={Url}",
-            $"--Silo:Port={_siloPort}",
+            $"--Silo:Port={SiloPort}",
             $"--Silo:Gateway={FindFreePort()}",
-            $"--Silo:Primary={(primary ?? this)._siloPort}",
+            $"--Silo:Primary={(primary ?? this).SiloPort}",
             "--Logging:LogLevel:Default=Warning",
             $"--OrleansMl:Security:ApiKeys=root:{digest}",
             "--OrleansMl:Reports:Automatic=false",
@@ -58,6 +57,10 @@ internal sealed partial class ShopSilo : IDisposable
 
     public string Url { get; } = $"http://127.0.0.1:{FindFreePort()}";
 
+    public int SiloPort { get; } = FindFreePort();
+
+    public IEnumerable<string> Log => _log.OfType<string>();
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     // Below the ephemeral range, so that no outgoing connection takes the port before the process binds it.
@@ -80,10 +83,12 @@ internal sealed partial class ShopSilo : IDisposable
     }
 
     /// <summary>Sends a request such as <c>GET /path</c>, and returns the status code followed by the redirect or the body.</summary>
-    public async Task<string> SendAsync(string line, bool withKey = true)
+    public async Task<string> SendAsync(string line, bool withKey = true, string? json = null)
     {
         var parts = line.Split(' ');
         using var request = new HttpRequestMessage(new(parts[0]), Url + parts[1]);
+        if (json is not null)
+            request.Content = new StringContent(json, Encoding.UTF8, "application/json");
         if (withKey)
             request.Headers.Add("X-Api-Key", Key);
 
@@ -105,7 +110,7 @@ internal sealed partial class ShopSilo : IDisposable
     }
 
     /// <summary>Repeats a request until its response contains a text.</summary>
-    public async Task<string> WaitForAsync(string line, string expected)
+    public async Task<string> WaitForAsync(string line, string expected, string? json = null)
     {
         var waited = Stopwatch.StartNew();
         while (true)
@@ -113,7 +118,7 @@ internal sealed partial class ShopSilo : IDisposable
             string response;
             try
             {
-                response = await SendAsync(line);
+                response = await SendAsync(line, json: json);
             }
             catch (HttpRequestException error)
             {

@@ -6,7 +6,7 @@ namespace OrleansMl.Client.Grains;
 
 /// <summary>Uploads one file in full chunks. The same bytes always give the same chunks, so a repeated import is recognized.</summary>
 internal sealed class ChunkedUpload(
-    IDatasetImportGrain dataset,
+    Func<ReadOnlyMemory<byte>, CancellationToken, Task<ArtifactId>> upload,
     string name,
     CancellationToken cancellationToken
 )
@@ -30,6 +30,16 @@ internal sealed class ChunkedUpload(
         }
     }
 
+    /// <summary>Uploads a whole stream.</summary>
+    public async Task<UploadedFile> CopyAsync(Stream content)
+    {
+        var buffer = new byte[64 << 10];
+        while (await content.ReadAsync(buffer, cancellationToken) is > 0 and var count)
+            await WriteAsync(buffer.AsMemory(0, count));
+
+        return await EndAsync();
+    }
+
     public async Task<UploadedFile> EndAsync()
     {
         if (_pending.WrittenCount > 0)
@@ -46,7 +56,7 @@ internal sealed class ChunkedUpload(
 
         _chunks.Add(
             await GrainRetries.ExecuteAsync(
-                () => dataset.UploadAsync(chunk, cancellationToken),
+                () => upload(chunk, cancellationToken),
                 cancellationToken
             )
         );

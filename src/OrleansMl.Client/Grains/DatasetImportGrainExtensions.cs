@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using OrleansMl.Client.Datasets;
+using OrleansMl.Client.Rows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 
@@ -12,7 +13,9 @@ namespace OrleansMl.Client.Grains;
 /// </summary>
 public static class DatasetImportGrainExtensions
 {
-    private const string RowsFile = "rows.jsonl";
+    internal const string RowsFile = "rows.jsonl";
+
+    internal static readonly ReadOnlyMemory<byte> LineEnd = "\n"u8.ToArray();
 
     /// <summary>Imports local files.</summary>
     /// <param name="dataset">The dataset's grain, whose key is the name of a new or existing dataset.</param>
@@ -37,7 +40,11 @@ public static class DatasetImportGrainExtensions
         foreach (var (name, path) in local.Files)
         {
             await using var content = File.OpenRead(path);
-            files.Add(await UploadAsync(dataset, name, content, cancellationToken));
+            files.Add(
+                await new ChunkedUpload(dataset.UploadAsync, name, cancellationToken).CopyAsync(
+                    content
+                )
+            );
         }
 
         return await CompleteAsync(dataset, files, options, cancellationToken);
@@ -61,13 +68,18 @@ public static class DatasetImportGrainExtensions
         ArgumentNullException.ThrowIfNull(dataset);
         ArgumentNullException.ThrowIfNull(content);
 
-        var file = await UploadAsync(dataset, fileName, content, cancellationToken);
+        var file = await new ChunkedUpload(
+            dataset.UploadAsync,
+            fileName,
+            cancellationToken
+        ).CopyAsync(content);
         return await CompleteAsync(dataset, [file], options, cancellationToken);
     }
 
     /// <summary>
     /// Imports objects or dictionaries as rows, by serializing them as JSON Lines. Each property becomes a column of the same name, unless
-    /// <c>[JsonPropertyName]</c> renames it. Null becomes a missing value, and enums are imported by name.
+    /// <c>[JsonPropertyName]</c> renames it. Null becomes a missing value, and enums are imported by name. A string property stays text
+    /// even if its values look like numbers, unless <c>ColumnKinds</c> or the dataset that the rows are appended to says otherwise.
     /// </summary>
     /// <param name="dataset">The dataset's grain, whose key is the name of a new or existing dataset.</param>
     /// <param name="rows">The rows, which are enumerated once and are not held in memory.</param>
@@ -100,29 +112,39 @@ public static class DatasetImportGrainExtensions
         ArgumentNullException.ThrowIfNull(dataset);
         ArgumentNullException.ThrowIfNull(rows);
 
-        var upload = new ChunkedUpload(dataset, RowsFile, cancellationToken);
-        await foreach (var row in rows.WithCancellation(cancellationToken))
-        {
-            await upload.WriteAsync(JsonSerializer.SerializeToUtf8Bytes(row, RowJson.Options));
-            await upload.WriteAsync(RowJson.LineEnd);
-        }
+        options ??= new();
+        var texts = RowType
+            .MembersOf(typeof(TRow))
+            .Where(member => member.Type == typeof(string) && !options.Append)
+            .ToDictionary(member => member.Column, _ => ColumnKind.Text);
+        foreach (var (column, kind) in options.ColumnKinds?.AsEnumerable() ?? [])
+            texts[column] = kind;
 
-        return await CompleteAsync(dataset, [await upload.EndAsync()], options, cancellationToken);
+        return await dataset.ImportLinesAsync(
+            rows.Select(row =>
+                (ReadOnlyMemory<byte>)JsonSerializer.SerializeToUtf8Bytes(row, RowType.Json)
+            ),
+            texts.Count == 0 ? options : options with { ColumnKinds = texts },
+            cancellationToken
+        );
     }
 
-    private static async Task<UploadedFile> UploadAsync(
-        IDatasetImportGrain dataset,
-        string fileName,
-        Stream content,
+    /// <summary>Imports JSON objects as rows.</summary>
+    internal static async Task<DatasetManifest> ImportLinesAsync(
+        this IDatasetImportGrain dataset,
+        IAsyncEnumerable<ReadOnlyMemory<byte>> lines,
+        DatasetImportOptions options,
         CancellationToken cancellationToken
     )
     {
-        var upload = new ChunkedUpload(dataset, fileName, cancellationToken);
-        var buffer = new byte[64 << 10];
-        while (await content.ReadAsync(buffer, cancellationToken) is > 0 and var count)
-            await upload.WriteAsync(buffer.AsMemory(0, count));
+        var upload = new ChunkedUpload(dataset.UploadAsync, RowsFile, cancellationToken);
+        await foreach (var line in lines.WithCancellation(cancellationToken))
+        {
+            await upload.WriteAsync(line);
+            await upload.WriteAsync(LineEnd);
+        }
 
-        return await upload.EndAsync();
+        return await CompleteAsync(dataset, [await upload.EndAsync()], options, cancellationToken);
     }
 
     private static Task<DatasetManifest> CompleteAsync(

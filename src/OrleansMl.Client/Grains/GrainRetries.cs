@@ -22,9 +22,7 @@ internal static class GrainRetries
     public static async Task<T> ExecuteAsync<T>(
         Func<Task<T>> call,
         CancellationToken cancellationToken
-    )
-        where T : notnull =>
-        (T)await Pipeline.ExecuteAsync(async _ => (object)await call(), cancellationToken);
+    ) => (T)await Pipeline.ExecuteAsync(async _ => (object)(await call())!, cancellationToken);
 
     private static bool IsTransient(Exception? error) =>
         error

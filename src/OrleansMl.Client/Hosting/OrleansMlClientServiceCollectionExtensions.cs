@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using OrleansMl.Client.Typed;
 
 namespace OrleansMl.Client.Hosting;
 
@@ -61,6 +62,12 @@ public static class OrleansMlClientServiceCollectionExtensions
         ));
         services.TryAddSingleton<IOrleansMlClient>(provider =>
             provider.GetRequiredService<OrleansMlClient>()
+        );
+        services.TryAddSingleton(provider =>
+            OrleansMlContext.OverHttp(
+                provider.GetRequiredService<IOrleansMlClient>(),
+                provider.GetService<ILoggerFactory>()
+            )
         );
         AddPart(client => client.Datasets);
         AddPart(client => client.Features);

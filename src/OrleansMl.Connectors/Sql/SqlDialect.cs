@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Connections;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Connectors.Sql;
 
@@ -12,8 +13,10 @@ internal abstract class SqlDialect
         type switch
         {
             ConnectionType.PostgreSql => new PostgreSqlDialect(),
-            ConnectionType.MySql => new MySqlDialect(),
-            ConnectionType.SqlServer => new SqlServerDialect(),
+            ConnectionType.MySql => Integration.MySql.Use<SqlDialect>(() => new MySqlDialect()),
+            ConnectionType.SqlServer => Integration.SqlServer.Use<SqlDialect>(() =>
+                new SqlServerDialect()
+            ),
             _ => throw new ArgumentOutOfRangeException(nameof(type), type, "Not a database."),
         };
 

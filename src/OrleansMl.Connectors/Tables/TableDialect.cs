@@ -1,6 +1,7 @@
 using System.Data.Common;
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Connectors.Tables;
 
@@ -23,8 +24,8 @@ internal abstract class TableDialect
         type switch
         {
             ConnectionType.PostgreSql => new PostgreSqlTables(),
-            ConnectionType.MySql => new MySqlTables(),
-            _ => new SqlServerTables(),
+            ConnectionType.MySql => Integration.MySql.Use<TableDialect>(() => new MySqlTables()),
+            _ => Integration.SqlServer.Use<TableDialect>(() => new SqlServerTables()),
         };
 
     public abstract bool IsMissingTable(DbException error);

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
@@ -28,10 +29,18 @@ internal sealed class ConsoleSessions(
     public const string Cookie = "oml-console";
 
     private const string ProviderPrefix = "p.";
+    private const string HostPrefix = "h.";
     private const int TimeBytes = sizeof(long);
 
     // Browsers silently drop a cookie whose name and value exceed 4,096 bytes.
     private const int MaxLength = 4_000;
+
+    // A live page cannot ask the application again, so it must be reloaded after this long.
+    private static readonly TimeSpan HostLifetime = TimeSpan.FromMinutes(30);
+
+    private readonly IDataProtector _hostSessions = protection.CreateProtector(
+        "OrleansMl.Console.HostSession.1"
+    );
 
     private readonly IDataProtector _keySessions = protection.CreateProtector(
         "OrleansMl.Console.Session.1"
@@ -51,6 +60,23 @@ internal sealed class ConsoleSessions(
     /// <summary>Returns a request's session cookie, or null if it has none.</summary>
     public static string? Of(HttpContext context) =>
         context.Request.Cookies.TryGetValue(Cookie, out var text) && text.Length > 0 ? text : null;
+
+    /// <summary>Returns the session with which a live page rechecks its viewer. For a user of the host application, it is no cookie.</summary>
+    public static string? OfPage(HttpContext context)
+    {
+        if (context.Features.Get<HostRequest>() is not { User: not null } host)
+            return Of(context);
+
+        var sessions = context.RequestServices.GetRequiredService<ConsoleSessions>();
+        return sessions.Read(Of(context)) is not null
+            ? Of(context)
+            : HostPrefix
+                + sessions.Protect(
+                    sessions._hostSessions,
+                    JsonSerializer.SerializeToUtf8Bytes(host),
+                    HostLifetime
+                );
+    }
 
     /// <summary>Starts a session for the holder of the key with this SHA-256.</summary>
     public void Begin(HttpContext context, ReadOnlySpan<byte> digest) =>
@@ -105,6 +131,11 @@ internal sealed class ConsoleSessions(
     /// <exception cref="Contracts.UnavailableException">The keys or the sign-outs cannot be read.</exception>
     public async Task<Caller> ViewerAsync(string? cookie, CancellationToken cancellationToken)
     {
+        if (
+            cookie?.StartsWith(HostPrefix, StringComparison.Ordinal) is true
+            && Read(cookie[HostPrefix.Length..], _hostSessions) is { } host
+        )
+            return authenticator.OfHostUser(JsonSerializer.Deserialize<HostRequest>(host.Content)!);
         if (await FindViewerAsync(cookie, cancellationToken) is { } viewer)
             return viewer;
         return authenticator.IsRequired
@@ -132,15 +163,22 @@ internal sealed class ConsoleSessions(
         }
     }
 
-    private string Protect(IDataProtector protector, ReadOnlySpan<byte> content)
+    private string Protect(
+        IDataProtector protector,
+        ReadOnlySpan<byte> content,
+        TimeSpan? lifetime = null
+    )
     {
         var plain = new byte[TimeBytes + content.Length];
-        BinaryPrimitives.WriteInt64BigEndian(plain, (time.GetUtcNow() + Lifetime).UtcTicks);
+        BinaryPrimitives.WriteInt64BigEndian(
+            plain,
+            (time.GetUtcNow() + (lifetime ?? Lifetime)).UtcTicks
+        );
         content.CopyTo(plain.AsSpan(TimeBytes));
         return Base64Url.EncodeToString(protector.Protect(plain));
     }
 
-    private Session? Read(string? cookie)
+    private Session? Read(string? cookie, IDataProtector? protector = null)
     {
         if (cookie is null)
             return null;
@@ -151,7 +189,9 @@ internal sealed class ConsoleSessions(
             var encrypted = Base64Url.DecodeFromChars(
                 isFromProvider ? cookie[ProviderPrefix.Length..] : cookie
             );
-            var plain = (isFromProvider ? _providerSessions : _keySessions).Unprotect(encrypted);
+            var plain = (
+                protector ?? (isFromProvider ? _providerSessions : _keySessions)
+            ).Unprotect(encrypted);
             var expiresAt = new DateTimeOffset(
                 BinaryPrimitives.ReadInt64BigEndian(plain),
                 TimeSpan.Zero

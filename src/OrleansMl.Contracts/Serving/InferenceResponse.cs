@@ -39,6 +39,13 @@ public sealed record InferenceResponse
     public Datasets.FeatureJoinSummary? Features { get; init; }
 
     /// <summary>
+    /// The ID with which to report the outcome, over HTTP and grain calls. Null unless the model's serving policy has a <c>traffic</c> section.
+    /// </summary>
+    [Id(7)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Traffic.PredictionId? PredictionId { get; init; }
+
+    /// <summary>
     /// The pooled memory that holds the output tensors, or null if the tensors use ordinary garbage-collected memory. The caller releases
     /// this memory when it is done with the response. If you need the outputs for longer, call <see cref="TensorMemory.Hold"/> before the
     /// memory is released. This property is not serialized.

@@ -17,6 +17,12 @@ public sealed record LinkStatus
     /// <summary>The reason why this silo must not serve requests, or null.</summary>
     public string? CutOff { get; init; }
 
+    /// <summary>The silos that remain Orleans members, but have given up OrleansMl's grains and tasks.</summary>
+    public IReadOnlyList<SiloAddress> Suspended { get; init; } = [];
+
+    /// <summary>Whether this silo is among <see cref="Suspended"/>.</summary>
+    public bool IsSuspended { get; init; }
+
     /// <summary>Whether this silo cannot reach the database.</summary>
     public bool LacksDatabase { get; init; }
 

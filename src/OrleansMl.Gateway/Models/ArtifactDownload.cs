@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
 
@@ -27,5 +28,26 @@ internal static class ArtifactDownload
             entityTag: new EntityTagHeaderValue($"\"{id.Hex}\""),
             enableRangeProcessing: true
         );
+    }
+
+    /// <summary>Sends a file that an existing resource refers to, so that its absence is the store's fault and not the caller's.</summary>
+    public static async Task<IResult> SendRequiredAsync(
+        ArtifactId id,
+        string? fileName,
+        ILocalArtifacts artifacts,
+        HttpContext context
+    )
+    {
+        try
+        {
+            return await SendAsync(id, fileName, artifacts, context);
+        }
+        catch (ArtifactNotFoundException error)
+        {
+            throw new UnavailableException(
+                $"{error.Message} Import the same file again, or restore it from a backup.",
+                error
+            );
+        }
     }
 }

@@ -371,7 +371,7 @@ internal static class ModelEndpoints
     {
         var isOriginal = QueryReading.Flag(context.Request, "original");
         var version = await FindVersionAsync(model, reference, context);
-        return await ArtifactDownload.SendAsync(
+        return await ArtifactDownload.SendRequiredAsync(
             isOriginal ? version.Lineage.Original ?? version.Onnx : version.Onnx,
             $"{model}-{version.Id.Version}.onnx",
             artifacts,
@@ -387,7 +387,7 @@ internal static class ModelEndpoints
     )
     {
         var version = await FindVersionAsync(model, reference, context);
-        return await ArtifactDownload.SendAsync(
+        return await ArtifactDownload.SendRequiredAsync(
             version.Weights
                 ?? throw new NotFoundException(
                     $"Model version {version.Id} has no weights file because it was imported as an ONNX file."

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Datasets;
@@ -20,14 +21,7 @@ internal static class ModelImportQuery
     {
         var request = context.Request;
         string[] labels = [.. request.Query["label"].OfType<string>()];
-        var task =
-            QueryReading.Text(request, "task")
-            ?? (labels.Length > 0 ? "classification" : "unknown");
-        if (!Tasks.Contains(task))
-            throw RequestException.Invalid(
-                $"task: expected one of {string.Join(", ", Tasks)}, got '{task}'."
-            );
-
+        var task = CheckTask(QueryReading.Text(request, "task"), labels);
         return new ModelImportOptions(
             CommandIds.Take(QueryReading.Text(request, "commandId")),
             Limit(labels, "labels"),
@@ -61,6 +55,32 @@ internal static class ModelImportQuery
             Labels = Limit(labels, "labels"),
             Task = QueryReading.Text(request, "task") ?? "classification",
         };
+    }
+
+    /// <summary>Returns the options of an import through grain calls.</summary>
+    public static ModelImportOptions Of(ModelImportRequest request, string by) =>
+        new(
+            CommandIds.Take(request.CommandId),
+            Limit(request.ClassLabels, "labels"),
+            CheckTask(request.Task, request.ClassLabels),
+            request.Files[0].Name,
+            request.Missing,
+            by
+        )
+        {
+            Columns = Limit(request.Columns, "columns"),
+            Target = request.Target,
+            PositiveClass = request.PositiveClass,
+        };
+
+    private static string CheckTask(string? task, IReadOnlyList<string> labels)
+    {
+        task ??= labels.Count > 0 ? "classification" : "unknown";
+        return Tasks.Contains(task)
+            ? task
+            : throw RequestException.Invalid(
+                $"task: expected one of {string.Join(", ", Tasks)}, got '{task}'."
+            );
     }
 
     private static async Task<DatasetVersionId?> FindDatasetAsync(string model, HttpContext context)

@@ -142,7 +142,7 @@ internal sealed class ModelImports(
         var configuration = upload.Configuration is { } files
             ? new ModelConfiguration(files)
             : null;
-        var read = engine.Read(upload.Files, target);
+        var read = ReadGraph(upload.Files, target);
         IReadOnlyList<string> labels;
         if (configuration is null)
         {
@@ -172,6 +172,26 @@ internal sealed class ModelImports(
                 $"The labels are those of {(configuration is null ? "the ONNX file's metadata" : "id2label in config.json")}, but in another order, which would swap the classes. Omit the labels."
             );
         return (read, ImportedSignature.Of(read.Measured ?? read.Signature, options));
+    }
+
+    private ForeignModel ReadGraph(IReadOnlyList<ModelSourceFile> files, string target)
+    {
+        var reduced = $"{target}.reduced";
+        if (
+            files is not [var file]
+            || MlNetExport.TryReduce(() => File.OpenRead(file.Path), () => File.Create(reduced))
+                is not { } export
+        )
+            return engine.Read(files, target);
+
+        var read = engine.Read([file with { Path = reduced }], target);
+        return read with
+        {
+            Signature = export.Describe(read.Signature),
+            Measured = read.Measured is null ? null : export.Describe(read.Measured),
+            OriginalPath = file.Path,
+            Notes = [export.Note, .. read.Notes],
+        };
     }
 
     private async Task<ArtifactId> StoreAsync(string path, CancellationToken cancellationToken)

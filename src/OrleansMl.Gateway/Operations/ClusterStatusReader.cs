@@ -1,4 +1,5 @@
 using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Orleans;
 using Orleans.Configuration;
@@ -22,7 +23,7 @@ internal sealed class ClusterStatusReader(
     IGrainFactory grains,
     ICatalog catalog,
     AccessPolicy policy,
-    IClusterMembershipService membership,
+    [FromKeyedServices(ParticipatingSilos.Key)] IClusterMembershipService membership,
     ISiloMetadataCache metadata,
     IMembershipTable table,
     IClusterUpgrade upgrade,

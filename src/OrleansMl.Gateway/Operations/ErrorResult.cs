@@ -144,6 +144,14 @@ internal sealed record ErrorResult(
                     $"A disk in the cluster is full: {full} Retry the request after freeing up space."
                 )
             ),
+            _ when Chain(exception)
+                    .FirstOrDefault(e => e is ArtifactStoreException or ArtifactCorruptException)
+                    is { } cause => Make(
+                503,
+                ErrorCodes.Unavailable,
+                cause.Message,
+                unavailableSeconds
+            ),
             _ when IsClusterOutage(exception) => Make(
                 503,
                 ErrorCodes.Unavailable,

@@ -26,6 +26,7 @@ internal sealed class Authenticator(
     /// <summary>The API key header, an alternative to the bearer token.</summary>
     public const string KeyHeader = "X-Api-Key";
 
+    private const string HostIssuer = "app";
     private const string BearerPrefix = "Bearer ";
     private const string BasicPrefix = "Basic ";
     private readonly bool _required = options.Value.IsConfigured();
@@ -36,6 +37,16 @@ internal sealed class Authenticator(
     public Caller? Authenticate(HttpContext context, out string? token)
     {
         token = null;
+        if (context.Features.Get<HostRequest>() is { } host)
+        {
+            // The Authorization header may belong to the application.
+            var header = context.Request.Headers[KeyHeader].ToString();
+            if (header.Length > 0 && IsKnown(header))
+                return Find(header);
+            if (header.Length == 0 && (host.User is not null || host.IsDenied))
+                return SessionsOf(context) is null ? OfHost(context, host) : null;
+        }
+
         var key = ReadKey(context.Request);
         if (key is not null)
         {
@@ -63,8 +74,50 @@ internal sealed class Authenticator(
     private static ISessionReader? SessionsOf(HttpContext context) =>
         context.RoutedEndpoint()?.Metadata.GetMetadata<ISessionReader>();
 
+    /// <summary>Returns the caller for a user of the host application.</summary>
+    public Caller OfHostUser(HostRequest user) =>
+        new(AccessGrant.FromRoles($"{HostIssuer}/{user.User}", user.Roles, ModelPatterns.Any))
+        {
+            Limits = limits.OfToken(HostIssuer, user.User!),
+        };
+
+    // A browser sends the application's cookie with other sites' forms and sockets too, but never a bearer token.
+    private Caller OfHost(HttpContext context, HostRequest host)
+    {
+        if (host.User is null)
+            throw RequestException.Forbidden(
+                "You are signed in, but the application gives you no role in OrleansMl."
+            );
+
+        var request = context.Request;
+        var isRead =
+            (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method))
+            && request.Headers.Upgrade.Count == 0;
+        var isBearer = request
+            .Headers.Authorization.ToString()
+            .StartsWith(BearerPrefix, StringComparison.OrdinalIgnoreCase);
+        return isRead || isBearer || !Loopback.IsCrossOrigin(request)
+            ? OfHostUser(host)
+            : throw RequestException.Forbidden(
+                $"The application's sign-in is not accepted from another site. This request's Origin header is '{request.Headers.Origin}'."
+            );
+    }
+
+    private bool IsKnown(string key)
+    {
+        Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
+        ApiKeyText.Hash(key, digest);
+        return configured.Find(digest) is not null || ring.Find(digest) is not null;
+    }
+
     private Caller WithoutCredentials(HttpContext context)
     {
+        if (
+            context.Features.Get<HostRequest>()
+            is { } host
+                and ({ User: not null } or { IsDenied: true })
+        )
+            return OfHost(context, host);
         if (_required)
             throw RequestException.Unauthorized(
                 MlflowDialect.IsCall(context)

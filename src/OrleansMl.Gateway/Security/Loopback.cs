@@ -32,12 +32,16 @@ internal static class Loopback
     }
 
     /// <summary>Returns whether a request without credentials comes from a web page that the silo did not serve, even one on another local port.</summary>
-    public static bool IsFromOtherOrigin(HttpContext context)
+    public static bool IsFromOtherOrigin(HttpContext context) =>
+        Caller.Of(context) == Caller.Local && IsCrossOrigin(context.Request);
+
+    /// <summary>Returns whether a browser sent a request for a page of another origin.</summary>
+    public static bool IsCrossOrigin(HttpRequest request)
     {
-        if (Caller.Of(context) != Caller.Local)
+        // Behind a proxy, the request's own scheme and host may differ from those that the browser knows.
+        if (request.Headers["Sec-Fetch-Site"] == "same-origin")
             return false;
 
-        var request = context.Request;
         var origin = request.Headers.Origin.ToString();
         return request.Headers["Sec-Fetch-Site"].ToString() is "cross-site" or "same-site"
             || (

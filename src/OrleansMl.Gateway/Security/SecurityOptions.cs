@@ -12,6 +12,8 @@ public sealed class SecurityOptions : ICheckedOptions
     /// <summary>The section's name.</summary>
     public const string Section = "Security";
 
+    private bool _acceptsHostUsers;
+
     /// <summary>
     /// SHA-256 digests of the accepted API keys, 64 hexadecimal digits each. The API keys themselves are never stored in the configuration.
     /// You can put a name before the digest (<c>ci:9f86…</c>). Changes made with the key are then recorded under that name. To give the key
@@ -32,7 +34,10 @@ public sealed class SecurityOptions : ICheckedOptions
     public ClusterTlsOptions ClusterTls { get; set; } = new();
 
     /// <summary>Whether callers must authenticate.</summary>
-    public bool IsConfigured() => ApiKeys.Count > 0 || Jwt.Issuers.Count > 0;
+    public bool IsConfigured() => ApiKeys.Count > 0 || Jwt.Issuers.Count > 0 || _acceptsHostUsers;
+
+    /// <summary>Turns authentication on for an application that passes its own users as a <see cref="HostRequest"/>.</summary>
+    public void AcceptHostUsers() => _acceptsHostUsers = true;
 
     IEnumerable<string> ICheckedOptions.Problems()
     {

@@ -149,6 +149,7 @@ internal static class InferenceEndpoints
             Platform = ModelConfiguration.Platform,
             Inputs = [.. signature.Inputs.Select(Describe)],
             Outputs = [.. signature.Outputs.Select(Describe)],
+            Signature = context.Request.Headers["Prefer"] == "signature" ? signature : null,
         };
     }
 

@@ -31,8 +31,6 @@ internal sealed class DatasetImportGrain(
     TimeProvider time
 ) : Grain, IDatasetImportGrain, IDatasetSourceGrain
 {
-    private const int MaxFileNameLength = 255;
-
     private string Dataset => this.GetPrimaryKeyString();
 
     private UploadedChunks Chunks => new(Dataset, store, time);
@@ -43,11 +41,6 @@ internal sealed class DatasetImportGrain(
     )
     {
         RequireValidName();
-        if (chunk.Length is 0 or > IDatasetImportGrain.MaxChunkBytes)
-            throw new InvalidInputException(
-                $"chunk: expected 1 to {IDatasetImportGrain.MaxChunkBytes} bytes, got {chunk.Length}. Split larger files into several chunks."
-            );
-
         await storage.RequireFreeSpaceAsync(Dataset, cancellationToken);
         ChangeNotes.Add($"{chunk.Length} bytes");
         return await Chunks.PutAsync(chunk, cancellationToken);
@@ -175,21 +168,7 @@ internal sealed class DatasetImportGrain(
 
     private void Check(IReadOnlyList<UploadedFile>? files)
     {
-        if (files is not { Count: > 0 })
-            throw new InvalidInputException("files: expected at least one file, got none.");
-
-        foreach (var file in files)
-        {
-            if (
-                file?.Name is not { Length: > 0 and <= MaxFileNameLength }
-                || file.Name.AsSpan().ContainsAny('/', '\\')
-            )
-                throw new InvalidInputException(
-                    $"files: expected a name of 1 to {MaxFileNameLength} characters without a folder, got '{file?.Name}'."
-                );
-            if (file.Chunks is not { Count: > 0 })
-                throw new InvalidInputException($"{file.Name}: the file is empty.");
-        }
+        UploadedChunks.Check(files);
 
         var (chunks, limit) = (files.Sum(file => file.Chunks.Count), limits.Value.MaxImportChunks);
         if (chunks > limit)

@@ -1,6 +1,8 @@
 using Orleans.Concurrency;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using OrleansMl.Grains.Membership;
 using OrleansMl.Services.Flows;
 
 namespace OrleansMl.Grains.Events;
@@ -8,14 +10,49 @@ namespace OrleansMl.Grains.Events;
 /// <summary>Stateless entry point that publishes events for Orleans clients and subscribes flows to a topic.</summary>
 [GrainType("topic")]
 [StatelessWorker]
-internal sealed class TopicGrain(IEventPublisher publisher, IConsumerGroups groups)
-    : Grain,
-        ITopicGrain
+internal sealed class TopicGrain(
+    IEventLog log,
+    IConsumerGroups groups,
+    Lazy<SiloRelay>? relay = null
+) : Grain, ITopicGrain, ITopicSettingsGrain
 {
     public Task<IReadOnlyList<EventReceipt>> PublishAsync(
         IReadOnlyList<EventMessage> events,
         CancellationToken cancellationToken
-    ) => publisher.PublishAsync(this.GetPrimaryKeyString(), events, cancellationToken);
+    )
+    {
+        var topic = this.GetPrimaryKeyString();
+        return relay?.Value.RunAsync(
+                Publish,
+                peer => peer.PublishAsync(topic, events, cancellationToken)
+            )
+            ?? Publish();
+
+        Task<IReadOnlyList<EventReceipt>> Publish() =>
+            log.PublishAsync(topic, events, cancellationToken);
+    }
+
+    public async Task<TopicSpec?> GetAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await log.GetTopicAsync(this.GetPrimaryKeyString(), cancellationToken)).Spec;
+        }
+        catch (NotFoundException)
+        {
+            return null;
+        }
+    }
+
+    public Task PutAsync(TopicSpec spec, CancellationToken cancellationToken) =>
+        log.PutTopicAsync(
+            this.GetPrimaryKeyString(),
+            spec
+                ?? throw new InvalidInputException(
+                    "spec: expected the topic's settings, got null."
+                ),
+            cancellationToken
+        );
 
     public Task FollowAsync(string flow, CancellationToken cancellationToken) =>
         groups.PutAsync(

@@ -16,6 +16,10 @@ public static class LinkSiloBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         var services = builder.Services;
         services.AddSingleton<ILinkPeers, LinkPeers>();
+        services.AddSingleton<OwnActivations>();
+        services.AddSingleton(provider => new Lazy<SiloRelay>(() =>
+            ActivatorUtilities.CreateInstance<SiloRelay>(provider)
+        ));
 
         // Orleans creates call filters before the runtime that these need.
         // Probes concern a real network, so they take real time even where an application simulates its clock.
@@ -37,6 +41,6 @@ public static class LinkSiloBuilderExtensions
             )
         );
         builder.AddOutgoingGrainCallFilter<OutageCallFilter>();
-        return builder.AddGrainService<LinkService>();
+        return builder.AddGrainService<LinkService>().AddGrainService<RelayService>();
     }
 }

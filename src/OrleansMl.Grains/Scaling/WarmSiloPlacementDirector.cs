@@ -1,4 +1,5 @@
 using Orleans.Runtime.Placement;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Scaling;
@@ -7,7 +8,8 @@ namespace OrleansMl.Grains.Scaling;
 internal sealed class WarmSiloPlacementDirector(
     WarmSilos warm,
     PlacementStrategy defaultStrategy,
-    PlacementDirectorResolver directors
+    PlacementDirectorResolver directors,
+    ClusterLinks? links = null
 ) : IPlacementDirector
 {
     public Task<SiloAddress> OnAddActivation(
@@ -17,6 +19,12 @@ internal sealed class WarmSiloPlacementDirector(
     )
     {
         var compatible = context.GetCompatibleSilos(target);
+        if (
+            links?.Status.Suspended is { Count: > 0 } suspended
+            && compatible.Except(suspended).ToArray() is [_, ..] others
+        )
+            compatible = others;
+
         if (IPlacementDirector.GetPlacementHint(target.RequestContextData, compatible) is { } hint)
             return Task.FromResult(hint);
 

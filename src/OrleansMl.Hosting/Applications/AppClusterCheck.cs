@@ -10,6 +10,7 @@ namespace OrleansMl.Hosting.Applications;
 /// <summary>Stops a silo from joining if it would corrupt the cluster, and warns about Orleans settings that weaken OrleansMl.</summary>
 internal sealed partial class AppClusterCheck(
     SiloConfiguration configuration,
+    AppSettings settings,
     ISiloStatusOracle silos,
     ISiloMetadataCache metadata,
     IReminderTable reminders,
@@ -40,6 +41,9 @@ internal sealed partial class AppClusterCheck(
             LogVolatileReminders();
         if (messaging.Value.ResponseTimeout <= LongPoll.Longest)
             LogShortTimeout(messaging.Value.ResponseTimeout, LongPoll.Longest);
+
+        if (settings.SharesProcess)
+            return;
 
         var others = silos
             .GetApproximateSiloStatuses(onlyActive: true)

@@ -40,6 +40,7 @@ internal sealed class AppGrainCalls(
     private async Task InvokeOursAsync(IIncomingGrainCallContext context)
     {
         using var culture = InvariantCultureScope.Enter();
+        using var span = AppTraces.Receive(context);
         await (_isGuarded ? guard.Invoke(context) : context.Invoke());
     }
 

@@ -17,6 +17,8 @@ internal sealed partial class AppLifetime(
     ILogger<AppLifetime> logger
 ) : BackgroundService, IHostedLifecycleService
 {
+    private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(10);
+
     private IHostedService[] _services = [];
 
     /// <summary>Takes over the hosted services that OrleansMl has added to a collection.</summary>
@@ -105,17 +107,30 @@ internal sealed partial class AppLifetime(
     public Task StoppedAsync(CancellationToken cancellationToken) =>
         StopEachAsync<IHostedLifecycleService>(service => service.StoppedAsync(cancellationToken));
 
-    /// <summary>Fails if a background service fails, so that the application's policy for such failures applies.</summary>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    /// <summary>Restarts each background service that fails. By default, a host would stop the whole application instead.</summary>
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        Task.WhenAll(
+            _services
+                .OfType<BackgroundService>()
+                .Select(service => KeepRunningAsync(service, stoppingToken))
+        );
+
+    private async Task KeepRunningAsync(BackgroundService service, CancellationToken stop)
     {
-        var running = _services
-            .OfType<BackgroundService>()
-            .Select(service => service.ExecuteTask)
-            .OfType<Task>();
-        await foreach (var ended in Task.WhenEach(running).WithCancellation(stoppingToken))
+        using var culture = InvariantCultureScope.Enter();
+        while (service.ExecuteTask is { } running)
         {
-            if (ended.IsFaulted)
-                await ended;
+            await running.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (running.Exception is not { } error || stop.IsCancellationRequested)
+                return;
+
+            LogRestarting(
+                error.GetBaseException(),
+                service.GetType().Name,
+                RestartDelay.TotalSeconds
+            );
+            await Task.Delay(RestartDelay, TimeProvider.System, stop);
+            await service.StartAsync(CancellationToken.None);
         }
     }
 
@@ -148,6 +163,9 @@ internal sealed partial class AppLifetime(
         "OrleansMl is starting as {Name} with a {Database} database and the data folder {Path}"
     )]
     private partial void LogStarting(string name, DatabaseProvider database, string path);
+
+    [LoggerMessage(LogLevel.Error, "{Service} failed, and restarts in {Seconds} s")]
+    private partial void LogRestarting(Exception error, string service, double seconds);
 
     [LoggerMessage(LogLevel.Error, "{Service} failed to stop")]
     private partial void LogStopFailed(Exception error, string service);

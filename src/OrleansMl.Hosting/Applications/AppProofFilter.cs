@@ -13,8 +13,8 @@ internal sealed class AppProofFilter(ClusterKeyRing keys) : IOutgoingGrainCallFi
     public Task Invoke(IOutgoingGrainCallContext context)
     {
         if (PrefixedGrainTypes.IsOurs(context))
-            return IsFromAppGrain(context) && CallerHeaders.ArePresent
-                ? InvokeWithoutCallerAsync(context)
+            return AppTraces.IsTracing || (IsFromAppGrain(context) && CallerHeaders.ArePresent)
+                ? InvokeWithHeadersAsync(context)
                 : _proof.Invoke(context);
 
         return RequestContext.Get(GrainCallHeaders.Proof) is null
@@ -28,10 +28,14 @@ internal sealed class AppProofFilter(ClusterKeyRing keys) : IOutgoingGrainCallFi
         && !source.IsSystemTarget()
         && !GrainTypeNames.HasPrefix(source.Type);
 
-    // OnActivateAsync receives a client's request context before any incoming filter runs.
-    private async Task InvokeWithoutCallerAsync(IOutgoingGrainCallContext context)
+    private async Task InvokeWithHeadersAsync(IOutgoingGrainCallContext context)
     {
-        CallerHeaders.Remove();
+        // OnActivateAsync receives a client's request context before any incoming filter runs.
+        if (IsFromAppGrain(context))
+            CallerHeaders.Remove();
+        if (AppTraces.IsTracing)
+            AppTraces.Send();
+
         await _proof.Invoke(context);
     }
 }

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
 using OrleansMl.Console;
 using OrleansMl.Gateway.Operations;
@@ -9,6 +10,9 @@ namespace OrleansMl.Hosting.Applications;
 internal sealed class AppRoutes(AppSettings settings, IsolatedWebApp web)
 {
     public const string DefaultPrefix = "/ml";
+
+    public const string Devices = "/fl";
+    public const string Health = "/health";
 
     private const string Rest = "omlPath";
 
@@ -24,28 +28,20 @@ internal sealed class AppRoutes(AppSettings settings, IsolatedWebApp web)
     ];
 
     // gRPC clients cannot add a prefix.
-    private static readonly string[] GrpcServices =
-    [
-        "/inference.GRPCInferenceService",
-        "/oml.federated.v1.DeviceService",
-    ];
+    private const string InferenceService = "/inference.GRPCInferenceService";
+    private const string DeviceService = "/oml.federated.v1.DeviceService";
 
-    // UseForwardedHeaders replaces X-Forwarded-For with X-Original-For.
-    private static readonly string[] ProxyHeaders =
-    [
-        "Forwarded",
-        "X-Forwarded-For",
-        "X-Original-For",
-    ];
+    private readonly AppUsers _users = new(settings);
 
-    private readonly bool _hasAuthentication = settings.Configuration.Security.IsConfigured();
+    // The application may protect these differently, so the API's route must not reach them.
+    private readonly List<string> _mappedApart = [];
 
     /// <summary>Null if nothing is mapped.</summary>
     public string? Prefix { get; private set; }
 
     public bool HasApi { get; private set; }
 
-    public bool HasConsole { get; private set; }
+    public bool HasConsole => _mappedApart.Contains(ConsoleEndpoints.Root);
 
     public IEndpointConventionBuilder MapApi(IEndpointRouteBuilder endpoints, string prefix)
     {
@@ -63,25 +59,36 @@ internal sealed class AppRoutes(AppSettings settings, IsolatedWebApp web)
 
         var group = CreateGroup(endpoints);
         Forward(group, Prefix, "");
-        foreach (var service in GrpcServices)
-            Forward(group, "", service);
+        Forward(group, "", InferenceService);
+        Forward(group, "", DeviceService)
+            .Add(endpoint => ((RouteEndpointBuilder)endpoint).Order = 1);
 
         // Other silos prove themselves with the cluster's secret, and cannot meet requirements that the application adds.
         Forward(CreateGroup(endpoints).AllowAnonymous(), Prefix, "/internal/artifacts");
         return group;
     }
 
-    public IEndpointConventionBuilder MapConsole(IEndpointRouteBuilder endpoints, string? prefix)
+    /// <summary>Maps the console, the devices' routes or the health checks with requirements of their own.</summary>
+    /// <param name="method">The public method, for messages.</param>
+    public IEndpointConventionBuilder MapPart(
+        IEndpointRouteBuilder endpoints,
+        string? prefix,
+        string root,
+        string method
+    )
     {
-        if (HasConsole)
+        if (_mappedApart.Contains(root))
             throw new InvalidOperationException(
-                "MapOrleansMlConsole has already been called. Call it only once."
+                $"{method} has already been called. Call it only once."
             );
-        SetPrefix(prefix ?? Prefix ?? DefaultPrefix);
-        HasConsole = true;
 
-        var group = CreateGroup(endpoints);
-        Forward(group, Prefix, ConsoleEndpoints.Root);
+        SetPrefix(prefix ?? Prefix ?? DefaultPrefix);
+        _mappedApart.Add(root);
+
+        var group = CreateGroup(endpoints, isOpen: root == Health);
+        Forward(group, Prefix, root);
+        if (root == Devices)
+            Forward(group, "", DeviceService);
         return group;
     }
 
@@ -108,7 +115,7 @@ internal sealed class AppRoutes(AppSettings settings, IsolatedWebApp web)
         Prefix = path;
     }
 
-    private RouteGroupBuilder CreateGroup(IEndpointRouteBuilder endpoints)
+    private RouteGroupBuilder CreateGroup(IEndpointRouteBuilder endpoints, bool isOpen = false)
     {
         // Event streams stay open, and an output cache would give one key's responses to other callers.
         var group = endpoints
@@ -117,7 +124,7 @@ internal sealed class AppRoutes(AppSettings settings, IsolatedWebApp web)
             .CacheOutput(policy => policy.NoCache());
         group.DisableRequestTimeout();
 
-        if (_hasAuthentication)
+        if (_users.HasAuthentication || isOpen)
             ((IEndpointConventionBuilder)group).Finally(SkipFallbackPolicy);
         return group;
     }
@@ -125,30 +132,25 @@ internal sealed class AppRoutes(AppSettings settings, IsolatedWebApp web)
     // The application's fallback policy does not know our keys. A policy that it requires explicitly still applies.
     private static void SkipFallbackPolicy(EndpointBuilder endpoint)
     {
-        if (
-            !endpoint.Metadata.Any(item =>
-                item is IAuthorizeData or AuthorizationPolicy or IAuthorizationRequirementData
-            )
-        )
+        if (!AppUsers.HasExplicitPolicy(endpoint.Metadata))
             endpoint.Metadata.Add(new AllowAnonymousAttribute());
     }
 
-    private void Forward(RouteGroupBuilder group, string? prefix, string root) =>
-        group.Map($"{prefix}{root}/{{**{Rest}}}", context => ForwardAsync(context, root));
+    private IEndpointConventionBuilder Forward(
+        RouteGroupBuilder group,
+        string? prefix,
+        string root
+    ) => group.Map($"{prefix}{root}/{{**{Rest}}}", context => ForwardAsync(context, root));
 
-    private Task ForwardAsync(HttpContext context, string root)
+    private async Task ForwardAsync(HttpContext context, string root)
     {
-        // A reverse proxy on this machine makes remote requests look local.
-        if (
-            !_hasAuthentication
-            && Array.Find(ProxyHeaders, context.Request.Headers.ContainsKey) is { } header
-        )
-            return Results
-                .Text(
-                    $"No API keys are configured, so requests through a proxy are denied. This request has the header {header}. Set OrleansMl:Security:ApiKeys.",
-                    statusCode: StatusCodes.Status403Forbidden
-                )
+        if (root != Health && _users.FindDenial(context) is { } denial)
+        {
+            await Results
+                .Text(denial, statusCode: StatusCodes.Status403Forbidden)
                 .ExecuteAsync(context);
+            return;
+        }
 
         // Measured from the end, because the application may have mapped the prefix inside a route group.
         var path = context.Request.Path.Value!;
@@ -157,14 +159,24 @@ internal sealed class AppRoutes(AppSettings settings, IsolatedWebApp web)
             path.AsSpan(0, path.Length - rest.Length).TrimEnd('/').Length - root.Length;
         var inner = new PathString(path[baseLength..]);
 
-        // The application may protect the console more strictly than the API.
         if (
             root.Length == 0
-            && HasConsole
-            && inner.StartsWithSegments(ConsoleEndpoints.Root, StringComparison.OrdinalIgnoreCase)
+            && _mappedApart.Exists(part =>
+                inner.StartsWithSegments(part, StringComparison.OrdinalIgnoreCase)
+            )
         )
-            return Results.NotFound().ExecuteAsync(context);
+        {
+            await Results.NotFound().ExecuteAsync(context);
+            return;
+        }
 
-        return web.InvokeAsync(context, new PathString(path[..baseLength]), inner);
+        if (root == ConsoleEndpoints.Root && await _users.NeedsSignInAsync(context))
+        {
+            await context.ChallengeAsync();
+            return;
+        }
+
+        context.Features.Set(_users.Identify(context));
+        await web.InvokeAsync(context, new PathString(path[..baseLength]), inner);
     }
 }

@@ -1,6 +1,7 @@
 using Orleans.Metadata;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 using Orleans.Serialization;
+using OrleansMl.Client.Typed;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
@@ -9,6 +10,7 @@ using OrleansMl.Grains.Security;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Security;
+using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Training;
 
 namespace OrleansMl.Hosting.Applications;
@@ -16,6 +18,13 @@ namespace OrleansMl.Hosting.Applications;
 /// <summary>Registers OrleansMl in an application's container, without changing the application's own services.</summary>
 internal static class AppServices
 {
+    private static readonly string[] GrainServices =
+    [
+        "Membership.LinkService",
+        "Membership.RelayService",
+        "Serving.Residency.ServingSiloService",
+    ];
+
     public static void Add(ISiloBuilder silo, AppSettings settings)
     {
         var (services, configuration) = (silo.Services, settings.Configuration);
@@ -40,6 +49,13 @@ internal static class AppServices
         AddMetadata(silo);
         services.AddSiloServices(configuration, settings.DataPath);
 
+        services.AddSingleton(provider => new OrleansMlContext(
+            new InProcessCalls(
+                provider.GetRequiredService<IGrainFactory>(),
+                new(provider.GetRequiredService<InClusterPredictions>)
+            ),
+            provider.GetRequiredService<ILoggerFactory>()
+        ));
         services.AddSingleton<AppRoutes>();
         services.AddSingleton(provider => new IsolatedWebApp(services, provider));
         services.AddHostedService(provider => provider.GetRequiredService<IsolatedWebApp>());
@@ -54,6 +70,7 @@ internal static class AppServices
         services.AddSerializer(serializer =>
             serializer
                 .AddAssembly(typeof(ITrainingPoolGrain).Assembly)
+                .AddAssembly(typeof(OrleansMlContext).Assembly)
                 .AddAssembly(typeof(GrainStorageNames).Assembly)
                 .AddAssembly(typeof(GrainTypeNames).Assembly)
                 .AddAssembly(typeof(GrainsSiloBuilderExtensions).Assembly)
@@ -62,6 +79,16 @@ internal static class AppServices
         services.Insert(0, ServiceDescriptor.Singleton<IGrainTypeProvider, PrefixedGrainTypes>());
         silo.AddDatabaseState(configuration);
         silo.AddOrleansMlGrains();
+
+        // Orleans logs every change of a grain service's ring range under the service's name, and ours use no range.
+        services.Configure<LoggerFilterOptions>(logging =>
+        {
+            foreach (var service in GrainServices)
+                logging.AddFilter(
+                    $"{nameof(OrleansMl)}.{nameof(Grains)}.{service}",
+                    LogLevel.Warning
+                );
+        });
 
         // AppGrainCalls applies the guard to our grains only.
         services.Configure<ClusterTokenOptions>(options =>

@@ -1,3 +1,4 @@
+using System.Security.Claims;
 using System.Security.Cryptography;
 using System.Text;
 using OrleansMl.Hosting.Operations;
@@ -48,6 +49,12 @@ internal sealed record AppSettings(
 
     public string DataPath => Configuration.Silo.DataDirectory;
 
+    /// <inheritdoc cref="OrleansMlOptions.MapUser"/>
+    public Func<ClaimsPrincipal, OrleansMlUser?>? MapUser { get; private init; }
+
+    /// <inheritdoc cref="OrleansMlOptions.SharesProcess"/>
+    public bool SharesProcess { get; private init; }
+
     /// <exception cref="ConfigurationException">A setting is invalid.</exception>
     public static AppSettings Read(OrleansMlOptions options, IConfiguration application)
     {
@@ -71,11 +78,20 @@ internal sealed record AppSettings(
             SelectClients(options, values);
             locked = AddDefaults(values);
             var root = new ConfigurationBuilder().AddInMemoryCollection(values).Build();
-            return new(
-                SiloConfiguration.Read(root, pod: null, file: null, options.Clients),
-                publicUrl,
-                locked
+            var configuration = SiloConfiguration.Read(
+                root,
+                pod: null,
+                file: null,
+                options.Clients
             );
+            if (options.MapUser is not null)
+                configuration.Security.AcceptHostUsers();
+
+            return new(configuration, publicUrl, locked)
+            {
+                MapUser = options.MapUser,
+                SharesProcess = options.SharesProcess,
+            };
         }
         catch (ConfigurationException error)
         {
@@ -154,6 +170,8 @@ internal sealed record AppSettings(
     {
         // Scripts would run next to the application's secrets.
         values.TryAdd("Code:Enabled", "false");
+        // A silo that is declared dead ends the application's process, after serving duplicates of its grains.
+        values.TryAdd("Membership:RemoveSilo", "false");
         // A .NET host allows 30 seconds for its whole shutdown by default.
         values.TryAdd("Workers:HandOverTimeoutSeconds", "15");
 

@@ -28,6 +28,10 @@ internal sealed class PrefixedGrainTypes(IServiceProvider services) : IGrainType
         GrainTypeNames.HasPrefix(call.TargetId.Type)
         || (
             call.TargetId.IsSystemTarget()
-            && call.Request.GetInterfaceType().Assembly == typeof(GrainTypeNames).Assembly
+            && call.Request.GetInterfaceType().Assembly is var assembly
+            && (
+                assembly == typeof(GrainTypeNames).Assembly
+                || assembly == typeof(GrainsSiloBuilderExtensions).Assembly
+            )
         );
 }

@@ -43,6 +43,9 @@ internal static class DatabaseProviders
     {
         if (configuration.SharesDatabase)
         {
+            silo.Services.AddSingleton(
+                new ClusterLinks { IsSuspendable = !configuration.Membership.RemoveSilo }
+            );
             silo.AddLinkMonitoring(
                 TimeSpan.FromSeconds(configuration.Membership.LinkTimeoutSeconds)
             );
@@ -104,7 +107,14 @@ internal static class DatabaseProviders
             }
         );
         var table = (IReminderTable)ActivatorUtilities.CreateInstance(services, tableType, options);
-        return new GroupedReminderTable(table, database, GetServiceId(services));
+        return new GroupedReminderTable(
+            table,
+            database,
+            GetServiceId(services),
+            services.GetService<ClusterLinks>() is { IsSuspendable: true }
+                ? services.GetRequiredService<Lazy<SiloRelay>>()
+                : null
+        );
     }
 
     private static string GetServiceId(IServiceProvider services) =>

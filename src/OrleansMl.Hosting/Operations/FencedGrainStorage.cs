@@ -1,4 +1,5 @@
 using Orleans.Storage;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Membership;
 using OrleansMl.Storage.Operations;
 
@@ -12,6 +13,7 @@ internal sealed class FencedGrainStorage(
     IVersionedGrainStorage storage,
     Lazy<DeadSiloFencing> fencing,
     Lazy<DuplicateActivations> duplicates,
+    ClusterLinks links,
     IGrainContextAccessor contexts
 ) : IGrainStorage
 {
@@ -56,12 +58,14 @@ internal sealed class FencedGrainStorage(
     )
     {
         if (contexts.GrainContext is not { } grain || grain.GrainId != grainId)
-            return access();
+            return links.UnlessSuspendedAsync(access);
 
         var claim = new StateClaim(
             () => grainState.ETag,
             token => storage.ReadETagAsync<T>(stateName, grainId, token)
         );
-        return duplicates.Value.Track(grain, stateName, claim).AccessAsync(access);
+        return duplicates
+            .Value.Track(grain, stateName, claim)
+            .AccessAsync(() => links.UnlessSuspendedAsync(access));
     }
 }

@@ -54,6 +54,12 @@ internal sealed class MembershipOptions : ICheckedOptions
     public double LinkTimeoutSeconds { get; set; } = 10;
 
     /// <summary>
+    /// Whether the cluster declares this silo dead after <c>LinkTimeoutSeconds</c>, which ends its process. If false, the silo gives up
+    /// only OrleansMl's grains and tasks until its links work again. Default true, and false in your own silo.
+    /// </summary>
+    public bool RemoveSilo { get; set; } = true;
+
+    /// <summary>
     /// Timeout in seconds for calls between silos. Default 20, which is longer than a failover takes but still a tolerable wait for users.
     /// </summary>
     [Range(1, 600)]

@@ -37,6 +37,19 @@ internal static partial class NativeEnvironment
             _ = SetMask(OthersBits);
     }
 
+    /// <summary>Ends the process without running the destructors of native libraries, whose threads are still running.</summary>
+    public static void ExitAtOnce(int code)
+    {
+        if (OperatingSystem.IsWindows())
+            Environment.Exit(code);
+        else
+            Exit(code);
+    }
+
+    [UnsupportedOSPlatform("windows")]
+    [LibraryImport("libc", EntryPoint = "_exit")]
+    private static partial void Exit(int code);
+
     // Octal 077.
     private const uint OthersBits = 63;
 

@@ -14,7 +14,12 @@ internal static class SecurityServiceCollectionExtensions
     {
         services
             .AddOptions<SecurityOptions>()
-            .Configure(options => configuration.Fill(SecurityOptions.Section, options));
+            .Configure(options =>
+            {
+                configuration.Fill(SecurityOptions.Section, options);
+                if (configuration.Security.IsConfigured() && !options.IsConfigured())
+                    options.AcceptHostUsers();
+            });
         services.AddSingleton(Options.Create(configuration.Audit));
         services.AddHostedService<AuditRetention>();
     }

@@ -1,6 +1,8 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Services.Work;
@@ -11,11 +13,42 @@ namespace OrleansMl.Services.Datasets;
 /// Keeps the chunks of a dataset's uploads in the artifact store, so that no silo holds an upload's state. Each chunk starts with a header
 /// that names its dataset; without it, a caller could import any artifact whose hash it knows.
 /// </summary>
-public sealed class UploadedChunks(string dataset, IArtifactStore store, TimeProvider time)
+public sealed class UploadedChunks(
+    string dataset,
+    IArtifactStore store,
+    TimeProvider time,
+    string kind = "dataset"
+)
 {
     private const int ConcurrentChecks = 16;
+    private const int MaxFileNameLength = 255;
 
-    private readonly byte[] _header = Encoding.UTF8.GetBytes($"oml-chunk {dataset}\n");
+    private readonly byte[] _header = Encoding.UTF8.GetBytes(
+        kind == "dataset" ? $"oml-chunk {dataset}\n" : $"oml-chunk {kind}/{dataset}\n"
+    );
+
+    /// <exception cref="InvalidInputException">There is no file, or a file is empty or has an invalid name.</exception>
+    public static void Check([NotNull] IReadOnlyList<UploadedFile>? files)
+    {
+        if (files is not { Count: > 0 })
+            throw new InvalidInputException("files: expected at least one file, got none.");
+
+        foreach (var file in files)
+        {
+            if (
+                file?.Name is not { Length: > 0 and <= MaxFileNameLength }
+                || file.Name.AsSpan().ContainsAny('/', '\\')
+            )
+                throw new InvalidInputException(
+                    $"files: expected a name of 1 to {MaxFileNameLength} characters without a folder, got '{file?.Name}'."
+                );
+            if (file.Chunks is not { Count: > 0 })
+                throw new InvalidInputException($"{file.Name}: the file is empty.");
+        }
+    }
+
+    /// <summary>Opens the file that consists of these chunks.</summary>
+    public Stream Open(IReadOnlyList<ArtifactId> chunks) => new JoinedStream(chunks, ReadAsync);
 
     /// <summary>Stores a chunk and returns its ID.</summary>
     public async Task<ArtifactId> PutAsync(
@@ -23,6 +56,11 @@ public sealed class UploadedChunks(string dataset, IArtifactStore store, TimePro
         CancellationToken cancellationToken
     )
     {
+        if (chunk.Length is 0 or > IDatasetImportGrain.MaxChunkBytes)
+            throw new InvalidInputException(
+                $"chunk: expected 1 to {IDatasetImportGrain.MaxChunkBytes} bytes, got {chunk.Length}. Split larger files into several chunks."
+            );
+
         ArtifactWriteScope.Suppress();
         using var content = new MemoryStream([.. _header, .. chunk.Span], writable: false);
         return (await store.PutAsync(content, cancellationToken)).Id;
@@ -42,7 +80,7 @@ public sealed class UploadedChunks(string dataset, IArtifactStore store, TimePro
             {
                 if (!await HasHeaderAsync(chunk, cancel))
                     throw new InvalidInputException(
-                        $"Chunk '{chunk}' was not uploaded for dataset '{dataset}', or is no longer stored. Upload the file again."
+                        $"Chunk '{chunk}' was not uploaded for {kind} '{dataset}', or is no longer stored. Upload the file again."
                     );
             }
         );
@@ -62,7 +100,7 @@ public sealed class UploadedChunks(string dataset, IArtifactStore store, TimePro
                 continue;
             }
 
-            await using var content = new JoinedStream(chunks, ReadAsync);
+            await using var content = Open(chunks);
             var stored = await store.PutAsync(content, cancellationToken);
             joined.Add(file with { Artifact = stored.Id, Chunks = null });
         }

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -10,7 +11,7 @@ namespace OrleansMl.Services.Deletion;
 internal sealed partial class DeletionSweeper(
     IDeletions deletions,
     IDiskReserve reserve,
-    IClusterMembershipService membership,
+    [FromKeyedServices(ParticipatingSilos.Key)] IClusterMembershipService membership,
     ILocalSiloDetails silo,
     IOptions<DeletionOptions> options,
     TimeProvider time,

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Artifacts;
@@ -10,7 +11,7 @@ namespace OrleansMl.Services.Erasure;
 internal sealed class StorageCleanup(
     IStorageMaintenance storage,
     IGrainFactory grains,
-    IClusterMembershipService membership,
+    [FromKeyedServices(ParticipatingSilos.Key)] IClusterMembershipService membership,
     ISiloMetadataCache metadata,
     TimeProvider time
 )

@@ -1,9 +1,11 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OrleansMl.Contracts.History;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.History;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.History;
 
@@ -12,7 +14,7 @@ internal sealed class ProjectUsageSource(
     IProjects projects,
     IComputeUsage compute,
     IStorageUsage storage,
-    IClusterMembershipService membership,
+    [FromKeyedServices(ParticipatingSilos.Key)] IClusterMembershipService membership,
     ILocalSiloDetails here,
     IHostApplicationLifetime lifetime,
     TimeProvider time

@@ -12,6 +12,7 @@ internal sealed partial class LinkMonitor(
     ILinkPeers peers,
     ISiloFence fence,
     ClusterLinks links,
+    OwnActivations activations,
     TimeSpan timeout,
     TimeProvider time,
     ILogger<LinkMonitor> logger
@@ -20,7 +21,7 @@ internal sealed partial class LinkMonitor(
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
-    private readonly LinkTracker _tracker = new(peers.Self, timeout, time);
+    private readonly LinkTracker _tracker = new(peers.Self, timeout, time, links.IsSuspendable);
     private readonly Channel<byte> _probeRequests = Channel.CreateBounded<byte>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite }
     );
@@ -98,6 +99,8 @@ internal sealed partial class LinkMonitor(
             Update(() => _tracker.RecordDatabase(sentAt, isFenced), stop);
             if (isFenced is true && _refresh.IsCompleted)
                 _refresh = TryAsync(() => peers.RefreshAsync(stop));
+            if (isFenced is not null && links.IsSuspendable)
+                await TryAsync(() => ChangeSuspensionAsync(isFenced.Value, stop));
 
             // Each tick requests a probe, and so does each call that waits for a confirmation.
             if (isFenced is not false)
@@ -106,16 +109,43 @@ internal sealed partial class LinkMonitor(
         }
     }
 
+    private async Task ChangeSuspensionAsync(bool isFenced, CancellationToken stop)
+    {
+        bool isSuspended,
+            mayResume;
+        lock (_lock)
+            (isSuspended, mayResume) = (_tracker.Suspensions.IsSuspended, _tracker.MayResume);
+
+        if (isFenced && !isSuspended)
+        {
+            // The witness may not have finished, and successors must find no write in progress.
+            await fence.DrainAsync(stop);
+            Update(() => _tracker.Suspensions.Add(peers.Self, _tracker.Suspensions.Epoch), stop);
+        }
+        else if (mayResume && isFenced && activations.AreGone)
+        {
+            await fence.ResumeAsync(stop);
+        }
+        else if (mayResume && !isFenced)
+        {
+            Update(_tracker.Suspensions.Resume, stop);
+            LogResumed();
+        }
+    }
+
     private async Task ProbePeersAsync(CancellationToken stop)
     {
         var members = peers.Members;
         SiloAddress[] targets;
         LinkFault? eviction;
+        var epoch = 0;
         lock (_lock)
         {
             Update(() => _tracker.SetMembers(members), stop);
             (targets, eviction) = ([.. _tracker.Peers], _tracker.Eviction);
-            if (eviction is not null)
+            if (eviction is not null && (epoch = _tracker.EpochOf(eviction.Silo)) > 0)
+                LogSuspending(_tracker.Describe(eviction).Description, eviction.Silo);
+            else if (eviction is not null)
                 LogEvicting(_tracker.Describe(eviction).Description, eviction.Silo);
         }
 
@@ -123,7 +153,21 @@ internal sealed partial class LinkMonitor(
         foreach (var silo in targets)
             _ = ProbePeerAsync(silo, stop);
         if (eviction is not null)
-            await TryAsync(() => peers.EvictAsync(eviction.Silo).WaitAsync(Period, time, stop));
+            await TryAsync(() =>
+                EvictAsync(eviction.Silo, epoch, stop).WaitAsync(Period, time, stop)
+            );
+    }
+
+    private async Task EvictAsync(SiloAddress silo, int epoch, CancellationToken stop)
+    {
+        if (epoch == 0)
+        {
+            await peers.EvictAsync(silo);
+            return;
+        }
+
+        await fence.SuspendAsync(silo.ToParsableString(), stop);
+        Update(() => _tracker.Suspensions.Add(silo, epoch), stop);
     }
 
     private async Task ProbePeerAsync(SiloAddress silo, CancellationToken stop)
@@ -180,6 +224,12 @@ internal sealed partial class LinkMonitor(
 
     [LoggerMessage(LogLevel.Warning, "{Reason} Removing {Silo} from the cluster")]
     private partial void LogEvicting(string reason, SiloAddress silo);
+
+    [LoggerMessage(LogLevel.Warning, "{Reason} Suspending OrleansMl on {Silo}")]
+    private partial void LogSuspending(string reason, SiloAddress silo);
+
+    [LoggerMessage(LogLevel.Information, "The links work again, so OrleansMl resumes on this silo")]
+    private partial void LogResumed();
 
     [LoggerMessage(LogLevel.Debug, "Silo {Silo} did not respond to a probe: {Error}")]
     private partial void LogProbeFailed(SiloAddress silo, string error);

@@ -21,4 +21,12 @@ internal sealed record LinkReport
     [Id(3)]
     public IReadOnlyDictionary<SiloAddress, TimeSpan> Unreachable { get; init; } =
         new Dictionary<SiloAddress, TimeSpan>();
+
+    /// <summary>One more than the number of times that the silo has resumed. Zero if it must be declared dead instead of suspended.</summary>
+    [Id(4)]
+    public int Epoch { get; init; }
+
+    /// <summary>The silos that this silo knows at first hand to be suspended, possibly itself, each with its epoch.</summary>
+    [Id(5)]
+    public IReadOnlyDictionary<SiloAddress, int>? Suspended { get; init; }
 }

@@ -5,7 +5,13 @@ namespace OrleansMl.Services.Membership;
 
 /// <summary>Turns probe outcomes into this silo's report and status. It does no I/O, and is not thread-safe.</summary>
 /// <param name="timeout">How long a silo may stay half-connected.</param>
-internal sealed class LinkTracker(SiloAddress self, TimeSpan timeout, TimeProvider time)
+/// <param name="isSuspendable">Whether witnesses should suspend this silo instead of declaring it dead.</param>
+internal sealed class LinkTracker(
+    SiloAddress self,
+    TimeSpan timeout,
+    TimeProvider time,
+    bool isSuspendable = false
+)
 {
     // An evicted silo that never returns must not keep the alert active forever.
     private static readonly TimeSpan EvictionMemory = TimeSpan.FromHours(1);
@@ -22,9 +28,22 @@ internal sealed class LinkTracker(SiloAddress self, TimeSpan timeout, TimeProvid
     private long _lastConfirmedAt = time.GetTimestamp();
     private long? _databaseBrokenAt;
     private bool _isRemoved;
+    private bool _isFenced;
     private string? _cutOff;
 
     public IEnumerable<SiloAddress> Peers => _peers.Keys;
+
+    public Suspensions Suspensions { get; } = new(self, isSuspendable);
+
+    /// <summary>Whether this silo is suspended, although all of its links have been working for a while.</summary>
+    public bool MayResume =>
+        Suspensions.IsSuspended
+        && !_isRemoved
+        && _database.Up >= LinkView.BrokenAfter
+        && _peers.Values.All(peer =>
+            peer.Link.Up >= LinkView.BrokenAfter
+            && peer.Report?.Unreachable.ContainsKey(self) is false
+        );
 
     /// <summary>When the last database probe that found this silo unfenced was sent.</summary>
     public long? DatabaseConfirmedAt => _database.ConfirmedAt;
@@ -47,7 +66,12 @@ internal sealed class LinkTracker(SiloAddress self, TimeSpan timeout, TimeProvid
             Unreachable = _peers
                 .Where(peer => peer.Value.Link.Down > TimeSpan.Zero)
                 .ToDictionary(peer => peer.Key, peer => peer.Value.Link.Down),
+            Epoch = Suspensions.Epoch,
+            Suspended = Suspensions.Known,
         };
+
+    /// <summary>Returns the epoch in which a peer can be suspended, or zero if it must be declared dead.</summary>
+    public int EpochOf(SiloAddress silo) => _peers.GetValueOrDefault(silo)?.Report?.Epoch ?? 0;
 
     public void SetMembers(IReadOnlyDictionary<SiloAddress, string> members)
     {
@@ -74,7 +98,8 @@ internal sealed class LinkTracker(SiloAddress self, TimeSpan timeout, TimeProvid
     /// <summary>Records a database probe's outcome, which is null if there was no response.</summary>
     public void RecordDatabase(long sentAt, bool? isFenced)
     {
-        _isRemoved |= isFenced is true;
+        _isRemoved |= isFenced is true && !isSuspendable;
+        _isFenced = isFenced ?? _isFenced;
         _database.Record(sentAt, isFenced is not null);
     }
 
@@ -98,12 +123,14 @@ internal sealed class LinkTracker(SiloAddress self, TimeSpan timeout, TimeProvid
         var reports = _peers
             .Where(peer => peer.Value.Link.IsCurrent)
             .ToDictionary(peer => peer.Key, peer => peer.Value.Report!);
+        var suspended = Suspensions.Update(reports);
+        var isExcluded = _isRemoved || _isFenced || Suspensions.IsSuspended;
         reports[self] = own;
         var view = new LinkView(self, [.. _names.Keys], reports);
 
         _halfConnected = [.. view.FindHalfConnected()];
         _cutOff = ExplainCutOff(view, own);
-        Eviction = _isRemoved ? null : view.FindEviction(timeout, _evictions.Count);
+        Eviction = isExcluded ? null : view.FindEviction(timeout, _evictions.Count, suspended);
         PeersConfirmedAt =
             _cutOff is null && _peers.Values.All(peer => peer.Link.ConfirmedAt is not null)
                 ? _peers.Values.Select(peer => peer.Link.ConfirmedAt).Append(_membersReadAt).Min()
@@ -118,16 +145,21 @@ internal sealed class LinkTracker(SiloAddress self, TimeSpan timeout, TimeProvid
         if (own.DatabaseDown >= LinkView.BrokenAfter)
             _databaseBrokenAt = time.GetTimestamp();
 
-        List<BrokenLink> broken = [.. view.Broken.Select(fault => Describe(fault))];
+        // No request of another silo waits for a suspended silo's database.
+        var blocking = view.Broken.Where(fault =>
+            fault.Peer is not null || fault.Silo.Equals(self) || !suspended.Contains(fault.Silo)
+        );
         return new LinkStatus
         {
-            Broken = broken,
-            Outage = ExplainOutage(broken),
+            Broken = [.. view.Broken.Select(fault => Describe(fault))],
+            Outage = ExplainOutage([.. blocking.Select(fault => Describe(fault))]),
+            Suspended = suspended,
+            IsSuspended = Suspensions.IsSuspended,
             Evictions = [.. _evictions.Values.Select(eviction => eviction.Link)],
             CutOff = _cutOff,
             LacksDatabase = lacksDatabase,
             Unconfirmed =
-                _isRemoved ? TimeSpan.MaxValue
+                isExcluded ? TimeSpan.MaxValue
                 : _cutOff is not null || (lacksDatabase && !IsRecent(PeersConfirmedAt))
                     ? time.GetElapsedTime(_lastConfirmedAt)
                 : TimeSpan.Zero,
@@ -165,6 +197,8 @@ internal sealed class LinkTracker(SiloAddress self, TimeSpan timeout, TimeProvid
     {
         if (_isRemoved)
             return $"Silo {_names[self]} was removed from the cluster.";
+        if (_isFenced || Suspensions.IsSuspended)
+            return $"OrleansMl is suspended on silo {_names[self]} until that silo reaches the database and all other silos.";
         if (_halfConnected.Find(fault => fault.Silo.Equals(self)) is { } fault)
             return $"{Describe(fault).Description} Other silos can.";
         if (view.IsInMinority)

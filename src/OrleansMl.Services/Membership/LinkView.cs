@@ -58,10 +58,15 @@ internal sealed class LinkView(
         }
     }
 
-    /// <summary>Returns the silo that this silo should declare dead now, or null. Only a silo that reaches everything involved decides.</summary>
+    /// <summary>Returns the silo that this silo should suspend or declare dead now, or null. Only a silo that reaches everything involved decides.</summary>
     /// <param name="timeout">How long a silo may stay half-connected.</param>
     /// <param name="evicted">The number of recently evicted silos that have not returned.</param>
-    public LinkFault? FindEviction(TimeSpan timeout, int evicted)
+    /// <param name="suspended">The silos that need no eviction.</param>
+    public LinkFault? FindEviction(
+        TimeSpan timeout,
+        int evicted,
+        IReadOnlyList<SiloAddress> suspended
+    )
     {
         if (Own.DatabaseUp < BrokenAfter)
             return null;
@@ -79,6 +84,7 @@ internal sealed class LinkView(
             timeout *= MajorityFactor;
 
         return candidates
+            .Where(fault => !suspended.Contains(fault.Silo))
             .Where(fault => fault.Duration >= timeout && IsWitnessOf(fault)(Own))
             .MaxBy(fault => fault.Duration);
     }

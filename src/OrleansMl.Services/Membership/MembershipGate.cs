@@ -13,6 +13,7 @@ internal sealed class MembershipGate(
     Lazy<LinkMonitor> monitor,
     Lazy<DeadSiloFencing> fencing,
     Lazy<DuplicateActivations> duplicates,
+    OwnActivations activations,
     System.Reflection.Assembly grains
 ) : IIncomingGrainCallFilter
 {
@@ -25,6 +26,11 @@ internal sealed class MembershipGate(
         if (context.TargetId.IsSystemTarget() || !IsGuarded(context.TargetContext.GrainInstance))
             return context.Invoke();
 
+        return activations.InvokeAsync(context.TargetContext, () => InvokeIfMemberAsync(context));
+    }
+
+    private Task InvokeIfMemberAsync(IIncomingGrainCallContext context)
+    {
         // Orleans schedules a timer's next tick from within the current one, so a rejected tick would stop the timer
         // permanently. A tick acknowledges nothing, and the database rejects its writes if the silo was replaced.
         if (context.Request.GetInterfaceType().FullName == TimerInterface)

@@ -11,9 +11,16 @@ internal readonly struct InvariantCultureScope(CultureInfo previous) : IDisposab
     public static InvariantCultureScope Enter()
     {
         var scope = new InvariantCultureScope(CultureInfo.CurrentCulture);
-        CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
+        Switch(CultureInfo.InvariantCulture);
         return scope;
     }
 
-    public void Dispose() => CultureInfo.CurrentCulture = previous;
+    public void Dispose() => Switch(previous);
+
+    // Each assignment copies the execution context.
+    private static void Switch(CultureInfo culture)
+    {
+        if (!ReferenceEquals(CultureInfo.CurrentCulture, culture))
+            CultureInfo.CurrentCulture = culture;
+    }
 }

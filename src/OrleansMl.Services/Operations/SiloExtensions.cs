@@ -1,10 +1,11 @@
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 
 namespace OrleansMl.Services.Operations;
 
 /// <summary>Finds the task types and strategies that active silos announce in their metadata.</summary>
 public sealed class SiloExtensions(
-    IClusterMembershipService membership,
+    [FromKeyedServices(ParticipatingSilos.Key)] IClusterMembershipService membership,
     ISiloMetadataCache metadata
 )
 {

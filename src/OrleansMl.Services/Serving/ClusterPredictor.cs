@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Services.Operations;
@@ -17,15 +18,20 @@ internal sealed class ClusterPredictor(
     ILocalPredictor local,
     ServingSilos silos,
     ServingGpus gpus,
-    ModelRoutes routes
+    ModelRoutes routes,
+    ClusterLinks? links = null
 ) : IVersionPredictor
 {
+    // A suspended silo cannot load models.
+    private bool ServesHere =>
+        local.Available && (links?.Status.IsSuspended is not true || silos.Up().Count == 0);
+
     public ValueTask<InferenceResponse> PredictAsync(
         ModelVersionId version,
         InferenceRequest request,
         CancellationToken cancellationToken
     ) =>
-        local.Available && !silos.HaveGpus
+        ServesHere && !silos.HaveGpus
             ? local.PredictAsync(version, request, cancellationToken)
             : RouteAsync(version, request, cancellationToken);
 
@@ -98,7 +104,7 @@ internal sealed class ClusterPredictor(
             if (silos.ChooseWithGpu(version, requested, but) is { } silo)
                 return silo;
         }
-        return local.Available ? null : silos.Choose(version, but);
+        return ServesHere ? null : silos.Choose(version, but);
     }
 
     private Task<InferenceResponse> ForwardAsync(

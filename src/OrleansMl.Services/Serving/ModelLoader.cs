@@ -221,7 +221,7 @@ internal sealed partial class ModelLoader(
         using var deadline = new CancellationTokenSource(limit, time);
         try
         {
-            return await files.AcquireAsync(artifact, deadline.Token);
+            return await files.AcquireVerifiedAsync(artifact, deadline.Token);
         }
         catch (ArtifactNotFoundException e)
         {
@@ -232,6 +232,16 @@ internal sealed partial class ModelLoader(
             {
                 // A silo that restarts comes back with its files within seconds.
                 RetryAfter = e.MayBeOnAbsentSilo ? null : MissingFileRetryAfter,
+            };
+        }
+        catch (ArtifactCorruptException e)
+        {
+            throw new UnavailableException(
+                $"The file of model version {record.Id} is damaged. {e.Message}",
+                e
+            )
+            {
+                RetryAfter = MissingFileRetryAfter,
             };
         }
         catch (OperationCanceledException e) when (deadline.IsCancellationRequested)

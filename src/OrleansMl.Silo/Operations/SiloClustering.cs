@@ -69,6 +69,7 @@ internal static class SiloClustering
             )
         );
         silo.AddActivityPropagation();
+        silo.Services.AddSingleton<IFatalErrorHandler, FatalExit>();
         if (options.Dashboard)
             silo.AddDashboard();
     }

@@ -188,6 +188,9 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
         }
     }
 
+    /// <summary>Makes the next lease check the file's hash again.</summary>
+    public void Suspect(ArtifactId id) => _leases.Suspect(id);
+
     /// <summary>Returns whether a reader holds a lease on a file.</summary>
     public bool IsHeld(ArtifactId id) => _leases.IsHeld(id);
 

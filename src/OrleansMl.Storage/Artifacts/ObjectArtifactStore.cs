@@ -13,7 +13,20 @@ internal abstract class ObjectArtifactStore(string prefix, LocalArtifactStore st
         IArtifactExpiry,
         IStagedArtifactStore
 {
+    private static readonly TimeSpan FailureMemory = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(8);
+
+    // The store is reached over a real network, also where a silo's clock is simulated.
+    private static readonly TimeProvider Clock = TimeProvider.System;
+
     private readonly ArtifactLocks _turns = new();
+    private volatile Failure? _failure;
+
+    /// <inheritdoc cref="IArtifactStoreHealth.Problem"/>
+    public string? Problem =>
+        _failure is { } failure && Clock.GetElapsedTime(failure.At) < FailureMemory
+            ? failure.Message
+            : null;
 
     /// <summary>The bucket or container, for messages.</summary>
     protected abstract string Place { get; }
@@ -40,6 +53,7 @@ internal abstract class ObjectArtifactStore(string prefix, LocalArtifactStore st
             },
             cancellationToken
         );
+        _failure = null;
         return await FindAsync(staged.Id, cancellationToken)
             ?? throw new IOException(
                 $"Artifact {staged.Id} was not found in {Place} right after it was uploaded. Check that no other process deletes objects from it."
@@ -181,7 +195,9 @@ internal abstract class ObjectArtifactStore(string prefix, LocalArtifactStore st
     {
         try
         {
-            return await operation();
+            var running = operation();
+            await RequireResponsiveAsync(running, cancellationToken);
+            return await running;
         }
         catch (Exception error) when (IsFailure(error, cancellationToken))
         {
@@ -189,6 +205,41 @@ internal abstract class ObjectArtifactStore(string prefix, LocalArtifactStore st
         }
     }
 
-    private IOException Failed(string what, Exception error) =>
-        new($"Could not {what} in {Place}: {Explain(error)}", error);
+    // The libraries retry a silent store for minutes. A large upload takes that long too, so a small request decides.
+    private async Task RequireResponsiveAsync(Task running, CancellationToken cancellationToken)
+    {
+        while (!await EndsInTimeAsync(running))
+        {
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            var probe = FindObjectAsync($"{prefix}probe", stop.Token);
+            probe.Ignore();
+            var responds = await EndsInTimeAsync(Task.WhenAny(running, probe));
+            await stop.CancelAsync();
+            if (responds)
+                continue;
+
+            running.Ignore();
+            throw new TimeoutException(
+                $"The store did not respond for {2 * ProbeTimeout.TotalSeconds:0} s."
+            );
+        }
+
+        static async Task<bool> EndsInTimeAsync(Task task)
+        {
+            await task.WaitAsync(ProbeTimeout, Clock, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return task.IsCompleted;
+        }
+    }
+
+    private ArtifactStoreException Failed(string what, Exception error)
+    {
+        var failure = _failure = new Failure(
+            $"Could not {what} in {Place}: {Explain(error)}",
+            Clock.GetTimestamp()
+        );
+        return new(failure.Message, error);
+    }
+
+    private sealed record Failure(string Message, long At);
 }

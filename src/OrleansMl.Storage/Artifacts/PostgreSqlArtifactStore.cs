@@ -24,7 +24,7 @@ internal sealed class PostgreSqlArtifactStore(Database database, TimeProvider ti
     private readonly SemaphoreSlim _uploads = new(Math.Max(1, database.PoolSize / 2));
 
     public Task<ArtifactInfo> PutAsync(Stream content, CancellationToken cancellationToken) =>
-        DatabaseDeadline.RunAsync(token => QueueUploadAsync(content, token), cancellationToken);
+        database.LimitAsync(token => QueueUploadAsync(content, token), cancellationToken);
 
     public async Task<ArtifactInfo?> FindAsync(
         ArtifactId id,
@@ -195,8 +195,37 @@ internal sealed class PostgreSqlArtifactStore(Database database, TimeProvider ti
             ("now", time.GetUtcNow().UtcTicks)
         );
         if (kept[0].Upload != upload)
-            await DropChunksAsync(connection, upload, token);
+            await DropChunksAsync(
+                connection,
+                await RepairAsync(connection, id, kept[0].Upload, upload, token),
+                token
+            );
         return new ArtifactInfo(id, bytes, new DateTimeOffset(kept[0].Ticks, TimeSpan.Zero));
+    }
+
+    /// <summary>Replaces a stored copy if it differs from the new one. An intact copy stays, because it may have readers.</summary>
+    /// <returns>The upload that is no longer needed.</returns>
+    private static async Task<Guid> RepairAsync(
+        DbConnection connection,
+        ArtifactId id,
+        Guid stored,
+        Guid upload,
+        CancellationToken token
+    )
+    {
+        var replaced = await connection.RunAsync(
+            """
+            UPDATE oml_artifact SET upload = @upload, chunk_bytes = @chunk WHERE artifact = @id AND EXISTS (
+                SELECT 1 FROM oml_artifact_chunk fresh LEFT JOIN oml_artifact_chunk old ON old.upload = @stored AND old.ordinal = fresh.ordinal
+                WHERE fresh.upload = @upload AND old.data IS DISTINCT FROM fresh.data)
+            """,
+            token,
+            ("id", id.Hex),
+            ("stored", stored),
+            ("upload", upload),
+            ("chunk", ChunkBytes)
+        );
+        return replaced > 0 ? stored : upload;
     }
 
     private static Task<int> DropChunksAsync(

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Core.Connections;
 using OrleansMl.Core.Connections.Buckets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Entra;
 
 namespace OrleansMl.Storage.Buckets;
@@ -14,6 +15,6 @@ internal sealed class ConnectionBuckets(
 {
     public IBucket Open(ResolvedConnection connection) =>
         connection.Type is ConnectionType.AzureBlob
-            ? BlobBucket.Open(connection, identities, logger)
-            : new S3Buckets(time).Open(connection);
+            ? Integration.Azure.Use<IBucket>(() => BlobBucket.Open(connection, identities, logger))
+            : Integration.Aws.Use<IBucket>(() => new S3Buckets(time).Open(connection));
 }

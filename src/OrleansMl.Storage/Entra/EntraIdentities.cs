@@ -2,6 +2,7 @@ using Azure.Core;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Core.Connections;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Storage.Entra;
 
@@ -25,11 +26,26 @@ internal sealed class EntraIdentities(
     private EntraIdentity? _silo;
 
     /// <exception cref="AccessTokenException">The silo has no identity.</exception>
-    public EntraIdentity OfSilo()
-    {
-        if (_silo is not null)
-            return _silo;
+    public EntraIdentity OfSilo() => _silo ?? Integration.Azure.Use(CreateOfSilo);
 
+    /// <summary>Returns a connection's identity, which keeps its tokens until its settings or its secret change.</summary>
+    public EntraIdentity Of(ResolvedConnection connection) =>
+        Integration.Azure.Use(() => Find(connection));
+
+    /// <summary>Returns the silo's token for the cluster's PostgreSQL.</summary>
+    public Task<string> GetClusterTokenAsync(CancellationToken cancellationToken) =>
+        OfSilo().GetTokenAsync(silo.DatabaseScope ?? PostgreSqlAndMySqlScope, cancellationToken);
+
+    public Task<string> GetAsync(ResolvedConnection connection, CancellationToken cancellationToken)
+    {
+        var scope =
+            connection.Type is ConnectionType.SqlServer ? SqlServerScope : PostgreSqlAndMySqlScope;
+        return Of(connection)
+            .GetTokenAsync(connection.Options.Entra.DatabaseScope ?? scope, cancellationToken);
+    }
+
+    private EntraIdentity CreateOfSilo()
+    {
         var credential = hostCredential is null
             ? EntraCredentials.Create(silo, Environment.GetEnvironmentVariable(SecretVariable))
             : (TokenCredential)hostCredential();
@@ -37,8 +53,7 @@ internal sealed class EntraIdentities(
             return _silo ??= new EntraIdentity(credential, time, logger);
     }
 
-    /// <summary>Returns a connection's identity, which keeps its tokens until its settings or its secret change.</summary>
-    public EntraIdentity Of(ResolvedConnection connection)
+    private EntraIdentity Find(ResolvedConnection connection)
     {
         var (options, secret) = (connection.Options.Entra, connection.RevealSecret());
         if (options.Credential is EntraCredential.Silo)
@@ -60,18 +75,6 @@ internal sealed class EntraIdentities(
             _connections[connection.Name] = new Entry(options, secret, identity);
             return identity;
         }
-    }
-
-    /// <summary>Returns the silo's token for the cluster's PostgreSQL.</summary>
-    public Task<string> GetClusterTokenAsync(CancellationToken cancellationToken) =>
-        OfSilo().GetTokenAsync(silo.DatabaseScope ?? PostgreSqlAndMySqlScope, cancellationToken);
-
-    public Task<string> GetAsync(ResolvedConnection connection, CancellationToken cancellationToken)
-    {
-        var scope =
-            connection.Type is ConnectionType.SqlServer ? SqlServerScope : PostgreSqlAndMySqlScope;
-        return Of(connection)
-            .GetTokenAsync(connection.Options.Entra.DatabaseScope ?? scope, cancellationToken);
     }
 
     private sealed record Entry(EntraOptions Options, string? Secret, EntraIdentity Identity);

@@ -94,6 +94,12 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
         CancellationToken cancellationToken
     ) => Task.CompletedTask;
 
+    /// <summary>Checks that a connection does not lead to a replica or a read-only server.</summary>
+    public virtual Task<bool> AcceptsWritesAsync(
+        DbConnection connection,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(true);
+
     /// <summary>Opens a live connection. After a server restart, pooled connections are dead.</summary>
     public virtual async Task<DbConnection> OpenAsync(CancellationToken cancellationToken) =>
         await DataSource.OpenConnectionAsync(cancellationToken);
@@ -103,8 +109,14 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
         CancellationToken cancellationToken
     ) => await connection.BeginTransactionAsync(cancellationToken);
 
-    /// <summary>Called when work on a connection fails with a retryable error.</summary>
-    protected internal virtual void OnFailed(DbConnection connection, DbException error) { }
+    /// <summary>Called when opening or using a connection fails with a retryable error.</summary>
+    protected internal virtual void OnFailed(DbException error) { }
+
+    /// <inheritdoc cref="DatabaseDeadline.RunAsync"/>
+    public Task<T> LimitAsync<T>(
+        Func<CancellationToken, Task<T>> work,
+        CancellationToken cancellationToken
+    ) => DatabaseDeadline.RunAsync(retry.Links, work, cancellationToken);
 
     /// <summary>Runs idempotent work on a connection, with retries.</summary>
     public Task<T> ExecuteAsync<T>(
@@ -117,14 +129,14 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
             Location,
             async token =>
             {
-                await using var connection = await DataSource.OpenConnectionAsync(token);
                 try
                 {
+                    await using var connection = await DataSource.OpenConnectionAsync(token);
                     return await work(connection, token);
                 }
                 catch (DbException e) when (DatabaseRetry.IsTransient(e))
                 {
-                    OnFailed(connection, e);
+                    OnFailed(e);
                     throw;
                 }
             },
@@ -153,10 +165,8 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
         CancellationToken cancellationToken,
         params (string Name, object? Value)[] parameters
     ) =>
-        await DatabaseDeadline.RunAsync(
-            token => Grouped.TryRunAsync(sql, token, parameters),
-            cancellationToken
-        ) ?? await RunAsync(what, sql, cancellationToken, parameters);
+        await LimitAsync(token => Grouped.TryRunAsync(sql, token, parameters), cancellationToken)
+        ?? await RunAsync(what, sql, cancellationToken, parameters);
 
     /// <summary>Reads the rows of one SELECT.</summary>
     public Task<List<T>> QueryAsync<T>(
@@ -208,7 +218,7 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
         string what,
         Func<DbConnection, CancellationToken, Task<T>> work,
         CancellationToken cancellationToken
-    ) => DatabaseDeadline.RunAsync(token => RunOnceAsync(what, work, token), cancellationToken);
+    ) => LimitAsync(token => RunOnceAsync(what, work, token), cancellationToken);
 
     private async Task<T> RunOnceAsync<T>(
         string what,

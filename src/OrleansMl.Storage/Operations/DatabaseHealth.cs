@@ -20,8 +20,9 @@ internal sealed class DatabaseHealth(
         );
         try
         {
-            await ProbeAsync(either.Token);
-            return new DatabaseStatus(true, "");
+            return await ProbeAsync(either.Token)
+                ? new DatabaseStatus(true, "")
+                : Away("it is read-only");
         }
         catch (DbException e)
         {
@@ -32,23 +33,24 @@ internal sealed class DatabaseHealth(
             return Away($"no response within {limit.TotalSeconds:0} s");
         }
 
-        async Task ProbeAsync(CancellationToken token)
+        async Task<bool> ProbeAsync(CancellationToken token)
         {
             try
             {
-                await RunAsync(token);
+                return await RunAsync(token);
             }
             catch (DbException e) when (DatabaseRetry.IsTransient(e))
             {
                 // A dead pooled connection does not prove an outage. Retry with a new one.
-                await RunAsync(token);
+                return await RunAsync(token);
             }
         }
 
-        async Task RunAsync(CancellationToken token)
+        async Task<bool> RunAsync(CancellationToken token)
         {
             await using var connection = await database.Reserved.OpenAsync(token);
             await connection.ScalarAsync("SELECT 1", token);
+            return await database.AcceptsWritesAsync(connection, token);
         }
 
         DatabaseStatus Away(string reason) =>

@@ -146,9 +146,11 @@ internal sealed partial class DatabaseMigrator(
                 ("sha256", migration.Sha256),
                 ("ticks", time.GetUtcNow().UtcTicks)
             );
-            LogApplied(migration.Version, migration.Name, database.Location);
             applied++;
         }
+
+        if (applied > 0)
+            LogApplied(applied, database.Location);
         return applied;
     }
 
@@ -190,7 +192,7 @@ internal sealed partial class DatabaseMigrator(
     [LoggerMessage(
         EventId = 4002,
         Level = LogLevel.Information,
-        Message = "Applied migration {Version} ({Name}) to {Location}"
+        Message = "Applied {Count} migrations to {Location}"
     )]
-    private partial void LogApplied(int version, string name, string location);
+    private partial void LogApplied(int count, string location);
 }

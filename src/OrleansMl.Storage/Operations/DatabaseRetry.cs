@@ -47,6 +47,14 @@ internal sealed partial class DatabaseRetry(
             )
             .Build();
 
+    /// <summary>Null for work that continues while the silo is suspended.</summary>
+    public ClusterLinks? Links { get; init; }
+
+    /// <summary>With several hosts, none is the primary until a replica is promoted. Npgsql has no type or code for this error.</summary>
+    public static bool LacksPrimary(Exception? exception) =>
+        exception is NpgsqlException
+        && exception.Message.StartsWith("No suitable host", StringComparison.Ordinal);
+
     /// <summary>Checks for retryable errors: an unavailable or restarting server, a busy lock or a deadlock.</summary>
     public static bool IsTransient(Exception? exception) =>
         exception switch
@@ -56,6 +64,9 @@ internal sealed partial class DatabaseRetry(
             _ when IsDiskFull(exception) => false,
             // The server rolled back a transaction that was idle for too long.
             PostgresException { SqlState: IdleInTransaction } => true,
+            // A failover has demoted the server, or a managed server protects its disk.
+            PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction } => true,
+            _ when LacksPrimary(exception) => true,
             DbException e => e.IsTransient,
             _ => false,
         };
@@ -67,6 +78,7 @@ internal sealed partial class DatabaseRetry(
         CancellationToken cancellationToken
     ) =>
         DatabaseDeadline.RunAsync(
+            Links,
             token => RunAsync(what, location, work, token),
             cancellationToken
         );

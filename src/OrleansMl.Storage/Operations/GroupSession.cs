@@ -35,7 +35,7 @@ internal sealed class GroupSession(Database database) : IDisposable
                 && _connection is not null
                 && DatabaseRetry.IsTransient(failed)
             )
-                database.OnFailed(_connection, failed);
+                database.OnFailed(failed);
             Dispose();
             throw;
         }

@@ -4,16 +4,18 @@ using Orleans.Storage;
 namespace OrleansMl.Storage.Operations;
 
 /// <inheritdoc cref="IOrleansDatabase"/>
-internal sealed class OrleansDatabase(Database database, DatabaseRetry retry)
-    : IOrleansDatabase,
-        IDisposable
+internal sealed class OrleansDatabase(
+    Database database,
+    DatabaseRetry retry,
+    DatabaseRetry membershipRetry
+) : IOrleansDatabase, IDisposable
 {
     public string Invariant => database.Invariant;
 
     public DbDataSource DataSource { get; } = new RetryingDataSource(database, retry);
 
     public DbDataSource MembershipDataSource { get; } =
-        new RetryingDataSource(database.Reserved, retry);
+        new RetryingDataSource(database.Reserved, membershipRetry);
 
     public IVersionedGrainStorage GroupWrites(
         IGrainStorage provider,

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Npgsql;
+using OrleansMl.Contracts;
 
 namespace OrleansMl.Storage.Operations;
 
@@ -148,6 +149,14 @@ internal sealed class PostgreSqlDatabase : Database
             ("topic", topic)
         );
 
+    /// <summary>Closes the idle connections of both pools, and the busy ones when they are returned.</summary>
+    public void ClearPools()
+    {
+        _dataSource.Clear();
+        if (_reserved.IsValueCreated)
+            _reserved.Value.ClearPools();
+    }
+
     /// <summary>Creates a source of connections outside the pool. The caller disposes it.</summary>
     public NpgsqlDataSource CreateUnpooledSource(Action<NpgsqlConnectionStringBuilder> adjust)
     {
@@ -213,10 +222,35 @@ internal sealed class PostgreSqlDatabase : Database
         await transaction.CommitAsync(cancellationToken);
     }
 
-    public override Task FinishMigrationsAsync(
+    public override async Task FinishMigrationsAsync(
         DbConnection connection,
         CancellationToken cancellationToken
-    ) => SqlSiloFence.GuardTablesAsync(connection, cancellationToken);
+    )
+    {
+        await SqlSiloFence.GuardTablesAsync(connection, cancellationToken);
+
+        var name = await connection.ScalarAsync("SHOW application_name", cancellationToken);
+        if (!$"{name}".EndsWith(Tag, StringComparison.Ordinal))
+            throw new InvalidInputException(
+                $"The database {Location} sees this silo as '{name}', but expected a name that ends with '{Tag}'. It could therefore not stop the writes of a dead silo. Make the connection pooler pass application_name unchanged; in PgBouncer, set application_name_add_host = 0."
+            );
+    }
+
+    public override async Task<bool> AcceptsWritesAsync(
+        DbConnection connection,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            await connection.ScalarAsync("SHOW transaction_read_only", cancellationToken)
+            is not "on"
+        )
+            return true;
+
+        // New connections go to the new primary, if there is one.
+        ClearPools();
+        return false;
+    }
 
     public override async Task<DbConnection> OpenAsync(CancellationToken cancellationToken)
     {
@@ -228,17 +262,26 @@ internal sealed class PostgreSqlDatabase : Database
         }
         catch (DbException e)
         {
-            OnFailed(connection, e);
+            OnFailed(e);
             await connection.DisposeAsync();
             throw;
         }
     }
 
-    protected internal override void OnFailed(DbConnection connection, DbException error)
+    protected internal override void OnFailed(DbException error)
     {
-        // A deadlock affects one statement. Other retryable errors mean a server or network failure, which breaks all pooled connections.
-        if (error is not PostgresException { SqlState: not (AdminShutdown or CrashShutdown) })
-            NpgsqlConnection.ClearPool((NpgsqlConnection)connection);
+        // These errors concern all pooled connections. A timeout may only mean that the pool is busy.
+        if (
+            error
+                is PostgresException
+                {
+                    SqlState: AdminShutdown
+                        or CrashShutdown
+                        or PostgresErrorCodes.ReadOnlySqlTransaction
+                }
+            || DatabaseRetry.LacksPrimary(error)
+        )
+            _dataSource.Clear();
     }
 
     public override async Task LockMigrationsAsync(

@@ -24,7 +24,10 @@ internal sealed class SqlSiloFence(PostgreSqlDatabase database, TimeSpan probeTi
           AND NOT EXISTS (SELECT 1 FROM pg_trigger WHERE tgrelid = c.oid AND tgname = 'oml_fence')
         """;
 
-    private const string Tags = "json_array_elements_text(@tags::json) AS tag";
+    private const string Tags = "json_array_elements_text(@tags::json) AS given (tag)";
+
+    // A second row marks a fence as a suspension, which its silo may lift.
+    private const string Marker = "tag || ' suspended'";
 
     private readonly NpgsqlDataSource _probes = database.CreateUnpooledSource(settings =>
         settings.Timeout = settings.CommandTimeout = (int)probeTimeout.TotalSeconds
@@ -50,39 +53,40 @@ internal sealed class SqlSiloFence(PostgreSqlDatabase database, TimeSpan probeTi
             );
     }
 
-    public Task FenceAsync(IReadOnlyCollection<string> silos, CancellationToken cancellationToken)
-    {
-        (string, object?) tags = ("tags", DatabaseText.Json(silos.Select(SiloTag.Of).Order()));
-        // The main pool may be full of statements that wait for the dead silo's locks.
-        return database.Reserved.ExecuteAsync(
-            "fence dead silos",
-            async (connection, token) =>
-            {
-                // Committed first, so that every later statement of these silos fails.
-                await connection.RunAsync(
-                    $"INSERT INTO oml_fenced_silo (tag) SELECT tag FROM {Tags} ON CONFLICT DO NOTHING",
-                    token,
-                    tags
-                );
-                // The sessions of an unreachable silo would keep their locks and connection slots until TCP gives up.
-                await connection.RunAsync(
-                    $"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND usename = session_user AND right(application_name, 20) IN (SELECT tag FROM {Tags})",
-                    token,
-                    tags
-                );
-                await connection.RunAsync(
-                    $"SELECT pg_advisory_xact_lock(hashtextextended(tag, 0)) FROM {Tags}",
-                    token,
-                    tags
-                );
-                return await connection.RunAsync(
-                    "DELETE FROM oml_fenced_silo WHERE fenced_at < now() - interval '1 year'",
-                    token
-                );
-            },
+    public Task FenceAsync(
+        IReadOnlyCollection<string> silos,
+        CancellationToken cancellationToken
+    ) =>
+        AddFencesAsync(
+            silos,
+            $"""
+            DELETE FROM oml_fenced_silo WHERE fenced_at < now() - interval '1 year' OR tag IN (SELECT {Marker} FROM {Tags});
+            INSERT INTO oml_fenced_silo (tag) SELECT tag FROM {Tags} ON CONFLICT DO NOTHING
+            """,
             cancellationToken
         );
-    }
+
+    public Task SuspendAsync(string silo, CancellationToken cancellationToken) =>
+        AddFencesAsync(
+            [silo],
+            $"""
+            WITH added AS (INSERT INTO oml_fenced_silo (tag) SELECT tag FROM {Tags} ON CONFLICT DO NOTHING RETURNING tag)
+            INSERT INTO oml_fenced_silo (tag) SELECT {Marker} FROM added ON CONFLICT DO NOTHING
+            """,
+            cancellationToken
+        );
+
+    public Task DrainAsync(CancellationToken cancellationToken) =>
+        EndOwnSessionsAsync(thenRun: null, cancellationToken);
+
+    public Task ResumeAsync(CancellationToken cancellationToken) =>
+        EndOwnSessionsAsync(
+            $"""
+            WITH marker AS (DELETE FROM oml_fenced_silo WHERE tag IN (SELECT {Marker} FROM {Tags}) RETURNING tag)
+            DELETE FROM oml_fenced_silo WHERE tag IN (SELECT tag FROM {Tags}) AND EXISTS (SELECT 1 FROM marker)
+            """,
+            cancellationToken
+        );
 
     public async Task<bool?> ProbeAsync(CancellationToken cancellationToken)
     {
@@ -103,6 +107,63 @@ internal sealed class SqlSiloFence(PostgreSqlDatabase database, TimeSpan probeTi
         if (_probe is not null)
             await _probe.DisposeAsync();
         await _probes.DisposeAsync();
+    }
+
+    private static async Task EndSessionsAsync(
+        DbConnection connection,
+        (string, object?) tags,
+        CancellationToken token
+    )
+    {
+        // The sessions of an unreachable silo would keep their locks and connection slots until TCP gives up.
+        await connection.RunAsync(
+            $"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND usename = session_user AND right(application_name, 20) IN (SELECT tag FROM {Tags})",
+            token,
+            tags
+        );
+        await connection.RunAsync(
+            $"SELECT pg_advisory_xact_lock(hashtextextended(tag, 0)) FROM {Tags}",
+            token,
+            tags
+        );
+    }
+
+    private Task<int> AddFencesAsync(
+        IReadOnlyCollection<string> silos,
+        string insert,
+        CancellationToken cancellationToken
+    )
+    {
+        (string, object?) tags = ("tags", DatabaseText.Json(silos.Select(SiloTag.Of).Order()));
+        // The main pool may be full of statements that wait for the dead silo's locks.
+        return database.Reserved.ExecuteAsync(
+            "fence dead silos",
+            async (connection, token) =>
+            {
+                // Committed first, so that every later statement of these silos fails.
+                var added = await connection.RunAsync(insert, token, tags);
+                await EndSessionsAsync(connection, tags, token);
+                return added;
+            },
+            cancellationToken
+        );
+    }
+
+    private async Task EndOwnSessionsAsync(string? thenRun, CancellationToken token)
+    {
+        // Without the tag, this session is neither fenced nor ended.
+        await using var source = database.CreateUnpooledSource(settings =>
+        {
+            settings.ApplicationName = nameof(OrleansMl);
+            settings.Timeout = settings.CommandTimeout = (int)probeTimeout.TotalSeconds;
+        });
+        await using var connection = await source.OpenConnectionAsync(token);
+
+        (string, object?) tags = ("tags", DatabaseText.Json<string[]>([database.Tag]));
+        await EndSessionsAsync(connection, tags, token);
+        database.ClearPools();
+        if (thenRun is not null)
+            await connection.RunAsync(thenRun, token, tags);
     }
 
     private async Task<bool?> TryProbeAsync(CancellationToken cancellationToken)

@@ -2,7 +2,7 @@ using System.Globalization;
 using Microsoft.VisualBasic.FileIO;
 using OrleansMl.Benchmarks.Training;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Testing.Datasets;
+using OrleansMl.TestSupport.Datasets;
 
 namespace OrleansMl.Benchmarks.Datasets;
 

@@ -5,7 +5,7 @@ using OrleansMl.Client;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Testing.Datasets;
+using OrleansMl.TestSupport.Datasets;
 
 namespace OrleansMl.Benchmarks.Datasets;
 

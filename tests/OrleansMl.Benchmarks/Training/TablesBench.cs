@@ -9,7 +9,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Data;
 using OrleansMl.Engines.Torch;
 using OrleansMl.Engines.Torch.Training;
-using OrleansMl.Testing.Artifacts;
+using OrleansMl.TestSupport.Artifacts;
 
 namespace OrleansMl.Benchmarks.Training;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using OrleansMl.Testing.Training;
+using OrleansMl.TestSupport.Training;
 
 namespace OrleansMl.Cases.Tests.Combinations;
 

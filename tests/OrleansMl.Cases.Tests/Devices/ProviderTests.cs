@@ -3,7 +3,7 @@ using System.Text;
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Cases.Tests.Preprocessed;
 using OrleansMl.Devices;
-using OrleansMl.Testing.Training;
+using OrleansMl.TestSupport.Training;
 
 namespace OrleansMl.Cases.Tests.Devices;
 

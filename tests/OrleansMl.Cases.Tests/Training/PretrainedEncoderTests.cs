@@ -1,4 +1,4 @@
-using OrleansMl.Testing.Training;
+using OrleansMl.TestSupport.Training;
 
 namespace OrleansMl.Cases.Tests.Training;
 

@@ -122,13 +122,13 @@ public sealed class TypedModelTests
         }
     }
 
-    private sealed record Wrong(float Age, string City, [Tensor("is-member")] bool Member);
+    private sealed record Wrong(string Age, string City, [Tensor("is-member")] bool Member);
 
-    private sealed record Unknown(long Age, string City, bool Member);
+    private sealed record Unknown(long Age, string City, [Tensor("member")] bool Member);
 
     private sealed record Fewer(long Age, string City);
 
-    private sealed record Odd(DateTime Age);
+    private sealed record Odd(Uri Age);
 
     private sealed record Nothing;
 
@@ -142,20 +142,18 @@ public sealed class TypedModelTests
     public async Task A_mismatch_is_reported_with_the_expected_and_actual_values()
     {
         await RejectedAsync<Wrong, Anything>(
-            "Wrong.Age has the type Single (FP32)",
-            "tensor is Int64",
+            "Wrong.Age has the type String",
+            "Expected a number",
             "age INT64[-1,1]"
         );
         await RejectedAsync<Unknown, Anything>(
             "Unknown.Member",
-            "no input 'Member'",
+            "no input 'member'",
             "is-member BOOL[-1,1]"
         );
         await RejectedAsync<Fewer, Anything>("Fewer has no property for the input is-member");
-        await RejectedAsync<Odd, Anything>(
-            "Odd.Age is DateTime, which can't be mapped to a tensor"
-        );
-        await RejectedAsync<Nothing, Anything>("Nothing has no public property");
+        await RejectedAsync<Odd, Anything>("Odd.Age is Uri, which can't be mapped to a tensor");
+        await RejectedAsync<Nothing, Anything>("Nothing has no property for the input age");
         await RejectedAsync<Passenger, Elsewhere>(
             "Elsewhere.Score has the type Int64 (INT64)",
             "tensor is Single"
@@ -165,6 +163,29 @@ public sealed class TypedModelTests
             "no output 'Probability'",
             "score FP32[-1,1]"
         );
+    }
+
+    private sealed record Loose(decimal X, Uri? Extra)
+    {
+        [System.Text.Json.Serialization.JsonIgnore]
+        public DayOfWeek Day { get; init; } = DayOfWeek.Monday;
+    }
+
+    [Fact]
+    public async Task Values_are_converted_only_without_loss_and_other_properties_are_ignored()
+    {
+        var client = new ScriptedClient(
+            [Tensor("x", "INT64", -1, 1), Tensor("day", "BYTES", -1, 1)],
+            [Tensor("Y", "FP32", -1)]
+        );
+        var model = client.Model<Loose, Answer>("m");
+
+        var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
+            model.InferAsync(new Loose(2.5m, null), Token)
+        );
+
+        Assert.Contains("Loose.X of row 0 is 2.5", error.Message);
+        Assert.Empty(client.Requests);
     }
 
     private sealed record Vector(float[] X);

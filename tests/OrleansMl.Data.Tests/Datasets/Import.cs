@@ -5,7 +5,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Data.Datasets;
-using OrleansMl.Testing.Artifacts;
+using OrleansMl.TestSupport.Artifacts;
 
 namespace OrleansMl.Data.Tests.Datasets;
 

@@ -6,7 +6,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Leakage;
 using OrleansMl.Data.Datasets;
 using OrleansMl.Data.Tests.Datasets;
-using OrleansMl.Testing.Datasets;
+using OrleansMl.TestSupport.Datasets;
 
 namespace OrleansMl.Data.Tests.Training;
 

@@ -7,7 +7,7 @@ using OrleansMl.Core.Validation;
 using OrleansMl.Data.Datasets;
 using OrleansMl.Data.Tests.Datasets;
 using OrleansMl.Services.Validation;
-using OrleansMl.Testing.Datasets;
+using OrleansMl.TestSupport.Datasets;
 
 namespace OrleansMl.Data.Tests.Validation;
 

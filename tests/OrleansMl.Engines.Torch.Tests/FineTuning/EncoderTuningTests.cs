@@ -14,7 +14,7 @@ using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Models;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Tests.Training;
-using OrleansMl.Testing.Training;
+using OrleansMl.TestSupport.Training;
 using OrleansMl.Updates.Images;
 using TorchSharp;
 

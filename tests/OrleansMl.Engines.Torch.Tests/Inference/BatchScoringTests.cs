@@ -16,7 +16,7 @@ using OrleansMl.Engines.Torch.Tests.Devices;
 using OrleansMl.Engines.Torch.Tests.FineTuning;
 using OrleansMl.Engines.Torch.Tests.Training;
 using OrleansMl.Engines.Torch.Training;
-using OrleansMl.Testing.Training;
+using OrleansMl.TestSupport.Training;
 
 namespace OrleansMl.Engines.Torch.Tests.Inference;
 

@@ -13,7 +13,7 @@ using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Tests.Simulation;
 using OrleansMl.Engines.Torch.Tests.Training;
-using OrleansMl.Testing.Training;
+using OrleansMl.TestSupport.Training;
 using static OrleansMl.Engines.Torch.Tests.Packaging.TestPackage;
 
 namespace OrleansMl.Engines.Torch.Tests.Packaging;

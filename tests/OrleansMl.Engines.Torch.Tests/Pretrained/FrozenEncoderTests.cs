@@ -11,7 +11,7 @@ using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Tests.Devices;
 using OrleansMl.Engines.Torch.Tests.Training;
 using OrleansMl.Engines.Torch.Training;
-using OrleansMl.Testing.Training;
+using OrleansMl.TestSupport.Training;
 
 namespace OrleansMl.Engines.Torch.Tests.Pretrained;
 

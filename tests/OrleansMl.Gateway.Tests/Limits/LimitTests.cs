@@ -12,7 +12,7 @@ using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Tests.Operations;
 using OrleansMl.Gateway.Tests.Serving.Grpc;
 using OrleansMl.Services.Limits;
-using OrleansMl.Testing.Security;
+using OrleansMl.TestSupport.Security;
 
 namespace OrleansMl.Gateway.Tests.Limits;
 

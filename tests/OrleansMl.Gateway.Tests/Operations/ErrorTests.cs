@@ -9,7 +9,7 @@ using OrleansMl.Contracts.Operations;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Testing.Operations;
+using OrleansMl.TestSupport.Operations;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 

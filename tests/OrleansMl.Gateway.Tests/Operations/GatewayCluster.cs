@@ -17,7 +17,7 @@ using OrleansMl.Services.Validation;
 using OrleansMl.Services.Work;
 using OrleansMl.Storage;
 using OrleansMl.Storage.Operations;
-using OrleansMl.Testing.Operations;
+using OrleansMl.TestSupport.Operations;
 
 [assembly: AssemblyFixture(typeof(OrleansMl.Gateway.Tests.Operations.GatewayCluster))]
 

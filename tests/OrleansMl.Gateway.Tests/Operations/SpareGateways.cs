@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Services.Serving.Routing;
-using OrleansMl.Testing.Operations;
-using OrleansMl.Testing.Security;
+using OrleansMl.TestSupport.Operations;
+using OrleansMl.TestSupport.Security;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 

@@ -42,12 +42,12 @@ using OrleansMl.Services.Serving.Explanations;
 using OrleansMl.Services.Serving.Sequences;
 using OrleansMl.Services.Work;
 using OrleansMl.Sockets;
-using OrleansMl.Testing.Artifacts;
-using OrleansMl.Testing.Datasets;
-using OrleansMl.Testing.Federated;
-using OrleansMl.Testing.Operations;
-using OrleansMl.Testing.Security;
-using OrleansMl.Testing.Training;
+using OrleansMl.TestSupport.Artifacts;
+using OrleansMl.TestSupport.Datasets;
+using OrleansMl.TestSupport.Federated;
+using OrleansMl.TestSupport.Operations;
+using OrleansMl.TestSupport.Security;
+using OrleansMl.TestSupport.Training;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 

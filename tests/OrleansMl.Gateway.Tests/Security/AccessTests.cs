@@ -8,7 +8,7 @@ using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Tests.Operations;
-using OrleansMl.Testing.Security;
+using OrleansMl.TestSupport.Security;
 
 namespace OrleansMl.Gateway.Tests.Security;
 

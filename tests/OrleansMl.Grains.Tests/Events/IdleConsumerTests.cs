@@ -11,7 +11,7 @@ using OrleansMl.Core.Events;
 using OrleansMl.Services.Events;
 using OrleansMl.Storage;
 using OrleansMl.Storage.Operations;
-using OrleansMl.Testing.Operations;
+using OrleansMl.TestSupport.Operations;
 
 namespace OrleansMl.Grains.Tests.Events;
 

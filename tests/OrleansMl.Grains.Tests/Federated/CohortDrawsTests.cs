@@ -5,8 +5,8 @@ using OrleansMl.Core.Security;
 using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Storage;
 using OrleansMl.Storage.Operations;
-using OrleansMl.Testing.Federated;
-using OrleansMl.Testing.Operations;
+using OrleansMl.TestSupport.Federated;
+using OrleansMl.TestSupport.Operations;
 
 namespace OrleansMl.Grains.Tests.Federated;
 

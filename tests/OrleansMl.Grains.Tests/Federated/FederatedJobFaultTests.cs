@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Training;
-using OrleansMl.Testing.Operations;
+using OrleansMl.TestSupport.Operations;
 
 namespace OrleansMl.Grains.Tests.Federated;
 

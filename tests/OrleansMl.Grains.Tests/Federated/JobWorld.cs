@@ -11,9 +11,9 @@ using OrleansMl.Grains.Tests.Serving;
 using OrleansMl.Services.Federated;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Selection;
-using OrleansMl.Testing.Artifacts;
-using OrleansMl.Testing.Federated;
-using OrleansMl.Testing.Operations;
+using OrleansMl.TestSupport.Artifacts;
+using OrleansMl.TestSupport.Federated;
+using OrleansMl.TestSupport.Operations;
 using OrleansMl.Updates.Codecs;
 using OrleansMl.Updates.Safetensors;
 

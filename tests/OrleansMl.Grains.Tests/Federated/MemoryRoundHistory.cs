@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
-using OrleansMl.Testing.Operations;
+using OrleansMl.TestSupport.Operations;
 
 namespace OrleansMl.Grains.Tests.Federated;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using OrleansMl.Core.Federated;
-using OrleansMl.Testing.Operations;
+using OrleansMl.TestSupport.Operations;
 
 namespace OrleansMl.Grains.Tests.Federated;
 

@@ -15,9 +15,9 @@ using OrleansMl.Services.Federated;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Federated.Updates;
-using OrleansMl.Testing.Artifacts;
-using OrleansMl.Testing.Federated;
-using OrleansMl.Testing.Operations;
+using OrleansMl.TestSupport.Artifacts;
+using OrleansMl.TestSupport.Federated;
+using OrleansMl.TestSupport.Operations;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Grains.Tests.Federated;

@@ -11,7 +11,7 @@ using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
-using OrleansMl.Testing.Artifacts;
+using OrleansMl.TestSupport.Artifacts;
 
 namespace OrleansMl.Grains.Tests.Lineage;
 

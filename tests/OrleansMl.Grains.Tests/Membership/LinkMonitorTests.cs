@@ -32,6 +32,7 @@ public sealed class LinkMonitorTests
             _cluster,
             _fence,
             new ClusterLinks(),
+            new OwnActivations(new()),
             TimeSpan.FromSeconds(10),
             time,
             NullLogger<LinkMonitor>.Instance
@@ -96,6 +97,15 @@ public sealed class LinkMonitorTests
             Fenced.AddRange(silos);
             return Task.CompletedTask;
         }
+
+        public Task SuspendAsync(string silo, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
+
+        public Task DrainAsync(CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
+
+        public Task ResumeAsync(CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
 
         public Task<bool?> ProbeAsync(CancellationToken cancellationToken)
         {

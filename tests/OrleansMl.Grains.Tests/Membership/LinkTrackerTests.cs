@@ -137,4 +137,31 @@ public sealed class LinkTrackerTests
 
         Assert.Single(_links.Evicted.Distinct());
     }
+
+    [Theory]
+    [InlineData(SimulatedLinks.Database)]
+    [InlineData("a")]
+    public void A_half_connected_guest_is_suspended_and_resumes_each_time(string lost)
+    {
+        var links = new SimulatedLinks(areGuests: true, "a", "b", "c");
+        string[] silos = ["a", "b", "c"];
+
+        for (var outage = 0; outage < 2; outage++)
+        {
+            links.Cut("c", lost);
+            links.Run(14);
+            Assert.Equal(["c"], silos.Where(silo => links.StatusOf(silo).IsSuspended));
+            links.Run(80);
+            Assert.All(silos, silo => Assert.Single(links.StatusOf(silo).Suspended));
+            Assert.Equal(lost == SimulatedLinks.Database, links.StatusOf("a").Outage is null);
+
+            links.Heal("c", lost);
+            links.Run(14);
+            Assert.All(silos, silo => Assert.Empty(links.StatusOf(silo).Suspended));
+            Assert.Null(links.StatusOf("c").CutOff);
+        }
+
+        Assert.Empty(links.Evicted);
+        Assert.Equal(["c"], links.EverCutOff);
+    }
 }

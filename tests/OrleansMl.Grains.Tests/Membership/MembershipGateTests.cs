@@ -15,6 +15,7 @@ public sealed class MembershipGateTests
             new(() => throw new UnavailableException("The silo is cut off.")),
             new(() => throw new UnavailableException("The silo is cut off.")),
             new(() => throw new UnavailableException("The silo is cut off.")),
+            new OwnActivations(new()),
             typeof(TickingGrain).Assembly
         );
         var builder = new InProcessTestClusterBuilder(1);

@@ -17,8 +17,15 @@ internal sealed class SimulatedLinks
     private readonly HashSet<string> _dead = [];
     private int _generation;
 
+    private readonly HashSet<string> _fenced = [];
+    private readonly bool _areGuests;
+
     public SimulatedLinks(params string[] silos)
+        : this(areGuests: false, silos) { }
+
+    public SimulatedLinks(bool areGuests, params string[] silos)
     {
+        _areGuests = areGuests;
         foreach (var silo in silos)
             Start(silo);
         Run(20);
@@ -34,7 +41,10 @@ internal sealed class SimulatedLinks
     public void Start(string silo)
     {
         var address = SiloAddress.New(IPAddress.Loopback, 11_111, ++_generation);
-        _silos[silo] = (address, new LinkTracker(address, TimeSpan.FromSeconds(10), _time));
+        _silos[silo] = (
+            address,
+            new LinkTracker(address, TimeSpan.FromSeconds(10), _time, _areGuests)
+        );
         _dead.Remove(silo);
     }
 
@@ -81,7 +91,7 @@ internal sealed class SimulatedLinks
         if (_cuts.Contains((silo, Database)))
             _lost.Add((now, () => tracker.RecordDatabase(now, null)));
         else
-            tracker.RecordDatabase(now, _dead.Contains(silo));
+            tracker.RecordDatabase(now, _dead.Contains(silo) || _fenced.Contains(silo));
 
         foreach (var (name, (address, peer)) in _silos.Where(other => other.Key != silo))
         {
@@ -93,11 +103,18 @@ internal sealed class SimulatedLinks
 
         if (tracker.Evaluate().CutOff is not null)
             EverCutOff.Add(silo);
+        if (tracker.MayResume && !_fenced.Remove(silo))
+            tracker.Suspensions.Resume();
         if (tracker.Eviction is not { } eviction)
             return;
 
         var victim = _silos.Single(member => member.Value.Address.Equals(eviction.Silo)).Key;
-        if (_dead.Add(victim))
+        if (tracker.EpochOf(eviction.Silo) is > 0 and var epoch)
+        {
+            _fenced.Add(victim);
+            tracker.Suspensions.Add(eviction.Silo, epoch);
+        }
+        else if (_dead.Add(victim))
             Evicted.Add(victim);
     }
 }

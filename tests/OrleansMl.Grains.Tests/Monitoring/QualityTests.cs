@@ -12,8 +12,8 @@ using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
 using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Serving.Prediction;
-using OrleansMl.Testing.Operations;
-using OrleansMl.Testing.Serving;
+using OrleansMl.TestSupport.Operations;
+using OrleansMl.TestSupport.Serving;
 
 namespace OrleansMl.Grains.Tests.Monitoring;
 

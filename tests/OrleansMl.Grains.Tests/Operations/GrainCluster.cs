@@ -26,13 +26,13 @@ using OrleansMl.Grains.Tests.Training;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Devices;
-using OrleansMl.Testing.Artifacts;
-using OrleansMl.Testing.Datasets;
-using OrleansMl.Testing.Federated;
-using OrleansMl.Testing.Operations;
-using OrleansMl.Testing.Security;
-using OrleansMl.Testing.Serving;
-using OrleansMl.Testing.Training;
+using OrleansMl.TestSupport.Artifacts;
+using OrleansMl.TestSupport.Datasets;
+using OrleansMl.TestSupport.Federated;
+using OrleansMl.TestSupport.Operations;
+using OrleansMl.TestSupport.Security;
+using OrleansMl.TestSupport.Serving;
+using OrleansMl.TestSupport.Training;
 
 namespace OrleansMl.Grains.Tests.Operations;
 

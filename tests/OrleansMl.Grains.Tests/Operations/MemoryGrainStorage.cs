@@ -6,7 +6,7 @@ using Orleans.Runtime;
 using Orleans.Storage;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
-using OrleansMl.Testing.Operations;
+using OrleansMl.TestSupport.Operations;
 
 namespace OrleansMl.Grains.Tests.Operations;
 

@@ -7,8 +7,8 @@ using OrleansMl.Core.Security;
 using OrleansMl.Grains.Security;
 using OrleansMl.Grains.Tests.Federated;
 using OrleansMl.Grains.Tests.Operations;
-using OrleansMl.Testing.Artifacts;
-using OrleansMl.Testing.Security;
+using OrleansMl.TestSupport.Artifacts;
+using OrleansMl.TestSupport.Security;
 
 namespace OrleansMl.Grains.Tests.Security;
 

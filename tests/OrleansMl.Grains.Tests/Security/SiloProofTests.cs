@@ -9,8 +9,8 @@ using OrleansMl.Core.Security;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Security;
-using OrleansMl.Testing.Operations;
-using OrleansMl.Testing.Security;
+using OrleansMl.TestSupport.Operations;
+using OrleansMl.TestSupport.Security;
 
 namespace OrleansMl.Grains.Tests.Security;
 

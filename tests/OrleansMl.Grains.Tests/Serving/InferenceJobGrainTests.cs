@@ -17,8 +17,8 @@ using OrleansMl.Core.Work;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Work;
-using OrleansMl.Testing.Artifacts;
-using OrleansMl.Testing.Datasets;
+using OrleansMl.TestSupport.Artifacts;
+using OrleansMl.TestSupport.Datasets;
 
 namespace OrleansMl.Grains.Tests.Serving;
 

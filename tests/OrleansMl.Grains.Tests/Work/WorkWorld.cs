@@ -8,7 +8,7 @@ using OrleansMl.Core.Work;
 using OrleansMl.Grains.Tests.Federated;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Services.Work;
-using OrleansMl.Testing.Artifacts;
+using OrleansMl.TestSupport.Artifacts;
 
 namespace OrleansMl.Grains.Tests.Work;
 

@@ -7,7 +7,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Registry;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Silo.Tests.Serving;
-using OrleansMl.Testing.Operations;
+using OrleansMl.TestSupport.Operations;
 
 namespace OrleansMl.Silo.Tests.Deletion;
 

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Hosting.Security;
-using OrleansMl.Testing.Security;
+using OrleansMl.TestSupport.Security;
 
 namespace OrleansMl.Silo.Tests.Security;
 

@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Silo.Operations;
-using OrleansMl.Testing.Operations;
+using OrleansMl.TestSupport.Operations;
 
 namespace OrleansMl.Silo.Tests.Serving;
 

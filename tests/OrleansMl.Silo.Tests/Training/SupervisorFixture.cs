@@ -8,7 +8,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Hosting.Training;
-using OrleansMl.Testing.Artifacts;
+using OrleansMl.TestSupport.Artifacts;
 
 namespace OrleansMl.Silo.Tests.Training;
 

@@ -36,7 +36,7 @@ public sealed class BlobArtifactStoreTests(AzuriteServer azurite) : ArtifactStor
     {
         var account = await azurite.ConnectAsync(TimeSpan.FromHours(1));
 
-        var error = await Assert.ThrowsAsync<IOException>(() =>
+        var error = await Assert.ThrowsAsync<ArtifactStoreException>(() =>
             Open(account.GetBlobContainerClient("missing")).FindAsync(ArtifactId.Of([1]), Token)
         );
 
@@ -52,7 +52,7 @@ public sealed class BlobArtifactStoreTests(AzuriteServer azurite) : ArtifactStor
     {
         var account = await azurite.ConnectAsync(tokenLifetime: TimeSpan.FromHours(-1));
 
-        var error = await Assert.ThrowsAsync<IOException>(() =>
+        var error = await Assert.ThrowsAsync<ArtifactStoreException>(() =>
             Open(account.GetBlobContainerClient(_container.Name))
                 .PutAsync(new MemoryStream(Content(10)), Token)
         );
@@ -71,7 +71,7 @@ public sealed class BlobArtifactStoreTests(AzuriteServer azurite) : ArtifactStor
             seconds: 1
         )!;
 
-        var error = await Assert.ThrowsAsync<IOException>(() =>
+        var error = await Assert.ThrowsAsync<ArtifactStoreException>(() =>
             Open(account.GetBlobContainerClient("ml")).FindAsync(ArtifactId.Of([1]), Token)
         );
 

@@ -5,7 +5,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Storage.Artifacts;
 using OrleansMl.Storage.Artifacts.Splitting;
 using OrleansMl.Storage.Operations;
-using OrleansMl.Testing.Operations;
+using OrleansMl.TestSupport.Operations;
 
 namespace OrleansMl.Storage.Tests.Artifacts;
 

@@ -40,6 +40,23 @@ public sealed class PostgreSqlArtifactStoreTests(PostgresServer postgres) : Arti
         Assert.Contains("Chunk 2", error.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("DELETE FROM oml_artifact_chunk WHERE ordinal = 2")]
+    [InlineData(
+        "UPDATE oml_artifact_chunk SET data = set_bit(data, 9, 1 - get_bit(data, 9)) WHERE ordinal = 1"
+    )]
+    public async Task Storing_an_intact_copy_repairs_a_damaged_one(string damage)
+    {
+        var content = Content(LargeBytes);
+        var info = await PutAsync(content);
+        await RunAsync(damage);
+
+        await PutAsync(content);
+
+        Assert.Equal(content, await ReadAsync(info.Id));
+        Assert.Equal(4, CountChunks());
+    }
+
     [Fact]
     public async Task A_listing_goes_past_its_pages()
     {

@@ -42,7 +42,7 @@ public sealed class S3ArtifactStoreTests(S3Server server) : ArtifactStoreContrac
         };
         using var store = Open(Client(missing), missing);
 
-        var error = await Assert.ThrowsAsync<IOException>(() =>
+        var error = await Assert.ThrowsAsync<ArtifactStoreException>(() =>
             store.PutAsync(new MemoryStream(Content(10)), Token)
         );
 
@@ -62,7 +62,7 @@ public sealed class S3ArtifactStoreTests(S3Server server) : ArtifactStoreContrac
             _options
         );
 
-        var error = await Assert.ThrowsAsync<IOException>(() =>
+        var error = await Assert.ThrowsAsync<ArtifactStoreException>(() =>
             store.PutAsync(new MemoryStream(Content(10)), Token)
         );
 
@@ -76,7 +76,7 @@ public sealed class S3ArtifactStoreTests(S3Server server) : ArtifactStoreContrac
         using var client = new BreakingClient((AmazonS3Config)_s3.Config);
         using var store = Open(client, _options);
 
-        var error = await Assert.ThrowsAsync<IOException>(() =>
+        var error = await Assert.ThrowsAsync<ArtifactStoreException>(() =>
             store.PutAsync(new MemoryStream(Content(LargeBytes)), Token)
         );
 

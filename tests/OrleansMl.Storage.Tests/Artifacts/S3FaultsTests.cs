@@ -99,10 +99,15 @@ public sealed class S3FaultsTests : IAsyncLifetime
         Assert.Equal(info, await LetTimePassAsync(_store.FindAsync(info.Id, Token)));
 
         _fake.Silent = int.MaxValue;
-        var error = await Assert.ThrowsAsync<IOException>(() =>
+        var error = await Assert.ThrowsAsync<ArtifactStoreException>(() =>
             LetTimePassAsync(_store.FindAsync(info.Id, Token))
         );
         Assert.Contains("no response within 20 s", error.Message, StringComparison.Ordinal);
+        Assert.Equal(error.Message, _store.Problem);
+
+        _fake.Silent = 0;
+        await PutAsync();
+        Assert.Null(_store.Problem);
     }
 
     [Fact]
@@ -122,7 +127,9 @@ public sealed class S3FaultsTests : IAsyncLifetime
         Assert.Null(await _store.FindAsync(absent, Token));
         _fake.MayList = false;
 
-        var error = await Assert.ThrowsAsync<IOException>(() => _store.FindAsync(absent, Token));
+        var error = await Assert.ThrowsAsync<ArtifactStoreException>(() =>
+            _store.FindAsync(absent, Token)
+        );
 
         Assert.Contains("s3:ListBucket", error.Message, StringComparison.Ordinal);
     }

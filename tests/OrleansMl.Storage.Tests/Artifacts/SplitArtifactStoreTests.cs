@@ -17,6 +17,27 @@ public sealed class SplitArtifactStoreTests(PostgresServer postgres, AzuriteServ
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
+    [Fact]
+    public async Task A_cached_file_that_is_damaged_later_is_fetched_again_for_a_load()
+    {
+        await using var db = await TestDatabase.CreateAsync(DatabaseProvider.PostgreSql, postgres);
+        db.Options.Artifacts.Kind = ArtifactKind.PostgreSql;
+        await using var silo = db.Build();
+        var files = silo.GetRequiredService<ILocalArtifacts>();
+        byte[] content = [1, 2, 3];
+        var stored = await silo.GetRequiredService<IArtifactStore>()
+            .PutAsync(new MemoryStream(content), Token);
+        using (var loaded = await files.AcquireVerifiedAsync(stored.Id, Token))
+        {
+            File.Delete(loaded.Path);
+            await File.WriteAllBytesAsync(loaded.Path, [1, 2, 7], Token);
+        }
+
+        using var again = await files.AcquireVerifiedAsync(stored.Id, Token);
+
+        Assert.Equal(content, await File.ReadAllBytesAsync(again.Path, Token));
+    }
+
     [Theory]
     [InlineData(DatabaseProvider.Sqlite, ArtifactKind.Local)]
     [InlineData(DatabaseProvider.PostgreSql, ArtifactKind.PostgreSql)]

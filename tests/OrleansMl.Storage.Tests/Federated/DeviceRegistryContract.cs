@@ -7,8 +7,8 @@ using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Storage.Federated;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Tests.Operations;
-using OrleansMl.Testing.Federated;
-using OrleansMl.Testing.Operations;
+using OrleansMl.TestSupport.Federated;
+using OrleansMl.TestSupport.Operations;
 
 namespace OrleansMl.Storage.Tests.Federated;
 

@@ -51,6 +51,43 @@ public sealed class DatabaseOutageTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_write_waits_for_a_primary_and_leaves_read_only_connections()
+    {
+        var retries = new RetrySignal();
+        var health = _db.Get<IDatabaseHealth>();
+        var settings = new Npgsql.NpgsqlConnectionStringBuilder(
+            _db.Options.Database.ConnectionString
+        );
+        var database = settings.Database;
+        (settings.Host, settings.TargetSessionAttributes, settings.HostRecheckSeconds) = (
+            $"{settings.Host}:{settings.Port},{settings.Host}:{settings.Port}",
+            "read-write",
+            0
+        );
+        _db.Options.Database.ConnectionString = settings.ConnectionString;
+        await using var services = new ServiceCollection()
+            .AddLogging(logging => logging.AddProvider(retries))
+            .AddOrleansMlStorage(_db.Options)
+            .BuildServiceProvider();
+        await using var admin = await _db.Get<Database>().OpenAsync(Token);
+        await admin.RunAsync(
+            $"ALTER DATABASE \"{database}\" SET default_transaction_read_only = on",
+            Token
+        );
+
+        var write = WriteAsync(services.GetRequiredService<ICatalog>(), "waiting");
+        await Task.WhenAny(retries.Task, write).WaitAsync(Token);
+        Assert.False(write.IsCompleted);
+        Assert.Contains("read-only", (await health.CheckAsync(Token)).Detail);
+        await admin.RunAsync(
+            $"ALTER DATABASE \"{database}\" RESET default_transaction_read_only",
+            Token
+        );
+
+        await write;
+    }
+
+    [Fact]
     public async Task A_request_gives_up_when_its_deadline_expires_and_its_write_is_canceled()
     {
         var links = new ClusterLinks();

@@ -7,12 +7,12 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Training;
 using OrleansMl.Storage.Operations;
-using OrleansMl.Testing.Artifacts;
-using OrleansMl.Testing.Federated;
-using OrleansMl.Testing.Operations;
-using OrleansMl.Testing.Security;
-using OrleansMl.Testing.Serving;
-using OrleansMl.Testing.Training;
+using OrleansMl.TestSupport.Artifacts;
+using OrleansMl.TestSupport.Federated;
+using OrleansMl.TestSupport.Operations;
+using OrleansMl.TestSupport.Security;
+using OrleansMl.TestSupport.Serving;
+using OrleansMl.TestSupport.Training;
 
 namespace OrleansMl.Storage.Tests.Operations;
 

@@ -22,7 +22,7 @@ internal sealed class PgBouncer : IAsyncDisposable
 
     /// <param name="server">The server's connection string.</param>
     /// <param name="mode"><c>session</c> or <c>transaction</c>.</param>
-    public static async Task<PgBouncer> StartAsync(string server, string mode)
+    public static async Task<PgBouncer> StartAsync(string server, string mode, string more = "")
     {
         Assert.SkipUnless(File.Exists(Program), "pgbouncer is not installed.");
         var target = new NpgsqlConnectionStringBuilder(server);
@@ -40,6 +40,7 @@ internal sealed class PgBouncer : IAsyncDisposable
             unix_socket_dir =
             auth_type = any
             pool_mode = {mode}
+            {more}
             """,
             TestContext.Current.CancellationToken
         );

@@ -57,6 +57,48 @@ public sealed class SiloFenceTests(PostgresServer postgres)
     }
 
     [Fact]
+    public async Task A_suspended_silo_can_lift_its_fence_unless_it_was_also_declared_dead()
+    {
+        await using var guest = BuildSilo(1);
+        await using var witness = BuildSilo(2);
+        var address = guest.GetRequiredService<ILocalSiloDetails>().SiloAddress.ToParsableString();
+        var (own, other) = (
+            guest.GetRequiredService<ISiloFence>(),
+            witness.GetRequiredService<ISiloFence>()
+        );
+
+        await other.SuspendAsync(address, Token);
+        await own.DrainAsync(Token);
+        await Assert.ThrowsAsync<UnavailableException>(() => WriteAsync(guest, "suspended"));
+        await own.ResumeAsync(Token);
+        await WriteAsync(guest, "resumed");
+
+        await other.SuspendAsync(address, Token);
+        await FenceAsync(witness, guest);
+        await other.SuspendAsync(address, Token);
+        await own.ResumeAsync(Token);
+        Assert.True(await own.ProbeAsync(Token));
+    }
+
+    [Fact]
+    public async Task A_silo_does_not_start_if_a_pooler_hides_its_tag()
+    {
+        await using var bouncer = await PgBouncer.StartAsync(
+            Db.Options.Database.ConnectionString,
+            "session",
+            "application_name_add_host = 1"
+        );
+        Db.Options.Database.ConnectionString = bouncer.ConnectionString;
+        await using var silo = BuildSilo(1);
+
+        var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
+            silo.GetRequiredService<IDatabaseMigrator>().MigrateAsync(Token)
+        );
+
+        Assert.Contains("application_name_add_host = 0", error.Message);
+    }
+
+    [Fact]
     public async Task Every_table_is_guarded_except_those_that_a_dead_or_starting_silo_needs()
     {
         var unguarded = await Get<Database>()

@@ -1,10 +1,6 @@
-using System.Net;
 using Orleans;
-using Orleans.Runtime;
 using OrleansMl.Client.Serving.Resilience;
-using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Client.Serving.Transports;
 
@@ -39,7 +35,7 @@ internal sealed class GrainInferenceTransport(IGrainFactory grains) : IInference
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            throw Describe(e);
+            throw GrainErrors.Describe(e);
         }
     }
 
@@ -55,7 +51,7 @@ internal sealed class GrainInferenceTransport(IGrainFactory grains) : IInference
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            throw Describe(e);
+            throw GrainErrors.Describe(e);
         }
     }
 
@@ -63,35 +59,4 @@ internal sealed class GrainInferenceTransport(IGrainFactory grains) : IInference
 
     private IModelInferenceGrain Grain(InferenceCall call) =>
         grains.GetGrain<IModelInferenceGrain>(call.Model);
-
-    // Maps exceptions as the gateway does for HTTP.
-    private static OrleansMlException Describe(Exception exception)
-    {
-        // No cluster token could be obtained.
-        if (exception is OrleansMlException known)
-            return known;
-        var (status, code) = exception switch
-        {
-            InvalidInputException => (HttpStatusCode.BadRequest, OrleansMlErrorCodes.InvalidInput),
-            NotFoundException => (HttpStatusCode.NotFound, OrleansMlErrorCodes.NotFound),
-            ConflictException or StaleAttemptException => (
-                HttpStatusCode.Conflict,
-                OrleansMlErrorCodes.Conflict
-            ),
-            OverloadedException => (HttpStatusCode.TooManyRequests, OrleansMlErrorCodes.Overloaded),
-            AccessRefusedException => (HttpStatusCode.Forbidden, "forbidden"),
-            TimeoutException => (HttpStatusCode.ServiceUnavailable, OrleansMlErrorCodes.Timeout),
-            UnavailableException or OrleansException => (
-                HttpStatusCode.ServiceUnavailable,
-                OrleansMlErrorCodes.Unavailable
-            ),
-            _ => (HttpStatusCode.InternalServerError, "internal"),
-        };
-        return new OrleansMlException(status, code, exception.Message, innerException: exception)
-        {
-            Failure = exception is TimeoutException or OrleansException
-                ? CallFailure.Lost
-                : GatewayFailure.FailureOf(status),
-        };
-    }
 }

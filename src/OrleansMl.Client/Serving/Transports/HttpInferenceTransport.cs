@@ -6,6 +6,7 @@ using System.Text.Json;
 using OrleansMl.Client.Serving.Resilience;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Client.Serving.Transports;
 
@@ -58,7 +59,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
             );
         if (call.Options.Key is { } key)
             request.Headers.TryAddWithoutValidation(KeyHeader, key);
-        return await SendAsync(request, path, ReadResponseAsync, cancellationToken);
+        return await SendAsync(request, path, ReadIdentifiedAsync, cancellationToken);
     }
 
     public async Task<ModelDescription> DescribeAsync(
@@ -69,6 +70,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
     {
         var path = Path(call);
         using var request = Request(HttpMethod.Get, endpoint, path);
+        request.Headers.TryAddWithoutValidation("Prefer", "signature");
         return await SendAsync(request, path, ReadDescriptionAsync, cancellationToken);
     }
 
@@ -140,6 +142,20 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
             {
                 Failure = failure,
             };
+    }
+
+    private async Task<InferenceResponse> ReadIdentifiedAsync(
+        HttpResponseMessage response,
+        CancellationToken cancellationToken
+    )
+    {
+        var result = await ReadResponseAsync(response, cancellationToken);
+        return response.Headers.NonValidated.TryGetValues("X-Prediction-Id", out var id)
+            ? result with
+            {
+                PredictionId = PredictionId.Parse(id.ToString()),
+            }
+            : result;
     }
 
     private async Task<InferenceResponse> ReadResponseAsync(
@@ -270,6 +286,9 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
                 ),
                 Inputs = Tensors(root.GetProperty("inputs")),
                 Outputs = Tensors(root.GetProperty("outputs")),
+                Signature = root.TryGetProperty("signature", out var signature)
+                    ? signature.Deserialize<ModelSignature>(ResponseJson.Options)
+                    : null,
             };
         }
         catch (Exception e)

@@ -48,7 +48,7 @@ internal sealed class OutputMapping<TRow>
                 );
             columns[i] = (OutputColumn)
                 Activator.CreateInstance(
-                    typeof(OutputColumn<>).MakeGenericType(property.Property.PropertyType),
+                    typeof(OutputColumn<>).MakeGenericType(property.Type),
                     property
                 )!;
             columns[i].Read(tensor, rows);
@@ -85,7 +85,7 @@ internal sealed class OutputMapping<TRow>
         {
             if (parameters.Any(p => IndexOf(properties, p) == i))
                 continue;
-            if (!properties[i].Property.CanWrite)
+            if (properties[i].Property is PropertyInfo { CanWrite: false })
                 throw new InvalidInputException(
                     $"{properties[i].Place} can't be set: add an 'init' accessor or a constructor parameter, or exclude it with [Tensor(Ignore = true)]."
                 );
@@ -100,9 +100,7 @@ internal sealed class OutputMapping<TRow>
                 Expression.Property(
                     Expression.Convert(
                         Expression.ArrayIndex(columns, Expression.Constant(index)),
-                        typeof(OutputColumn<>).MakeGenericType(
-                            properties[index].Property.PropertyType
-                        )
+                        typeof(OutputColumn<>).MakeGenericType(properties[index].Type)
                     ),
                     "Values"
                 ),
@@ -120,7 +118,7 @@ internal sealed class OutputMapping<TRow>
                     parameter.Name,
                     StringComparison.OrdinalIgnoreCase
                 )
-                && properties[i].Property.PropertyType == parameter.ParameterType
+                && properties[i].Type == parameter.ParameterType
             )
                 return i;
         }

@@ -10,7 +10,7 @@ namespace OrleansMl.Client.Serving.Typed;
 /// request, with the rows along the tensors' first dimension. The client is thread-safe. Reuse one instance to avoid fetching the model's
 /// signature again.
 /// </summary>
-/// <typeparam name="TIn">The type of an input row.</typeparam>
+/// <typeparam name="TIn">The type of an input row. Values are converted to the inputs' datatypes, and other properties are ignored.</typeparam>
 /// <typeparam name="TOut">The type of an output row. The client requests a model output only if this type has a matching property.</typeparam>
 public sealed class TypedModel<TIn, TOut>
 {

@@ -12,7 +12,7 @@ namespace OrleansMl.Client.Serving.Typed;
 /// <param name="Datatype">The datatype of the property's elements.</param>
 /// <param name="Value">The <see cref="TensorValue{TValue}"/> that converts the property's values.</param>
 internal sealed record TypedProperty(
-    PropertyInfo Property,
+    MemberInfo Property,
     string? Tensor,
     long[]? Shape,
     string Datatype,
@@ -21,6 +21,8 @@ internal sealed record TypedProperty(
 {
     /// <summary>The property's qualified name, for error messages.</summary>
     public string Place => $"{Property.DeclaringType!.Name}.{Property.Name}";
+
+    public Type Type => TypeOf(Property);
 
     /// <summary>Returns all mapped properties of a type.</summary>
     /// <exception cref="InvalidInputException">A property's type cannot be mapped to a tensor, or there are no properties.</exception>
@@ -34,17 +36,8 @@ internal sealed record TypedProperty(
                 .Where(p => p.CanRead && p.GetIndexParameters().Length == 0)
         )
         {
-            var attribute = property.GetCustomAttribute<TensorAttribute>() ?? OnParameter(property);
-            if (attribute?.Ignore == true)
-                continue;
-            var (datatype, value) =
-                TensorTypes.Of(property.PropertyType)
-                ?? throw new InvalidInputException(
-                    $"{type.Name}.{property.Name} is {property.PropertyType.Name}, which can't be mapped to a tensor. Supported types are bool, numeric types, string, arrays of these types, Memory<T> and ReadOnlyMemory<T>. Numeric arrays may be multidimensional. To exclude the property, use [Tensor(Ignore = true)]."
-                );
-            found.Add(
-                new TypedProperty(property, attribute?.Name, attribute?.Shape, datatype, value)
-            );
+            if (FindAttribute(property) is not { Ignore: true })
+                found.Add(Of(property, FindAttribute(property)?.Name));
         }
         return found.Count > 0
             ? found
@@ -53,9 +46,24 @@ internal sealed record TypedProperty(
             );
     }
 
+    /// <summary>Maps one property or field to a tensor.</summary>
+    /// <exception cref="InvalidInputException">The member's type cannot be mapped.</exception>
+    public static TypedProperty Of(MemberInfo member, string? tensor)
+    {
+        var (datatype, value) =
+            TensorTypes.Of(TypeOf(member))
+            ?? throw new InvalidInputException(
+                $"{member.DeclaringType!.Name}.{member.Name} is {TypeOf(member).Name}, which can't be mapped to a tensor. Supported types are bool, numeric types, string, arrays of these types, Memory<T> and ReadOnlyMemory<T>. Numeric arrays may be multidimensional. To exclude the property, use [Tensor(Ignore = true)]."
+            );
+        return new TypedProperty(member, tensor, FindAttribute(member)?.Shape, datatype, value);
+    }
+
+    public static TensorAttribute? FindAttribute(MemberInfo member) =>
+        member.GetCustomAttribute<TensorAttribute>() ?? OnParameter(member);
+
     /// <summary>Returns the property as one that holds a file, if it is a byte array and its input has the datatype BYTES.</summary>
     public TypedProperty ForInputs(IReadOnlyList<TensorSignature> inputs) =>
-        Property.PropertyType == typeof(byte[]) && Find(inputs) is { Datatype: "BYTES" }
+        Type == typeof(byte[]) && Find(inputs) is { Datatype: "BYTES" }
             ? this with
             {
                 Datatype = "BYTES",
@@ -84,7 +92,7 @@ internal sealed record TypedProperty(
         return tensor.Datatype == Datatype
             ? tensor
             : throw new InvalidInputException(
-                $"The property {Place} has the type {Property.PropertyType.Name} ({Datatype}), which does not match the {kind} {ModelText.Of(tensor)} of the model {name}. The .NET type that matches the model's tensor is {TensorTypes.ElementOf(tensor.Datatype)?.Name ?? "not defined"}."
+                $"The property {Place} has the type {Type.Name} ({Datatype}), which does not match the {kind} {ModelText.Of(tensor)} of the model {name}. The .NET type that matches the model's tensor is {TensorTypes.ElementOf(tensor.Datatype)?.Name ?? "not defined"}."
             );
     }
 
@@ -96,14 +104,15 @@ internal sealed record TypedProperty(
                     string.Equals(t.Name, Property.Name, StringComparison.OrdinalIgnoreCase)
                 );
 
+    private static Type TypeOf(MemberInfo member) =>
+        (member as PropertyInfo)?.PropertyType ?? ((FieldInfo)member).FieldType;
+
     // On a positional record, an attribute targets the constructor parameter by default.
     [RequiresUnreferencedCode("Reads a type's constructors.")]
-    private static TensorAttribute? OnParameter(PropertyInfo property) =>
+    private static TensorAttribute? OnParameter(MemberInfo property) =>
         property
             .DeclaringType!.GetConstructors()
             .SelectMany(c => c.GetParameters())
-            .FirstOrDefault(p =>
-                p.Name == property.Name && p.ParameterType == property.PropertyType
-            )
+            .FirstOrDefault(p => p.Name == property.Name && p.ParameterType == TypeOf(property))
             ?.GetCustomAttribute<TensorAttribute>();
 }

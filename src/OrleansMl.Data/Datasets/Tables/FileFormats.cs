@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Data.Datasets.Conll;
 using OrleansMl.Data.Datasets.Json;
 using OrleansMl.Data.Datasets.Parquet;
@@ -46,7 +47,7 @@ internal static class FileFormats
     {
         var first = Begin(file);
         if (IsWorkbook(file, first))
-            return new Workbook(file, options.Sheet, limits);
+            return Integration.Excel.Use(() => new Workbook(file, options.Sheet, limits));
         if (options.Sheet is not null)
             throw new InvalidInputException(
                 $"{file.Name}: the sheet option applies only to Excel workbooks. Omit it for this file."

@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Models;
+
 namespace OrleansMl.Gateway.Serving.OpenInference;
 
 /// <summary>The inputs and outputs of a model version.</summary>
@@ -17,4 +20,8 @@ internal sealed record ModelMetadata
 
     /// <summary>The output tensors.</summary>
     public required IReadOnlyList<TensorMetadata> Outputs { get; init; }
+
+    /// <summary>The whole signature, with the task and the classes. Present only if the request has the header <c>Prefer: signature</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ModelSignature? Signature { get; init; }
 }

@@ -22,7 +22,7 @@ internal sealed class RoundCollector(
 {
     private bool _opened;
     private bool _needsRecount;
-    private MembershipVersion _recountMembership;
+    private ClusterMembershipSnapshot? _recountMembership;
 
     private DateTimeOffset Now => time.GetUtcNow();
 
@@ -85,7 +85,7 @@ internal sealed class RoundCollector(
                 _ = calls.Leaf(plan.Round, leaf).ContinueAsync();
 
         // A leaf on a failed silo may have accepted updates that it never reported.
-        if (_recountMembership != membership.CurrentSnapshot.Version)
+        if (!ReferenceEquals(_recountMembership, membership.CurrentSnapshot))
             await CallDatabaseAsync(state, () => RecountAsync(plan, cancellationToken));
 
         // Keep the round open until its deadline; secure aggregation has further steps even after all updates arrived.
@@ -179,7 +179,7 @@ internal sealed class RoundCollector(
     /// <summary>Recounts updates from the ledger, since reports to an earlier activation or from failed leaves are lost.</summary>
     private async Task RecountAsync(RoundPlan plan, CancellationToken cancellationToken)
     {
-        var silos = membership.CurrentSnapshot.Version;
+        var silos = membership.CurrentSnapshot;
         for (var leaf = 0; leaf < plan.Leaves; leaf++)
         {
             var count = 0;

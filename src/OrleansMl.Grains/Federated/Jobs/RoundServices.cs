@@ -1,9 +1,11 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Services.Federated;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Selection;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
@@ -14,7 +16,7 @@ internal sealed record RoundServices(
     IArtifactReferences References,
     CohortDraws Draws,
     RoundCleanup Cleanup,
-    IClusterMembershipService Membership,
+    [FromKeyedServices(ParticipatingSilos.Key)] IClusterMembershipService Membership,
     IOptions<FederatedOptions> Configured,
     TimeProvider Time
 )

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Runtime.MembershipService.SiloMetadata;
@@ -13,7 +14,7 @@ namespace OrleansMl.Services.Serving.Residency;
 
 /// <summary>Tracks the serving silos and their loaded versions. Requests trigger a background poll at most once a second.</summary>
 internal sealed partial class ServingSilos(
-    IClusterMembershipService membership,
+    [FromKeyedServices(ParticipatingSilos.Key)] IClusterMembershipService membership,
     ISiloMetadataCache metadata,
     ILocalSiloDetails here,
     ServingSiloClient client,

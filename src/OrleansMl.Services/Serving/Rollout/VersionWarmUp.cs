@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
@@ -74,7 +75,7 @@ public sealed class VersionWarmUp(
                 : new SiloUnreachableException("the silo has not responded yet.");
             if (error is null)
                 passed++;
-            else if (error is not SiloUnreachableException)
+            else if (!SaysNothingAboutVersion(error))
                 rejections.Add($"Silo '{silo}': {error.Message}");
             // Ignore silos that have left, since they serve no requests.
             else if (silos.Names.Contains(silo))
@@ -109,6 +110,15 @@ public sealed class VersionWarmUp(
         foreach (var version in versions)
             await WarmAsync(version, cancellationToken);
     }
+
+    private static bool SaysNothingAboutVersion(Exception? error) =>
+        error
+            is SiloUnreachableException
+                or UnavailableException { IsOutage: true }
+                or DbException
+                or ArtifactStoreException
+                or TimeoutException
+        || (error is not null && SaysNothingAboutVersion(error.InnerException));
 
     /// <summary>Waits for all attempts, but only briefly once half of them have passed.</summary>
     private async Task WaitForSilosAsync(

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 using OrleansMl.Contracts.Models;
@@ -8,7 +9,7 @@ namespace OrleansMl.Services.Serving.Routing;
 /// <summary>Notifies every silo of a model's route changes. Unreachable silos pick them up by polling within <c>Routing:RefreshSeconds</c>.</summary>
 internal sealed partial class RoutePush(
     IGrainFactory grains,
-    IClusterMembershipService membership,
+    [FromKeyedServices(ParticipatingSilos.Key)] IClusterMembershipService membership,
     ISiloMetadataCache metadata,
     TimeProvider time,
     ILogger<RoutePush> logger

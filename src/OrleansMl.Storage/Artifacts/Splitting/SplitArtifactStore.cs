@@ -16,7 +16,7 @@ internal sealed class SplitArtifactStore(
     LocalArtifactStore local,
     SqlArtifactLayouts layouts,
     IClusterUpgrade upgrade
-) : IArtifactStore, ILocalArtifacts, IArtifactExpiry, IDisposable
+) : IArtifactStore, ILocalArtifacts, IArtifactExpiry, IArtifactStoreHealth, IDisposable
 {
     private const int ConcurrentLookups = 16;
 
@@ -24,6 +24,9 @@ internal sealed class SplitArtifactStore(
 
     /// <summary>The store of whole files and parts, on which garbage collection works.</summary>
     public IArtifactStore Inner => inner;
+
+    public string? Problem =>
+        ((inner as CachedArtifactStore)?.Remote as ObjectArtifactStore)?.Problem;
 
     public Task<ArtifactInfo> PutAsync(Stream content, CancellationToken cancellationToken) =>
         inner.PutAsync(content, cancellationToken);
@@ -88,6 +91,15 @@ internal sealed class SplitArtifactStore(
             lease => lease,
             cancellationToken
         );
+
+    public Task<IArtifactLease> AcquireVerifiedAsync(
+        ArtifactId id,
+        CancellationToken cancellationToken
+    )
+    {
+        local.Suspect(id);
+        return AcquireAsync(id, cancellationToken);
+    }
 
     public IAsyncEnumerable<ArtifactInfo> ListAsync(CancellationToken cancellationToken) =>
         inner.ListAsync(cancellationToken);

@@ -9,7 +9,7 @@ using OrleansMl.Grains.Schedules;
 using OrleansMl.Grains.Tests.Datasets;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
-using OrleansMl.Testing.Artifacts;
+using OrleansMl.TestSupport.Artifacts;
 
 namespace OrleansMl.Grains.Tests.Scoring.Schedules;
 

@@ -495,5 +495,6 @@ internal static class AccessTable
         POST /api/v1/upgrade/finish
         """;
 
-    public static IReadOnlyList<Entrance> Entrances { get; } = Entrance.ParseTable(Text);
+    public static IReadOnlyList<Entrance> Entrances { get; } =
+        Entrance.ParseTable($"{Text}\n\n{AppGrainAccess.Text}");
 }

@@ -1,0 +1,160 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Text;
+using OrleansMl.Client.Rows;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+
+namespace OrleansMl.Client.Serving.Typed;
+
+/// <summary>Builds one input tensor from members that hold single values, and converts them to the input's datatype.</summary>
+internal sealed class CellColumn<TRow> : InputColumn<TRow>
+{
+    private readonly TensorSignature _input;
+    private readonly RowMember[] _members;
+    private readonly string _model;
+    private readonly long[] _oneRow;
+
+    /// <param name="members">One member, or one for each of the input's columns.</param>
+    /// <exception cref="InvalidInputException">A member's type cannot be converted.</exception>
+    public CellColumn(TensorSignature input, RowMember[] members, string model)
+    {
+        (_input, _members, _model) = (input, members, model);
+        if (Array.Find(members, member => !Accepts(member)) is { } wrong)
+            throw new InvalidInputException(
+                $"The property {wrong.Place} has the type {wrong.Type.Name}, which does not match the input {ModelText.Of(input)} of the model {model}. Expected {Expected()}."
+            );
+
+        _oneRow =
+            input.Shape.Count == 0
+                ? []
+                : [1, .. RowShape.Of(input, null, null, members.Length, members[0].Place)];
+    }
+
+    public override InferenceTensor Make(IReadOnlyList<TRow> rows) =>
+        new()
+        {
+            Name = _input.Name,
+            Datatype = _input.Datatype,
+            Shape = rows.Count == 1 ? _oneRow : (long[])[rows.Count, .. _oneRow.AsSpan(1)],
+            Data = _input.Datatype switch
+            {
+                "FP32" => Fill(
+                    rows,
+                    float.NaN,
+                    static value => value as float? ?? (float)Cells.ToNumber(value)
+                ),
+                "FP64" => Fill(rows, double.NaN, Cells.ToNumber),
+                "BOOL" => Fill(rows, false, static value => (bool)value),
+                "BYTES" => FillTexts(rows),
+                "INT64" => Fill(rows, long.MinValue, ToInteger),
+                "UINT64" => Fill(
+                    rows,
+                    0UL,
+                    static value => Convert.ToUInt64(value, CultureInfo.InvariantCulture)
+                ),
+                _ => NumberTensor.Convert<double>(
+                    MemoryMarshal.Cast<byte, double>(Fill(rows, double.NaN, Cells.ToNumber)),
+                    _input
+                ),
+            },
+        };
+
+    private static long ToInteger(object value) =>
+        value switch
+        {
+            DateTime or DateTimeOffset or DateOnly => Cells.ToMicroseconds(value),
+            float or double or decimal or Half when !double.IsInteger(Cells.ToNumber(value)) =>
+                throw new OverflowException(),
+            _ => Convert.ToInt64(
+                value is Half ? Cells.ToNumber(value) : value,
+                CultureInfo.InvariantCulture
+            ),
+        };
+
+    private bool Accepts(RowMember member) =>
+        (_input.Datatype, member.Kind) switch
+        {
+            ("BYTES", var kind) => kind
+                is ColumnKind.Text
+                    or ColumnKind.Integer
+                    or ColumnKind.Boolean,
+            ("BOOL", var kind) => kind is ColumnKind.Boolean,
+            ("INT64", ColumnKind.Date) => _input.Kind is ColumnKind.Date or null,
+            _ when _input.Kind is ColumnKind.Date => member.Type == typeof(long),
+            (_, var kind) => kind is ColumnKind.Number or ColumnKind.Integer or ColumnKind.Boolean
+                || member.Type.IsEnum,
+        };
+
+    private string Expected() =>
+        _input switch
+        {
+            { Datatype: "BYTES" } => "a string or an enum",
+            { Datatype: "BOOL" } => "a bool",
+            { Kind: ColumnKind.Date } => "a DateTime, DateTimeOffset or DateOnly",
+            _ => "a number",
+        };
+
+    private byte[] Fill<T>(IReadOnlyList<TRow> rows, T missing, Func<object, T> convert)
+        where T : unmanaged
+    {
+        var bytes = new byte[
+            checked(
+                rows.Count * _members.Length * System.Runtime.CompilerServices.Unsafe.SizeOf<T>()
+            )
+        ];
+        var cells = MemoryMarshal.Cast<byte, T>(bytes.AsSpan());
+        for (var i = 0; i < cells.Length; i++)
+        {
+            var value = Read(rows, i);
+            try
+            {
+                cells[i] = value is null ? missing : convert(value);
+            }
+            catch (OverflowException error)
+            {
+                throw new InvalidInputException(
+                    $"{_members[i % _members.Length].Place} of row {i / _members.Length} is {Cells.ToText(value!)}, which is not a valid value for the input {ModelText.Of(_input)}.",
+                    error
+                );
+            }
+        }
+        return bytes;
+    }
+
+    private byte[] FillTexts(IReadOnlyList<TRow> rows)
+    {
+        var texts = new string[rows.Count * _members.Length];
+        var length = 0;
+        for (var i = 0; i < texts.Length; i++)
+        {
+            texts[i] = Read(rows, i) is { } value ? Cells.ToText(value) : "";
+            length = checked(length + sizeof(int) + Encoding.UTF8.GetByteCount(texts[i]));
+        }
+
+        var bytes = new byte[length];
+        var rest = bytes.AsSpan();
+        foreach (var text in texts)
+        {
+            var written = Encoding.UTF8.GetBytes(text, rest[sizeof(int)..]);
+            BinaryPrimitives.WriteInt32LittleEndian(rest, written);
+            rest = rest[(sizeof(int) + written)..];
+        }
+        return bytes;
+    }
+
+    private object? Read(IReadOnlyList<TRow> rows, int cell)
+    {
+        var (row, column) = Math.DivRem(cell, _members.Length);
+        var value = _members[column]
+            .Get(rows[row] ?? throw new InvalidInputException($"Row {row} is null."));
+        return value is not null || _input.AllowsMissing
+            ? value
+            : throw new InvalidInputException(
+                $"{_members[column].Place} of row {row} is null, but the model {_model} accepts no missing value for '{_input.Name}'. A model accepts them only in columns that had some in training."
+            );
+    }
+}

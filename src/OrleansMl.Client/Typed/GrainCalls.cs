@@ -1,0 +1,146 @@
+using Orleans;
+using OrleansMl.Client.Grains;
+using OrleansMl.Client.Serving;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Contracts.Training;
+
+namespace OrleansMl.Client.Typed;
+
+/// <inheritdoc cref="IClusterCalls"/>
+internal class GrainCalls(IGrainFactory grains) : IClusterCalls
+{
+    // Never disposed: it holds no connection.
+    public IInferenceClient Inference { get; } = InferenceClient.OverGrains(grains);
+
+    public virtual ValueTask<InferenceResponse> InferAsync(
+        string model,
+        InferenceRequest request,
+        InferenceCallOptions options,
+        CancellationToken token
+    ) => new(Inference.InferAsync(model, request, options, token));
+
+    public async Task<DatasetManifest> ImportAsync(
+        string dataset,
+        IAsyncEnumerable<ReadOnlyMemory<byte>> rows,
+        DatasetImportOptions options,
+        CancellationToken token
+    )
+    {
+        try
+        {
+            return await grains
+                .GetGrain<IDatasetImportGrain>(dataset)
+                .ImportLinesAsync(rows, options, token);
+        }
+        // An error of the application's own query keeps its type.
+        catch (Exception error)
+            when (error.GetType().Assembly == typeof(NotFoundException).Assembly
+                || error is Orleans.Runtime.OrleansException
+            )
+        {
+            throw GrainErrors.Describe(error);
+        }
+    }
+
+    public Task<TrainingRunSnapshot> SubmitAsync(
+        string run,
+        string yaml,
+        CancellationToken token
+    ) => CallAsync(() => grains.GetGrain<ITrainingGrain>(run).SubmitAsync(yaml, token), token);
+
+    public Task<TrainingRunSnapshot> WaitAsync(string run, CancellationToken token) =>
+        CallAsync(() => grains.GetGrain<ITrainingRunGrain>(run).WaitForEndAsync(token), token);
+
+    public Task<ServingPolicySnapshot> GetPolicyAsync(string model, CancellationToken token) =>
+        CallAsync(() => grains.GetGrain<IModelServingGrain>(model).GetAsync(token), token);
+
+    public Task SetPolicyAsync(
+        string model,
+        ServingPolicy policy,
+        long expected,
+        CancellationToken token
+    )
+    {
+        var change = new ServingPolicyChange
+        {
+            CommandId = CommandId.New(TimeProvider.System),
+            Policy = policy,
+            Expected = expected,
+        };
+        return CallAsync(
+            () => grains.GetGrain<IModelServingGrain>(model).SetAsync(change, token),
+            token
+        );
+    }
+
+    public Task<FeedbackResult> ReportAsync(
+        string model,
+        OutcomeReport outcome,
+        CancellationToken token
+    ) =>
+        CallAsync(
+            () =>
+                grains.GetGrain<IModelTrafficGrain>(model).FeedbackAsync(new[] { outcome }, token),
+            token
+        );
+
+    public Task<TopicSpec?> FindTopicAsync(string topic, CancellationToken token) =>
+        CallAsync(() => grains.GetGrain<ITopicSettingsGrain>(topic).GetAsync(token), token);
+
+    public Task PutTopicAsync(string topic, TopicSpec spec, CancellationToken token) =>
+        CallAsync(
+            async () =>
+            {
+                await grains.GetGrain<ITopicSettingsGrain>(topic).PutAsync(spec, token);
+                return spec;
+            },
+            token
+        );
+
+    public Task PublishAsync(string topic, EventMessage message, CancellationToken token) =>
+        CallAsync(
+            () => grains.GetGrain<ITopicGrain>(topic).PublishAsync(new[] { message }, token),
+            token
+        );
+
+    public Task<FeatureViewSnapshot> GetViewAsync(string view, CancellationToken token) =>
+        CallAsync(
+            async () =>
+                await grains.GetGrain<IFeatureViewGrain>(view).GetAsync(version: null, token)
+                ?? throw new NotFoundException($"Feature view '{view}' was not found."),
+            token
+        );
+
+    public async Task<Dictionary<string, string?>> ReadFeaturesAsync(
+        string view,
+        Dictionary<string, string> keys,
+        CancellationToken token
+    )
+    {
+        var request = new FeatureRequest { Features = new[] { view }, Rows = new[] { keys } };
+        var read = await CallAsync(
+            () => grains.GetGrain<IFeatureViewGrain>(view).ReadAsync(request, token),
+            token
+        );
+        return read
+            .Features.Zip(read.Rows[0])
+            .ToDictionary(pair => pair.First.Name, pair => pair.Second);
+    }
+
+    private static async Task<T> CallAsync<T>(Func<Task<T>> call, CancellationToken token)
+    {
+        try
+        {
+            return await GrainRetries.ExecuteAsync(call, token);
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            throw GrainErrors.Describe(error);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+using System.Text.Json;
+using OrleansMl.Client.Grains;
+using OrleansMl.Client.Serving;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Contracts.Training;
+
+namespace OrleansMl.Client.Typed;
+
+/// <inheritdoc cref="IClusterCalls"/>
+internal sealed class HttpCalls(IOrleansMlClient client) : IClusterCalls
+{
+    public IInferenceClient Inference => client.Inference;
+
+    public ValueTask<InferenceResponse> InferAsync(
+        string model,
+        InferenceRequest request,
+        InferenceCallOptions options,
+        CancellationToken token
+    ) => new(Inference.InferAsync(model, request, options, token));
+
+    public async Task<DatasetManifest> ImportAsync(
+        string dataset,
+        IAsyncEnumerable<ReadOnlyMemory<byte>> rows,
+        DatasetImportOptions options,
+        CancellationToken token
+    )
+    {
+        // A retry must send the same rows, and a query may return others the second time.
+        var folder = Directory.CreateTempSubdirectory("oml-rows-");
+        try
+        {
+            var path = Path.Combine(folder.FullName, DatasetImportGrainExtensions.RowsFile);
+            await using (var file = File.Create(path))
+            {
+                await foreach (var row in rows.WithCancellation(token))
+                {
+                    await file.WriteAsync(row, token);
+                    await file.WriteAsync(DatasetImportGrainExtensions.LineEnd, token);
+                }
+            }
+            return await client.Datasets.ImportAsync(
+                dataset,
+                [path],
+                options,
+                cancellationToken: token
+            );
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    public Task<TrainingRunSnapshot> SubmitAsync(
+        string run,
+        string yaml,
+        CancellationToken token
+    ) => client.Runs.SubmitAsync(yaml, TrainingRunId.Parse(run, null), token);
+
+    public Task<TrainingRunSnapshot> WaitAsync(string run, CancellationToken token) =>
+        client.Runs.WaitAsync(TrainingRunId.Parse(run, null), token);
+
+    public Task<ServingPolicySnapshot> GetPolicyAsync(string model, CancellationToken token) =>
+        client.Models.GetServingAsync(model, token);
+
+    public Task SetPolicyAsync(
+        string model,
+        ServingPolicy policy,
+        long expected,
+        CancellationToken token
+    ) => client.Models.SetServingAsync(model, policy, expected, force: false, token);
+
+    public Task<FeedbackResult> ReportAsync(
+        string model,
+        OutcomeReport outcome,
+        CancellationToken token
+    ) => client.Models.SendFeedbackAsync(model, [outcome], token);
+
+    public async Task<TopicSpec?> FindTopicAsync(string topic, CancellationToken token)
+    {
+        try
+        {
+            return (await client.Topics.GetAsync(topic, token)).Spec;
+        }
+        catch (OrleansMlException error) when (error.Code == OrleansMlErrorCodes.NotFound)
+        {
+            return null;
+        }
+    }
+
+    public Task PutTopicAsync(string topic, TopicSpec spec, CancellationToken token) =>
+        client.Topics.PutAsync(topic, spec, token);
+
+    public Task PublishAsync(string topic, EventMessage message, CancellationToken token) =>
+        client.Topics.PublishAsync(
+            topic,
+            [
+                new()
+                {
+                    Id = message.Id,
+                    Key = message.Key,
+                    Data = JsonElement.Parse(message.Data.Span),
+                },
+            ],
+            token
+        );
+
+    public Task<FeatureViewSnapshot> GetViewAsync(string view, CancellationToken token) =>
+        client.Features.GetAsync(view, cancellationToken: token);
+
+    public async Task<Dictionary<string, string?>> ReadFeaturesAsync(
+        string view,
+        Dictionary<string, string> keys,
+        CancellationToken token
+    )
+    {
+        var read = await client.Features.ReadAsync(
+            [view],
+            [keys.ToDictionary(key => key.Key, object? (key) => key.Value)],
+            cancellationToken: token
+        );
+        return read.Rows[0]
+            .ToDictionary(
+                feature => feature.Key,
+                feature =>
+                    feature.Value.ValueKind switch
+                    {
+                        JsonValueKind.Null => null,
+                        JsonValueKind.String => feature.Value.GetString(),
+                        _ => feature.Value.GetRawText(),
+                    }
+            );
+    }
+}

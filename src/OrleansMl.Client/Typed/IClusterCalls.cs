@@ -1,0 +1,56 @@
+using OrleansMl.Client.Serving;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Contracts.Training;
+
+namespace OrleansMl.Client.Typed;
+
+/// <summary>The calls that the typed API needs. Every transport retries them, and fails with an <see cref="OrleansMlException"/>.</summary>
+internal interface IClusterCalls
+{
+    IInferenceClient Inference { get; }
+
+    ValueTask<InferenceResponse> InferAsync(
+        string model,
+        InferenceRequest request,
+        InferenceCallOptions options,
+        CancellationToken token
+    );
+
+    /// <summary>Imports JSON objects as rows.</summary>
+    Task<DatasetManifest> ImportAsync(
+        string dataset,
+        IAsyncEnumerable<ReadOnlyMemory<byte>> rows,
+        DatasetImportOptions options,
+        CancellationToken token
+    );
+
+    Task<TrainingRunSnapshot> SubmitAsync(string run, string yaml, CancellationToken token);
+
+    Task<TrainingRunSnapshot> WaitAsync(string run, CancellationToken token);
+
+    Task<ServingPolicySnapshot> GetPolicyAsync(string model, CancellationToken token);
+
+    Task SetPolicyAsync(string model, ServingPolicy policy, long expected, CancellationToken token);
+
+    Task<FeedbackResult> ReportAsync(string model, OutcomeReport outcome, CancellationToken token);
+
+    /// <returns>Null if the topic does not exist.</returns>
+    Task<TopicSpec?> FindTopicAsync(string topic, CancellationToken token);
+
+    Task PutTopicAsync(string topic, TopicSpec spec, CancellationToken token);
+
+    Task PublishAsync(string topic, EventMessage message, CancellationToken token);
+
+    Task<FeatureViewSnapshot> GetViewAsync(string view, CancellationToken token);
+
+    /// <summary>Returns one entity's features as strings, by name.</summary>
+    Task<Dictionary<string, string?>> ReadFeaturesAsync(
+        string view,
+        Dictionary<string, string> keys,
+        CancellationToken token
+    );
+}

@@ -1,0 +1,39 @@
+using OrleansMl.Contracts;
+
+namespace OrleansMl.Client.Typed;
+
+/// <summary>Predicts one property of your class from its other properties. Thread-safe; share one instance.</summary>
+/// <typeparam name="TRow">Your class. Properties that the model does not need are ignored.</typeparam>
+/// <typeparam name="TLabel">The type of the predicted property: a bool, enum, string or number.</typeparam>
+public interface IPredictor<in TRow, TLabel>
+{
+    /// <summary>The model's name.</summary>
+    string Name { get; }
+
+    /// <summary>Checks the class against the version that is being served. The first prediction does that too.</summary>
+    /// <exception cref="InvalidInputException">The class does not match. The message names the property.</exception>
+    /// <exception cref="OrleansMlException">The model does not exist, or the cluster did not respond.</exception>
+    Task CheckAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>Predicts one row.</summary>
+    /// <exception cref="InvalidInputException">The class or a value does not match the model.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    Task<Prediction<TLabel>> PredictAsync(TRow row, CancellationToken cancellationToken = default);
+
+    /// <summary>Predicts several rows in one request, and returns the predictions in the same order.</summary>
+    /// <inheritdoc cref="PredictAsync"/>
+    Task<IReadOnlyList<Prediction<TLabel>>> PredictManyAsync(
+        IReadOnlyList<TRow> rows,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <summary>Reports the ground truth of a prediction to quality monitoring. A repeated report counts once.</summary>
+    /// <returns>False, with a logged warning, if the report came too late or the prediction was not stored.</returns>
+    /// <exception cref="InvalidInputException">The ID is null or malformed.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    Task<bool> ReportOutcomeAsync(
+        string? predictionId,
+        TLabel actual,
+        CancellationToken cancellationToken = default
+    );
+}

@@ -1,0 +1,256 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using OrleansMl.Client.Rows;
+using OrleansMl.Client.Serving;
+using OrleansMl.Client.Serving.Typed;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Updates.Values;
+
+namespace OrleansMl.Client.Typed;
+
+/// <summary>Reads predictions from one version's outputs.</summary>
+internal sealed class LabelReader<TLabel>
+{
+    private static readonly Type Type =
+        Nullable.GetUnderlyingType(typeof(TLabel)) ?? typeof(TLabel);
+    private static readonly ColumnKind? Kind = RowMember.KindOf(Type);
+
+    private readonly ModelSignature _signature;
+    private readonly string _model;
+    private readonly string? _value;
+    private readonly string? _scores;
+    private readonly string[] _names = [];
+    private readonly TLabel[] _classes = [];
+
+    /// <exception cref="InvalidInputException">The version does not predict such a label.</exception>
+    public LabelReader(ModelDescription model, RowMember? label)
+    {
+        _model = $"'{model.Model}@{model.Version}'";
+        _signature =
+            model.Signature
+            ?? throw new InvalidInputException(
+                $"The model {_model} was described without its classes. Upgrade the silos to 0.6.0 or later."
+            );
+
+        var output = FindOutput(label);
+        var isLabel = output.Datatype is "BYTES" or "BOOL" or "INT64" or "INT32";
+        if (!isLabel && (_signature.ClassLabels.Count == 0 || _signature.Task == "regression"))
+        {
+            _value = output.Name;
+            if (
+                Kind is not (ColumnKind.Number or ColumnKind.Integer)
+                || output.Shape.Skip(1).Any(length => length > 1)
+            )
+                throw new InvalidInputException(
+                    $"The model {_model} predicts the numbers {ModelText.Of(output)}, which do not match a label of type {Type.Name}. If the model is a classifier, import it with its class labels."
+                );
+            return;
+        }
+
+        _value = isLabel ? output.Name : null;
+        _scores = !isLabel
+            ? output.Name
+            : _signature.ProbabilitiesOutput
+                ?? _signature
+                    .Outputs.FirstOrDefault(other =>
+                        other.Name == $"{output.Name}_probability"
+                        || other.Name == $"{output.Name}_probabilities"
+                    )
+                    ?.Name;
+
+        // A signature has one list of classes, which belongs to its first category.
+        var first = _signature.Outputs.FirstOrDefault(other =>
+            other.Name.EndsWith("_probabilities", StringComparison.Ordinal)
+        );
+        if (first is null || first.Name == _scores)
+            _names = [.. _signature.ClassLabels];
+        if (output.Datatype == "BOOL" && _names.Length != 2)
+            _names = ["false", "true"];
+        _classes = Array.ConvertAll(_names, ParseClass);
+    }
+
+    public bool IsRegression =>
+        _scores is null
+        && _signature
+            .Outputs.First(output => output.Name == _value)
+            .Datatype.StartsWith("FP", StringComparison.Ordinal);
+
+    public Prediction<TLabel>[] Read(InferenceResponse response, int rows)
+    {
+        var (values, scores) = (
+            Find(response, _value),
+            _classes.Length == 0 ? null : Find(response, _scores)
+        );
+        var texts = values?.Datatype == "BYTES" ? values.AsText() : null;
+        var id = response.PredictionId?.ToString();
+
+        var predictions = new Prediction<TLabel>[rows];
+        for (var row = 0; row < rows; row++)
+        {
+            var probabilities = scores is null ? [] : ReadProbabilities(scores, row, rows);
+            var (value, index) = ReadValue(values, texts, row, probabilities);
+            var areProbabilities = index >= 0 && AreProbabilities(probabilities);
+            predictions[row] = new Prediction<TLabel>
+            {
+                Value = value,
+                Probability = areProbabilities ? probabilities[index] : null,
+                Version = response.Version,
+                Id =
+                    row == 0 || id is null
+                        ? id
+                        : string.Create(CultureInfo.InvariantCulture, $"{id}.{row}"),
+                Classes = _classes,
+                Probabilities = areProbabilities ? probabilities : Array.Empty<double>(),
+            };
+        }
+        return predictions;
+    }
+
+    // An imported classifier's scores may be logits or margins.
+    private static bool AreProbabilities(double[] scores)
+    {
+        var sum = 0.0;
+        foreach (var score in scores)
+            sum += score < 0 ? double.NaN : score;
+        return Math.Abs(sum - 1) < 1e-2;
+    }
+
+    private static InferenceTensor? Find(InferenceResponse response, string? name)
+    {
+        for (var i = 0; name is not null && i < response.Outputs.Count; i++)
+        {
+            if (response.Outputs[i].Name == name)
+                return response.Outputs[i];
+        }
+        return null;
+    }
+
+    private static double Number(InferenceTensor tensor, int index) =>
+        tensor.Datatype switch
+        {
+            "FP32" => MemoryMarshal.Cast<byte, float>(tensor.Data.Span)[index],
+            "FP64" => MemoryMarshal.Cast<byte, double>(tensor.Data.Span)[index],
+            "FP16" => (double)MemoryMarshal.Cast<byte, Half>(tensor.Data.Span)[index],
+            _ => throw new InvalidInputException(
+                $"The output '{tensor.Name}' has the datatype {tensor.Datatype}, which a prediction cannot hold."
+            ),
+        };
+
+    private TensorSignature FindOutput(RowMember? label)
+    {
+        var outputs = _signature.Outputs;
+        List<TensorSignature> candidates =
+        [
+            .. outputs.Where(output =>
+                !output.Auxiliary
+                && !outputs.Any(other =>
+                    output.Name == $"{other.Name}_probability"
+                    || output.Name == $"{other.Name}_probabilities"
+                )
+            ),
+        ];
+        return outputs.FirstOrDefault(output => output.Name == _signature.LabelOutput)
+            ?? candidates.Find(output =>
+                label is not null && RowType.Find([label], output.Column ?? output.Name) is not null
+            )
+            ?? (
+                candidates is [var only]
+                && (label is null || _signature.Inputs.All(input => input.Kind is null))
+                    ? only
+                    : throw new InvalidInputException(
+                        $"The model {_model} predicts {string.Join(", ", candidates.Select(output => $"'{output.Column ?? output.Name}'"))}, {(label is null ? "so name the label's property" : $"but the label is {label.Place}")}."
+                    )
+            );
+    }
+
+    private double[] ReadProbabilities(InferenceTensor scores, int row, int rows)
+    {
+        var width = (int)(TensorData.Elements(scores.Shape) / rows);
+        if (width == 1 && _classes.Length == 2)
+            return [1 - Number(scores, row), Number(scores, row)];
+        if (width != _classes.Length)
+            throw new InvalidInputException(
+                $"The model {_model} has {_classes.Length} classes, but returned {width} scores per row."
+            );
+
+        var probabilities = new double[width];
+        for (var i = 0; i < width; i++)
+            probabilities[i] = Number(scores, (row * width) + i);
+        return probabilities;
+    }
+
+    private (TLabel Value, int Class) ReadValue(
+        InferenceTensor? values,
+        IReadOnlyList<string>? texts,
+        int row,
+        double[] scores
+    )
+    {
+        if (values is null or { Datatype: "BOOL" })
+        {
+            var chosen = values is null
+                ? Array.IndexOf(scores, scores.Max())
+                : Math.Min((int)values.Data.Span[row], 1);
+            return (_classes[chosen], chosen);
+        }
+
+        var name = values.Datatype switch
+        {
+            "BYTES" => texts![row],
+            "INT64" => MemoryMarshal
+                .Cast<byte, long>(values.Data.Span)[row]
+                .ToString(CultureInfo.InvariantCulture),
+            "INT32" => MemoryMarshal
+                .Cast<byte, int>(values.Data.Span)[row]
+                .ToString(CultureInfo.InvariantCulture),
+            _ => null,
+        };
+        if (name is null)
+            return (ToLabel(Number(values, row)), -1);
+
+        name = _signature.LabelOf(name);
+        var index = Array.IndexOf(_names, name);
+        return (index < 0 ? ParseClass(name) : _classes[index], index);
+    }
+
+    private TLabel ToLabel(double number)
+    {
+        try
+        {
+            return (TLabel)(
+                Type == typeof(Half)
+                    ? (Half)number
+                    : Convert.ChangeType(number, Type, CultureInfo.InvariantCulture)
+            );
+        }
+        catch (OverflowException error)
+        {
+            throw new InvalidInputException(
+                $"The model {_model} predicted {Cells.ToText(number)}, which is outside the range of {Type.Name}. Use a label of type double.",
+                error
+            );
+        }
+    }
+
+    private TLabel ParseClass(string name)
+    {
+        try
+        {
+            if (Type == typeof(bool))
+                return (TLabel)(object)(BooleanText.Read(name) ?? throw new JsonException());
+
+            return JsonSerializer.SerializeToElement(name).Deserialize<TLabel>(RowType.Json)!;
+        }
+        catch (JsonException error)
+        {
+            throw new InvalidInputException(
+                $"The model {_model} predicts the class '{name}', which is not a value of the label's type {Type.Name}.",
+                error
+            );
+        }
+    }
+}

@@ -1,0 +1,250 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Linq.Expressions;
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Orleans;
+using OrleansMl.Client.Rows;
+using OrleansMl.Client.Serving;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Training;
+
+namespace OrleansMl.Client.Typed;
+
+/// <summary>
+/// Trains and calls models with your own classes, in the same way over grain calls and HTTP. <c>AddOrleansMl</c> and
+/// <c>AddOrleansMlClient</c> register one. Thread-safe.
+/// </summary>
+/// <example>
+/// <code>
+/// var late = await ml.TrainAsync(db.Orders, order => order.Late, "late-orders");
+/// var prediction = await late.PredictAsync(order);
+/// await late.ReportOutcomeAsync(prediction.Id, actual: true);
+/// </code>
+/// </example>
+[RequiresDynamicCode("Reads row types by reflection.")]
+[RequiresUnreferencedCode("Reads row types by reflection.")]
+public sealed partial class OrleansMlContext
+{
+    private readonly IClusterCalls _cluster;
+    private readonly ILogger _logger;
+
+    internal OrleansMlContext(IClusterCalls cluster, ILoggerFactory? loggers) =>
+        (_cluster, _logger) = (
+            cluster,
+            (loggers ?? NullLoggerFactory.Instance).CreateLogger<OrleansMlContext>()
+        );
+
+    /// <summary>Creates a context that calls grains, for an Orleans client. In a silo, inject the context instead, which predicts faster.</summary>
+    public static OrleansMlContext OverGrains(IGrainFactory grains, ILoggerFactory? loggers = null)
+    {
+        ArgumentNullException.ThrowIfNull(grains);
+        return new(new GrainCalls(grains), loggers);
+    }
+
+    /// <summary>Creates a context that calls the HTTP API. You keep owning the client.</summary>
+    public static OrleansMlContext OverHttp(IOrleansMlClient client, ILoggerFactory? loggers = null)
+    {
+        ArgumentNullException.ThrowIfNull(client);
+        return new(new HttpCalls(client), loggers);
+    }
+
+    /// <summary>Imports rows, trains a model that predicts one property from the others, and returns once its version is served.</summary>
+    /// <param name="rows">A collection or an Entity Framework query. It is enumerated once, and not held in memory.</param>
+    /// <param name="label">The property to predict, which is never an input.</param>
+    /// <param name="model">The name of a new or existing model.</param>
+    /// <param name="options">The kind of model, the properties to ignore and other options.</param>
+    /// <param name="cancellationToken">Cancels the upload or the wait. A run that was submitted continues.</param>
+    /// <exception cref="InvalidInputException">The name, the label or an option is invalid.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the rows or the configuration, or the run failed.</exception>
+    [OverloadResolutionPriority(1)]
+    public Task<TrainedModel<TRow, TLabel>> TrainAsync<TRow, TLabel>(
+        IEnumerable<TRow> rows,
+        Expression<Func<TRow, TLabel>> label,
+        string model,
+        TrainingOptions<TRow>? options = null,
+        CancellationToken cancellationToken = default
+    ) =>
+        TrainAsync(
+            rows as IAsyncEnumerable<TRow> ?? rows.ToAsyncEnumerable(),
+            label,
+            model,
+            options,
+            cancellationToken
+        );
+
+    /// <summary>Trains on rows that arrive asynchronously, like the overload for collections.</summary>
+    /// <exception cref="InvalidInputException">The name, the label or an option is invalid.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the rows or the configuration, or the run failed.</exception>
+    public async Task<TrainedModel<TRow, TLabel>> TrainAsync<TRow, TLabel>(
+        IAsyncEnumerable<TRow> rows,
+        Expression<Func<TRow, TLabel>> label,
+        string model,
+        TrainingOptions<TRow>? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(rows);
+        options ??= new();
+        var member = RowType.Select(label);
+        var predictor = CreatePredictor<TRow, TLabel>(model, member, options: null);
+        var training = new ModelTraining<TRow>(_cluster, model, member, options);
+        var run = await training.RunAsync(rows, cancellationToken);
+
+        if (options.TrackOutcomes && !await TryTrackOutcomesAsync(model, cancellationToken))
+            Warn(
+                "Outcomes cannot be reported yet, because TrackOutcomesAsync needs the role operator."
+            );
+        var served = await predictor.FindVersionAsync(cancellationToken);
+        if (served != run.Version?.Version)
+            Warn(
+                $"The run registered {run.Version?.ToString() ?? "no version"}, but version {served} serves the predictions until you promote another one."
+            );
+
+        foreach (var note in training.Notes)
+            LogNote(
+                _logger,
+                training.Warnings.Contains(note) ? LogLevel.Warning : LogLevel.Information,
+                model,
+                note
+            );
+        return new TrainedModel<TRow, TLabel>(predictor, run, training.Notes);
+
+        void Warn(string warning)
+        {
+            training.Notes.Add(warning);
+            training.Warnings.Add(warning);
+        }
+    }
+
+    /// <summary>Returns a predictor for an existing model, without contacting the cluster.</summary>
+    /// <param name="model">The model's name.</param>
+    /// <param name="label">The predicted property. If you pass it, a model that predicts another one or needs it as an input is rejected.</param>
+    /// <param name="options">The version or alias, the routing key and the timeout.</param>
+    /// <exception cref="InvalidInputException">The name or the label is invalid.</exception>
+    public IPredictor<TRow, TLabel> Predictor<TRow, TLabel>(
+        string model,
+        Expression<Func<TRow, TLabel>>? label = null,
+        InferenceCallOptions? options = null
+    ) =>
+        CreatePredictor<TRow, TLabel>(model, label is null ? null : RowType.Select(label), options);
+
+    /// <summary>Returns a topic whose events are objects of your class, without contacting the cluster.</summary>
+    public ITopic<TRow> Topic<TRow>(string topic) =>
+        new Topic<TRow>(_cluster, RequireName(topic, nameof(topic)));
+
+    /// <summary>Returns a feature view that is read and written with your class, without contacting the cluster.</summary>
+    public IFeatureView<TRow> Features<TRow>(string view) =>
+        new FeatureView<TRow>(_cluster, RequireName(view, nameof(view)));
+
+    /// <summary>
+    /// Makes a model's predictions carry an ID and be stored, so that outcomes can be reported. It adds <c>traffic</c> and
+    /// <c>watch.quality</c> to the serving policy if they are missing.
+    /// </summary>
+    /// <exception cref="OrleansMlException">The model does not exist, the caller lacks the role operator, or the cluster did not respond.</exception>
+    public async Task TrackOutcomesAsync(
+        string model,
+        CancellationToken cancellationToken = default
+    )
+    {
+        var current = await _cluster.GetPolicyAsync(
+            RequireName(model, nameof(model)),
+            cancellationToken
+        );
+        var policy = current.Policy;
+        if (policy is { Traffic: not null, Watch.Quality: not null })
+            return;
+
+        var watch = (policy.Watch ?? new()) with { Quality = policy.Watch?.Quality ?? new() };
+        await _cluster.SetPolicyAsync(
+            model,
+            policy with
+            {
+                Traffic = policy.Traffic ?? new(),
+                Watch = watch,
+            },
+            current.Revision,
+            cancellationToken
+        );
+    }
+
+    /// <summary>
+    /// Starts a run that keeps training a linear model or a network on a topic's events, and creates the topic if necessary. Calling it
+    /// again with the same arguments returns the same run.
+    /// </summary>
+    /// <exception cref="InvalidInputException">The class does not match the model.</exception>
+    /// <exception cref="OrleansMlException">The model does not exist or cannot learn online, or the run has ended.</exception>
+    public async Task<TrainingRunSnapshot> LearnOnlineAsync<TRow, TLabel>(
+        ITopic<TRow> topic,
+        Expression<Func<TRow, TLabel>> label,
+        string model,
+        OnlineLearningOptions? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(topic);
+        options ??= new();
+        var member = RowType.Select(label);
+        var id = RequireName(options.RunId ?? $"{model}-online", "run");
+        var latest = await _cluster.Inference.DescribeAsync(
+            model,
+            new() { Reference = "latest" },
+            cancellationToken
+        );
+        var isRegression = new LabelReader<TLabel>(latest, member).IsRegression;
+
+        await topic.CreateAsync(settings: null, cancellationToken);
+        var run = await _cluster.SubmitAsync(
+            id,
+            TrainingDocument.ForOnlineLearning(model, topic.Name, member, isRegression, options),
+            cancellationToken
+        );
+        return run.EndedAt is null
+            ? run
+            : throw new OrleansMlException(
+                System.Net.HttpStatusCode.Conflict,
+                OrleansMlErrorCodes.Conflict,
+                $"The run '{id}' has ended as {run.Phase}. Resume it, or set {nameof(options.RunId)} to start another. {run.Error}".TrimEnd()
+            );
+    }
+
+    private static string RequireName(string name, string kind) =>
+        ResourceName.IsValid(name)
+            ? name
+            : throw new InvalidInputException(
+                $"'{name}' is not a valid {kind} name: expected 1 to {ResourceName.MaxLength} lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+            );
+
+    private Predictor<TRow, TLabel> CreatePredictor<TRow, TLabel>(
+        string model,
+        RowMember? label,
+        InferenceCallOptions? options
+    ) =>
+        new(
+            _cluster,
+            RequireName(model, nameof(model)),
+            label,
+            options ?? InferenceCallOptions.Default,
+            _logger
+        );
+
+    // A trainer's key may not change serving policies, which must not cost it the model.
+    private async Task<bool> TryTrackOutcomesAsync(
+        string model,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await TrackOutcomesAsync(model, cancellationToken);
+            return true;
+        }
+        catch (OrleansMlException error) when (error.Status is System.Net.HttpStatusCode.Forbidden)
+        {
+            return false;
+        }
+    }
+
+    [LoggerMessage(Message = "Model {Model}: {Note}")]
+    private static partial void LogNote(ILogger logger, LogLevel level, string model, string note);
+}

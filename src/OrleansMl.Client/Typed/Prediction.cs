@@ -1,0 +1,47 @@
+using Orleans;
+
+namespace OrleansMl.Client.Typed;
+
+/// <summary>A model's prediction for one row. Your grains can return and store it.</summary>
+/// <typeparam name="TLabel">The type of the predicted property.</typeparam>
+[GenerateSerializer, Immutable]
+[Alias("oml.TypedPrediction`1")]
+public sealed record Prediction<TLabel>
+{
+    /// <summary>The predicted class or number. A number is rounded if the label has an integer type.</summary>
+    [Id(0)]
+    public required TLabel Value { get; init; }
+
+    /// <summary>The probability of <see cref="Value"/>, also if that is false. Null for a regression, or a classifier without probabilities.</summary>
+    [Id(1)]
+    public double? Probability { get; init; }
+
+    /// <summary>The model version that made the prediction.</summary>
+    [Id(2)]
+    public int Version { get; init; }
+
+    /// <summary>The ID with which to report the outcome. Null if the model does not track outcomes, or a version number was requested.</summary>
+    [Id(3)]
+    public string? Id { get; init; }
+
+    /// <summary>The model's classes, in the order of <see cref="Probabilities"/>.</summary>
+    [Id(4)]
+    public IReadOnlyList<TLabel> Classes { get; init; } = Array.Empty<TLabel>();
+
+    /// <summary>The probability of each class; empty if <see cref="Probability"/> is null.</summary>
+    [Id(5)]
+    public IReadOnlyList<double> Probabilities { get; init; } = Array.Empty<double>();
+
+    /// <summary>Returns the probability of a class, which is zero if the model does not know the class.</summary>
+    /// <exception cref="InvalidOperationException">The model predicts no probabilities.</exception>
+    public double ProbabilityOf(TLabel label)
+    {
+        if (Probabilities.Count == 0)
+            throw new InvalidOperationException("This prediction has no probabilities.");
+
+        return Enumerable
+            .Range(0, Classes.Count)
+            .Where(i => EqualityComparer<TLabel>.Default.Equals(Classes[i], label))
+            .Sum(i => Probabilities[i]);
+    }
+}

@@ -1,0 +1,55 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Linq.Expressions;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using OrleansMl.Client.Serving;
+
+namespace OrleansMl.Client.Typed;
+
+/// <summary>Registers predictors and topics. They need the <see cref="OrleansMlContext"/> of <c>AddOrleansMl</c> or <c>AddOrleansMlClient</c>.</summary>
+[RequiresDynamicCode("Reads row types by reflection.")]
+[RequiresUnreferencedCode("Reads row types by reflection.")]
+public static class PredictorServiceCollectionExtensions
+{
+    /// <summary>
+    /// Registers an <see cref="IPredictor{TRow, TLabel}"/> with the model's name as its key. The first one of its types also needs no key.
+    /// If the class does not match the model, the application fails to start. A missing model or cluster causes only a warning.
+    /// </summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="model">The model's name.</param>
+    /// <param name="label">The predicted property.</param>
+    /// <param name="options">The version or alias, the routing key and the timeout.</param>
+    public static IServiceCollection AddPredictor<TRow, TLabel>(
+        this IServiceCollection services,
+        string model,
+        Expression<Func<TRow, TLabel>>? label = null,
+        InferenceCallOptions? options = null
+    )
+    {
+        services.TryAddKeyedSingleton(
+            model,
+            (provider, _) =>
+                provider.GetRequiredService<OrleansMlContext>().Predictor(model, label, options)
+        );
+        services.TryAddSingleton(provider =>
+            provider.GetRequiredKeyedService<IPredictor<TRow, TLabel>>(model)
+        );
+        return services.AddSingleton<IHostedService>(provider => new PredictorCheck(
+            model,
+            provider.GetRequiredKeyedService<IPredictor<TRow, TLabel>>(model).CheckAsync,
+            provider.GetService<Microsoft.Extensions.Logging.ILogger<PredictorCheck>>()
+        ));
+    }
+
+    /// <summary>Registers an <see cref="ITopic{TRow}"/> with the topic's name as its key. The first one of its type also needs no key.</summary>
+    public static IServiceCollection AddTopic<TRow>(this IServiceCollection services, string topic)
+    {
+        services.TryAddKeyedSingleton(
+            topic,
+            (provider, _) => provider.GetRequiredService<OrleansMlContext>().Topic<TRow>(topic)
+        );
+        services.TryAddSingleton(provider => provider.GetRequiredKeyedService<ITopic<TRow>>(topic));
+        return services;
+    }
+}

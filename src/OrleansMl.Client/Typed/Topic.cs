@@ -1,0 +1,38 @@
+using OrleansMl.Client.Rows;
+using OrleansMl.Contracts.Serving.Events;
+
+namespace OrleansMl.Client.Typed;
+
+/// <inheritdoc cref="ITopic{TRow}"/>
+internal sealed class Topic<TRow>(IClusterCalls cluster, string name) : ITopic<TRow>
+{
+    private readonly List<RowMember> _columns = RowType.ColumnsOf(typeof(TRow));
+
+    public string Name => name;
+
+    public async Task CreateAsync(
+        TopicSpec? settings = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        if (settings is not null || await cluster.FindTopicAsync(name, cancellationToken) is null)
+            await cluster.PutTopicAsync(name, settings ?? TopicSpec.Default, cancellationToken);
+    }
+
+    public Task PublishAsync(
+        TRow row,
+        string? id = null,
+        string? key = null,
+        CancellationToken cancellationToken = default
+    ) =>
+        cluster.PublishAsync(
+            name,
+            new EventMessage
+            {
+                Id = id ?? CommandId.New(TimeProvider.System),
+                Key = key,
+                Data = RowType.Write(row, _columns),
+            },
+            cancellationToken
+        );
+}

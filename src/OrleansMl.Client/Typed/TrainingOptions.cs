@@ -1,0 +1,45 @@
+using System.Linq.Expressions;
+using OrleansMl.Contracts.Datasets;
+
+namespace OrleansMl.Client.Typed;
+
+/// <summary>Options for training on your own class.</summary>
+/// <typeparam name="TRow">The class.</typeparam>
+public sealed record TrainingOptions<TRow>
+{
+    /// <summary>The kind of model. Default: trees.</summary>
+    public ModelKind Kind { get; init; }
+
+    /// <summary>Properties that are neither uploaded nor used, such as those that are known only after the outcome.</summary>
+    public IReadOnlyList<Expression<Func<TRow, object?>>> Ignore { get; init; } = [];
+
+    /// <summary>Whether a label with an integer type names a class instead of a quantity.</summary>
+    public bool Classify { get; init; }
+
+    /// <summary>Whether strings with free text become inputs. By default, they are left out with a note.</summary>
+    public bool UseText { get; init; }
+
+    /// <summary>The number of trees, or of epochs.</summary>
+    public int? Iterations { get; init; }
+
+    /// <summary>The learning rate.</summary>
+    public double? LearningRate { get; init; }
+
+    /// <summary>The widths of a network's hidden layers. Default: 64 and 32.</summary>
+    public IReadOnlyList<int>? HiddenLayers { get; init; }
+
+    /// <summary>The number of folds for cross-validation. Default: none.</summary>
+    public int? Folds { get; init; }
+
+    /// <summary>How rows are assigned to training, validation and test, for example by time. Default: at random.</summary>
+    public SplitPolicy? Splits { get; init; }
+
+    /// <summary>The dataset that gets the rows as its next version. Default: the model's name.</summary>
+    public string? Dataset { get; init; }
+
+    /// <summary>Whether to call <see cref="OrleansMlContext.TrackOutcomesAsync"/> after training. Default true.</summary>
+    public bool TrackOutcomes { get; init; } = true;
+
+    /// <summary>Further top-level keys of the training configuration. Each one replaces the key that these options would generate.</summary>
+    public string? Yaml { get; init; }
+}

@@ -1,0 +1,50 @@
+using OrleansMl.Client;
+using OrleansMl.Client.Serving;
+using OrleansMl.Client.Typed;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Services.Operations;
+using OrleansMl.Services.Serving.Prediction;
+
+namespace OrleansMl.Hosting.Applications;
+
+/// <summary>Predicts without a grain call, which would cost more than a small model does. Only a retry goes through grains.</summary>
+internal sealed class InProcessCalls(IGrainFactory grains, Lazy<InClusterPredictions> predictions)
+    : GrainCalls(grains)
+{
+    private static readonly TimeSpan DefaultTimeout = new OrleansMlClientOptions().Timeout;
+
+    public override async ValueTask<InferenceResponse> InferAsync(
+        string model,
+        InferenceRequest request,
+        InferenceCallOptions options,
+        CancellationToken token
+    )
+    {
+        try
+        {
+            ValueTask<InferenceResponse> running;
+            using (InvariantCultureScope.Enter())
+                running = predictions.Value.InferAsync(
+                    new(model, options.Reference ?? "", options.Key),
+                    request,
+                    token
+                );
+
+            return running.IsCompleted
+                ? await running
+                : await running
+                    .AsTask()
+                    .WaitAsync(options.Timeout ?? DefaultTimeout, TimeProvider.System, token);
+        }
+        catch (Exception error)
+            when (error is UnavailableException or OverloadedException or OrleansException)
+        {
+            return await base.InferAsync(model, request, options, token);
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            throw GrainErrors.Describe(error);
+        }
+    }
+}

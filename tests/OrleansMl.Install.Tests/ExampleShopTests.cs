@@ -1,0 +1,285 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json;
+
+namespace OrleansMl.Install.Tests;
+
+/// <summary>The application in examples/shop, built from the small hosting package outside the checkout.</summary>
+public sealed class ExampleShopTests(Packages packages, ITestOutputHelper output) : IAsyncLifetime
+{
+    private const string Ready = "GET /ml/health/ready";
+    private const int Orders = 20;
+
+    private static readonly string[] Integrations =
+    [
+        "Confluent.",
+        "librdkafka",
+        "NATS.",
+        "AWSSDK.",
+        "Azure.",
+        "Microsoft.Data.SqlClient",
+        "MySqlConnector",
+        "DocumentFormat.",
+    ];
+
+    private static readonly TimeSpan Outage = TimeSpan.FromSeconds(
+        int.Parse(
+            Environment.GetEnvironmentVariable("OML_TEST_OUTAGE_SECONDS") ?? "25",
+            CultureInfo.InvariantCulture
+        )
+    );
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("oml-example-").FullName;
+    private int _delivered;
+
+    private string AppFolder => Path.Combine(_folder, "Shop");
+
+    // PostgreSQL runs as another user, who cannot enter the private temporary folder.
+    private string DatabaseFolder => $"{_folder}-database";
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_shop_learns_on_two_silos_and_outlasts_a_lost_database_link()
+    {
+        Packages.RequireMachines();
+        var port = ShopSilo.FindFreePort();
+        await Task.WhenAll(
+            Shell.CheckAsync("env", "scripts/postgres", "start", DatabaseFolder, $"{port}"),
+            BuildAndRunUnitTestsAsync()
+        );
+        await CheckPackagesAsync();
+
+        // The silo that loses its link starts first, so that it holds the cluster's singletons.
+        using var link = new DatabaseLink(port);
+        using var victim = Start(primary: null, link.Port);
+        await victim.WaitForAsync(Ready, "200 ");
+        using var other = Start(victim, port);
+        await other.WaitForAsync(Ready, "200 ");
+        var logged = victim
+            .Log.Where(line => line.Contains(": OrleansMl.", StringComparison.Ordinal))
+            .ToList();
+
+        // The console logger writes two lines per entry.
+        Assert.InRange(2 * logged.Count, 1, 20);
+        output.WriteLine($"OrleansMl logged {logged.Count} entries at startup");
+
+        await CheckSignInAsync(other);
+        await CheckMissingIntegrationsAsync(other);
+        Assert.Contains("Order.Id is left out", await other.SendAsync("POST /train"));
+        await DeliverAsync(other);
+        await other.WaitForAsync("GET /ml/api/v1/models/late-orders", "\"latestVersion\":2");
+        await other.WaitForAsync("GET /ml/api/v1/models/late-orders/watch", "accuracy");
+
+        await CheckOutageAsync(link, victim, other);
+    }
+
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
+
+    public async ValueTask DisposeAsync()
+    {
+        if (Directory.Exists(DatabaseFolder))
+        {
+            await Shell.RunAsync("env", "scripts/postgres", "stop", DatabaseFolder);
+            Directory.Delete(DatabaseFolder, recursive: true);
+        }
+
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private static async Task<string[]> LocateAsync(ShopSilo silo) =>
+        await Task.WhenAll(
+            Enumerable.Range(0, Orders).Select(id => silo.SendAsync($"GET /orders/{id}/activation"))
+        );
+
+    private static async Task CheckSignInAsync(ShopSilo silo)
+    {
+        Assert.StartsWith("401 ", await silo.SendAsync("GET /ml/api/v1/models", withKey: false));
+        await silo.SendAsync("GET /Account/Login?name=eve");
+        Assert.StartsWith("403 ", await silo.SendAsync("GET /ml/api/v1/models", withKey: false));
+
+        await silo.SendAsync("GET /Account/Login?name=ada&role=staff");
+        Assert.Contains("app/ada", await silo.SendAsync("GET /ml/console", withKey: false));
+        Assert.StartsWith(
+            "200 ",
+            await silo.SendAsync("PUT /ml/api/v1/topics/notes", withKey: false, json: "{}")
+        );
+        Assert.Contains("app/ada", await silo.SendAsync("GET /ml/api/v1/audit"));
+    }
+
+    private async Task CheckMissingIntegrationsAsync(ShopSilo silo)
+    {
+        foreach (var package in new[] { "MySql", "SqlServer", "Aws", "Azure" })
+            Assert.Contains(
+                $"OrleansMl.{package}",
+                await silo.SendAsync(
+                    $"POST /ml/api/v1/connections/{package.ToLowerInvariant()}/test"
+                )
+            );
+
+        var (_, import) = await Shell.RunAsync(
+            "env",
+            $"OML_URL={silo.Url}/ml",
+            $"OML_API_KEY={ShopSilo.Key}",
+            "dotnet",
+            "src/OrleansMl.Cli/bin/Release/net10.0/oml.dll",
+            "dataset",
+            "import",
+            "sheet",
+            "tests/OrleansMl.Cases.Tests/Cases/data/orders.xlsx"
+        );
+        Assert.Contains("OrleansMl.Excel", import);
+
+        const string Bridges = "--OrleansMl:Bridges";
+        using var kafka = new ShopSilo(
+            AppFolder,
+            null,
+            $"{Bridges}:Kafka:BootstrapServers=127.0.0.1:1",
+            $"{Bridges}:Kafka:Incoming:a=b c"
+        );
+        using var nats = new ShopSilo(
+            AppFolder,
+            null,
+            $"{Bridges}:Nats:Url=nats://127.0.0.1:1",
+            $"{Bridges}:Nats:Incoming:a=B c"
+        );
+        Assert.Contains("package OrleansMl.Kafka", await kafka.WaitForExitAsync());
+        Assert.Contains("package OrleansMl.Nats", await nats.WaitForExitAsync());
+    }
+
+    private async Task CheckOutageAsync(DatabaseLink link, ShopSilo victim, ShopSilo other)
+    {
+        await victim.SendAsync("GET /Account/Login?name=ada&role=staff");
+        var activations = await LocateAsync(other);
+        Assert.Contains(
+            activations,
+            activation => activation.Contains($":{victim.SiloPort}", StringComparison.Ordinal)
+        );
+
+        link.Cut();
+        var cut = Stopwatch.StartNew();
+        await DeliverAsync(other);
+        output.WriteLine(
+            $"{Orders} orders were placed and delivered {cut.Elapsed.TotalSeconds:0} s after the cut"
+        );
+        await other.WaitForAsync("PUT /ml/api/v1/topics/notes", "200 ", json: "{}");
+        await victim.WaitForAsync("GET /ml/health", "suspended");
+        await DeliverAsync(victim);
+
+        // The online run resumes on the other silo, and gets the events of the grains on both.
+        await other.WaitForAsync("GET /ml/api/v1/models/late-orders", "\"latestVersion\":4");
+        output.WriteLine(
+            $"The model learned from them {cut.Elapsed.TotalSeconds:0} s after the cut"
+        );
+        do
+        {
+            Assert.Equal(activations, await LocateAsync(victim));
+            Assert.Equal(activations, await LocateAsync(other));
+            await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, Cancel);
+        } while (cut.Elapsed < Outage);
+
+        link.Restore();
+        cut.Restart();
+        await victim.WaitForAsync(Ready, "200 ");
+        output.WriteLine(
+            $"The silo was ready {cut.Elapsed.TotalSeconds:0} s after the link returned"
+        );
+        await DeliverAsync(victim);
+        await victim.WaitForAsync("GET /ml/api/v1/models/late-orders", "\"latestVersion\":5");
+        Assert.Equal(activations, await LocateAsync(victim));
+    }
+
+    private async Task DeliverAsync(ShopSilo silo)
+    {
+        foreach (var id in Enumerable.Range(_delivered, Orders))
+        {
+            var late = id % 2 == 0;
+            var order = JsonSerializer.Serialize(
+                new
+                {
+                    carrier = 1,
+                    zip = "01067",
+                    weightKg = 2.5,
+                    distanceKm = late ? 790 : 20,
+                    orderedAt = "2026-06-01T10:00:00Z",
+                }
+            );
+            Assert.StartsWith(
+                $"200 {{\"value\":{(late ? "true" : "false")},",
+                await silo.SendAsync($"PUT /orders/{id}", json: order)
+            );
+            Assert.Equal("200 ", await silo.SendAsync($"POST /orders/{id}/delivery?late={late}"));
+        }
+        _delivered += Orders;
+    }
+
+    private ShopSilo Start(ShopSilo? primary, int databasePort)
+    {
+        const string Connections = "--OrleansMl:Sources:Connections";
+        var secret = Path.Combine(_folder, "secret");
+        File.WriteAllText(secret, "Server=127.0.0.1");
+        return new(
+            AppFolder,
+            primary,
+            $"--ConnectionStrings:ml=Host=127.0.0.1;Port={databasePort};Database=oml;Username=oml",
+            "--Logging:LogLevel:OrleansMl=Information",
+            $"{Connections}:mysql:Type=MySql",
+            $"{Connections}:mysql:Secret=file:{secret}",
+            $"{Connections}:sqlserver:Type=SqlServer",
+            $"{Connections}:sqlserver:Secret=file:{secret}",
+            $"{Connections}:aws:Type=S3",
+            $"{Connections}:aws:Bucket=shop",
+            $"{Connections}:aws:AccessKeyId=shop",
+            $"{Connections}:aws:Endpoint=http://127.0.0.1:1",
+            $"{Connections}:aws:Secret=file:{secret}",
+            $"{Connections}:azure:Type=AzureBlob",
+            $"{Connections}:azure:Container=shop",
+            $"{Connections}:azure:Secret=file:{secret}"
+        );
+    }
+
+    private async Task CheckPackagesAsync()
+    {
+        var assets = JsonElement.Parse(
+            await File.ReadAllTextAsync(
+                Path.Combine(AppFolder, "obj", "project.assets.json"),
+                Cancel
+            )
+        );
+        var restored = assets
+            .GetProperty("libraries")
+            .EnumerateObject()
+            .Select(library => library.Name)
+            .ToList();
+
+        Assert.DoesNotContain(
+            restored,
+            name =>
+                Integrations.Any(prefix =>
+                    name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)
+                )
+        );
+        output.WriteLine($"The shop restored {restored.Count} packages");
+        Assert.Empty(Directory.GetFileSystemEntries(Path.Combine(_folder, "temp"), "oml-*"));
+    }
+
+    // Third-party packages come from the checkout's restore if possible, and ours must not end up in its cache.
+    private Task BuildAndRunUnitTestsAsync() =>
+        Shell.CheckAsync(
+            "env",
+            $"--chdir={_folder}",
+            $"PACKAGES={packages.Folder}",
+            $"ROOT={SourceTree.Root}",
+            "MSBUILDDISABLENODEREUSE=1",
+            "UseSharedCompilation=false",
+            "UseCurrentRuntimeIdentifier=true",
+            "bash",
+            "-ec",
+            """
+            export NUGET_FALLBACK_PACKAGES=${NUGET_PACKAGES:-$HOME/.nuget/packages} NUGET_PACKAGES=$PWD/packages
+            cp -r "$ROOT/examples/shop/." . && mkdir temp
+            eval "$(sed -n '/^```sh/,/^```$/{/```/!p}' README.md | sed 's:^dotnet:TMPDIR=$PWD/temp &:')"
+            ln -s bin/Debug/net10.0/linux-x64 Shop/out
+            """
+        );
+}

@@ -1,0 +1,73 @@
+using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.TestSupport.Operations;
+
+namespace OrleansMl.TestSupport.Serving;
+
+/// <summary>In-memory outcomes with fault injection.</summary>
+public sealed class MemoryFeedbackStore(FaultPlan faults) : IFeedbackStore
+{
+    private readonly Lock _gate = new();
+    private readonly Dictionary<(string Model, string Id), DateTimeOffset> _ids = [];
+    private readonly List<(string Model, FeedbackEntry Entry)> _counted = [];
+
+    public async Task<int> RecordAsync(
+        string model,
+        IReadOnlyList<FeedbackEntry> outcomes,
+        CancellationToken cancellationToken
+    )
+    {
+        var added = 0;
+        await faults.ApplyAsync(
+            $"feedback {model}",
+            () =>
+            {
+                lock (_gate)
+                    foreach (var outcome in outcomes)
+                        if (_ids.TryAdd((model, outcome.Id), outcome.PredictedAt))
+                        {
+                            _counted.Add((model, outcome));
+                            added++;
+                        }
+                return Task.CompletedTask;
+            }
+        );
+        return added;
+    }
+
+    public Task<IReadOnlyList<OutcomeTally>> ReadAsync(
+        string model,
+        long experiment,
+        CancellationToken cancellationToken
+    )
+    {
+        lock (_gate)
+            return Task.FromResult<IReadOnlyList<OutcomeTally>>([
+                .. _counted
+                    .Where(row => row.Model == model && row.Entry.Experiment == experiment)
+                    .GroupBy(row => row.Entry.Version, row => row.Entry.Value)
+                    .OrderBy(values => values.Key)
+                    .Select(values => new OutcomeTally
+                    {
+                        Version = values.Key,
+                        Count = values.Count(),
+                        Sum = values.Sum(),
+                        SumOfSquares = values.Sum(value => value * value),
+                        SquaredDeviations = SampleSummary.Of(values).SquaredDeviations,
+                    }),
+            ]);
+    }
+
+    public Task ForgetAsync(
+        string model,
+        DateTimeOffset before,
+        CancellationToken cancellationToken
+    )
+    {
+        lock (_gate)
+            foreach (var (key, at) in _ids)
+                if (key.Model == model && at < before)
+                    _ids.Remove(key);
+        return Task.CompletedTask;
+    }
+}
