@@ -79,10 +79,12 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<IFormerMembers, FormerMembers>();
         services.AddSingleton<IDatabaseHealth, DatabaseHealth>();
         if (options.Database.Provider == DatabaseProvider.PostgreSql)
-            services.AddSingleton<ISiloFence>(provider => new SqlSiloFence(
-                (PostgreSqlDatabase)provider.GetRequiredService<Database>(),
-                TimeSpan.FromSeconds(options.Database.HealthTimeoutSeconds)
-            ));
+            services
+                .AddHostedService<OutageThreads>()
+                .AddSingleton<ISiloFence>(provider => new SqlSiloFence(
+                    (PostgreSqlDatabase)provider.GetRequiredService<Database>(),
+                    TimeSpan.FromSeconds(options.Database.HealthTimeoutSeconds)
+                ));
         services.AddConnections(options);
         services.AddSingleton<ICatalog, SqlCatalog>();
         services.AddSingleton<IMirrorQueue, SqlMirrorQueue>();

@@ -1,3 +1,4 @@
+using System.Runtime;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.ML;
@@ -16,6 +17,7 @@ namespace OrleansMl.Benchmarks.Serving;
 internal static class TypedBench
 {
     private const string Unit = "CPU µs";
+    private const int MaxWarmUps = 20;
 
     public static Parcel[] Parcels { get; } = Draw(2_000);
 
@@ -190,9 +192,11 @@ internal static class TypedBench
         List<double> ours = [];
         List<double> theirs = [];
 
-        // The first round warms up the JIT compiler.
-        for (var round = 0; round <= options.Rounds; round++)
+        // The JIT compiler optimizes in the background, and its CPU time would count for whichever side is running.
+        var warmUps = 0;
+        while (ours.Count < options.Rounds)
         {
+            var compiled = JitInfo.GetCompilationTime();
             var began = Environment.CpuUsage.TotalTime;
             var sum = await grain.PredictAsync(model, count);
             var between = Environment.CpuUsage.TotalTime;
@@ -205,10 +209,14 @@ internal static class TypedBench
                     $"{name}: the probabilities sum to {sum}, but to {expected} in ML.NET."
                 );
 
+            var isCompiling = JitInfo.GetCompilationTime() - compiled > (ended - began) / 100;
+            if (isCompiling && !options.IsSmokeTest && ++warmUps < MaxWarmUps)
+                continue;
+
             ours.Add((between - began).TotalMicroseconds / count);
             theirs.Add((ended - between).TotalMicroseconds / count);
         }
-        return BenchRow.Against(name, Unit, ours[1..], theirs[1..], largerIsBetter: false);
+        return BenchRow.Against(name, Unit, ours, theirs, largerIsBetter: false);
     }
 
     private static Parcel[] Draw(int count)
