@@ -199,7 +199,7 @@ public sealed class AppGrainCallTests
             var context = withGrainCall ? OrleansMlContext.OverGrains(GrainFactory) : ml;
             return await context
                 .Predictor<Parcel, bool>("late")
-                .PredictAsync(new(2.5m, 300, "Owl"));
+                .PredictAsync(new(2.5m, 300, "Owl"), CancellationToken.None);
         }
     }
 
