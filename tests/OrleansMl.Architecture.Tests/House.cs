@@ -156,6 +156,7 @@ internal static class House
                 "OrleansMl.Services",
                 "OrleansMl.Grains",
                 "OrleansMl.Hosting",
+                "OrleansMl.Testing",
                 "OrleansMl.Silo",
                 "OrleansMl.Gateway",
             ],
