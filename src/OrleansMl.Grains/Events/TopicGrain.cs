@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.Concurrency;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
@@ -11,11 +12,14 @@ namespace OrleansMl.Grains.Events;
 [GrainType("topic")]
 [StatelessWorker]
 internal sealed class TopicGrain(
-    IEventLog log,
+    IEventPublisher publisher,
     IConsumerGroups groups,
     Lazy<SiloRelay>? relay = null
 ) : Grain, ITopicGrain, ITopicSettingsGrain
 {
+    // Only the topic's settings need the whole log; publishing and flows depend on less.
+    private IEventLog Log => ServiceProvider.GetRequiredService<IEventLog>();
+
     public Task<IReadOnlyList<EventReceipt>> PublishAsync(
         IReadOnlyList<EventMessage> events,
         CancellationToken cancellationToken
@@ -29,14 +33,14 @@ internal sealed class TopicGrain(
             ?? Publish();
 
         Task<IReadOnlyList<EventReceipt>> Publish() =>
-            log.PublishAsync(topic, events, cancellationToken);
+            publisher.PublishAsync(topic, events, cancellationToken);
     }
 
     public async Task<TopicSpec?> GetAsync(CancellationToken cancellationToken)
     {
         try
         {
-            return (await log.GetTopicAsync(this.GetPrimaryKeyString(), cancellationToken)).Spec;
+            return (await Log.GetTopicAsync(this.GetPrimaryKeyString(), cancellationToken)).Spec;
         }
         catch (NotFoundException)
         {
@@ -45,7 +49,7 @@ internal sealed class TopicGrain(
     }
 
     public Task PutAsync(TopicSpec spec, CancellationToken cancellationToken) =>
-        log.PutTopicAsync(
+        Log.PutTopicAsync(
             this.GetPrimaryKeyString(),
             spec
                 ?? throw new InvalidInputException(
