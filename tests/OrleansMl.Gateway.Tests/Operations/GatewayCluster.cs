@@ -10,6 +10,7 @@ using OrleansMl.Gateway.Tests.Security;
 using OrleansMl.Gateway.Tests.Work;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
@@ -62,6 +63,10 @@ public sealed class GatewayCluster : IAsyncLifetime
                 );
                 silo.Services.AddTransient(_ =>
                     World.Serving!.GetRequiredService<ModelSignatures>()
+                );
+                silo.Services.AddTransient<InClusterPredictions>();
+                silo.Services.AddKeyedSingleton<IClusterMembershipService, ParticipatingSilos>(
+                    ParticipatingSilos.Key
                 );
                 silo.Services.AddWork<ImportWork>(ImportWork.Kind).AddWork<SumWork>("sum");
                 silo.Services.AddSingleton(_ => new Derivations(

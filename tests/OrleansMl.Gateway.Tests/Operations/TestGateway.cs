@@ -133,6 +133,10 @@ public sealed class TestGateway : IAsyncDisposable
         var silo = cluster.Silo;
         services.AddSingleton(silo.GetRequiredService<IGrainFactory>());
         services.AddSingleton(silo.GetRequiredService<IClusterMembershipService>());
+        services.AddKeyedSingleton(
+            ParticipatingSilos.Key,
+            silo.GetRequiredService<IClusterMembershipService>()
+        );
         services.AddSingleton(silo.GetRequiredService<ISiloMetadataCache>());
         services.AddSingleton(silo.GetRequiredService<ILocalSiloDetails>());
         services.AddSingleton(silo.GetRequiredService<IMembershipTable>());
