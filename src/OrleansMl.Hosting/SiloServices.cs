@@ -57,6 +57,7 @@ internal static class SiloServices
     )
     {
         var roles = configuration.Silo.Roles;
+        services.AddSingleton(new LoadQuarantine(Path.Combine(dataPath, "loads")));
         services.AddWorkerSupervision(configuration, dataPath);
         services.AddOrleansMlCode(configuration, dataPath);
         services.AddHistorySampling(configuration.Silo.Name, dataPath);

@@ -15,6 +15,9 @@ public interface IInferenceEngine
     /// <exception cref="Contracts.InvalidInputException">The first file is not a model (the message names it), or a file is missing.</exception>
     ForeignModel Read(IReadOnlyList<ModelSourceFile> files, string target);
 
+    /// <summary>Returns by how many bytes a file's weights grow when loading converts them to a wider type.</summary>
+    long MeasureExpansion(string path) => 0;
+
     /// <summary>Loads a model and runs it once (invariant 7). Blocks; call it off the thread pool.</summary>
     /// <exception cref="Contracts.InvalidInputException">The file cannot be loaded, or its outputs do not match its signature.</exception>
     IInferenceSession Load(string path, ModelSignature signature);

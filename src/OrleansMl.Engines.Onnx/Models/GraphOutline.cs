@@ -9,11 +9,14 @@ internal sealed class GraphOutline
 {
     private const int MaxKnown = 500;
     private const ulong DoubleType = 11;
+    private const ulong HalfType = 10;
+    private const ulong BrainFloatType = 16;
     private readonly List<GraphNode> _nodes = [];
     private readonly HashSet<string> _shaped = [];
     private readonly List<string> _inputs = [];
     private readonly List<string> _outputs = [];
     private readonly Dictionary<string, GraphNode> _producers = [];
+    private readonly Dictionary<string, long> _growths = [];
     private bool _importsMlOperators;
 
     private GraphOutline() { }
@@ -26,6 +29,17 @@ internal sealed class GraphOutline
 
     /// <summary>Whether an input holds 64-bit floats.</summary>
     public bool HasDoubleInputs { get; private set; }
+
+    /// <summary>Whether an initializer holds 16-bit floats.</summary>
+    public bool HasHalfWeights { get; private set; }
+
+    /// <summary>The bytes that the weights gain when the runtime folds their casts, assuming that each yields 32 bits.</summary>
+    public long Expansion =>
+        _nodes
+            .Where(node => node is { Type: "Cast", Inputs.Count: 1 })
+            .Select(node => SourceOf(node.Inputs[0]))
+            .Distinct()
+            .Sum(_growths.GetValueOrDefault);
 
     /// <summary>The names of the graph's outputs.</summary>
     public IReadOnlyList<string> Outputs => _outputs;
@@ -143,10 +157,27 @@ internal sealed class GraphOutline
         {
             if (fields.Field == OnnxFields.GraphNode)
                 _nodes.Add(GraphNode.Read(fields.Content));
+            else if (fields.Field == OnnxFields.GraphInitializer)
+                ReadInitializer(fields.Content);
             else if (fields.Field == OnnxFields.GraphInput)
                 ReadInput(fields.Content);
             else if (fields.Field == OnnxFields.GraphOutput)
                 ReadValue(fields.Content, _outputs);
+        }
+    }
+
+    private void ReadInitializer(ReadOnlySpan<byte> tensor)
+    {
+        var fields = new ProtobufReader(tensor);
+        while (fields.Read())
+        {
+            if (fields.Field != OnnxFields.TensorType)
+                continue;
+
+            HasHalfWeights |= fields.Number is HalfType or BrainFloatType;
+            if (OnnxFields.BitsOf(fields.Number) is > 0 and < 32 and var bits)
+                _growths[ProtobufReader.FindText(tensor, OnnxFields.TensorName)] =
+                    (long)tensor.Length * (32 - bits) / bits;
         }
     }
 

@@ -55,6 +55,13 @@ public sealed class OnnxEngineOptions : ICheckedOptions
     public long MaxModelBytes { get; set; } = int.MaxValue;
 
     /// <summary>
+    /// Maximum memory in bytes for the weights and the intermediate results of all models on the CPU. A call or a model that needs more is
+    /// rejected. In a container, the default is 45% of the memory that the workers leave. Otherwise, there is no limit.
+    /// </summary>
+    [Range(1 << 20, 1L << 50)]
+    public long? MaxMemoryBytes { get; set; }
+
+    /// <summary>
     /// Timeout for loading a model. The model's warm-up gets its own timeout of the same length. A model that exceeds either timeout is
     /// rejected, so that it cannot block loading indefinitely. Default 60 s.
     /// </summary>

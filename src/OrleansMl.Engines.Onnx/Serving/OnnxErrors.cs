@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
 using OrleansMl.Engines.Onnx.Models;
@@ -71,14 +72,26 @@ internal static class OnnxErrors
         return $"it was converted from float64 data, and ONNX Runtime cannot run {step} in double precision. Convert the model again with float32 sample data; no retraining is needed:\n  onx = to_onnx(model, {sample}){Details}";
     }
 
-    private static UnavailableException? OutOfMemory(OnnxRuntimeException error) =>
-        error.Message.Contains("bad_alloc", StringComparison.Ordinal)
+    /// <summary>Returns the size of an allocation that exceeded an arena's limit; null for any other error.</summary>
+    public static long? FindRejectedBytes(Exception error) =>
+        error.Message.Split("is smaller than requested bytes of ") is [_, var rest, ..]
+        && long.TryParse(
+            string.Concat(rest.TakeWhile(char.IsAsciiDigit)),
+            CultureInfo.InvariantCulture,
+            out var bytes
+        )
+            ? bytes
+            : null;
+
+    private static Exception? OutOfMemory(OnnxRuntimeException error) =>
+        FindRejectedBytes(error) is { } bytes ? NativeMemoryLimit.Reject(bytes, error)
+        : error.Message.Contains("bad_alloc", StringComparison.Ordinal)
         || error.Message.Contains("Failed to allocate memory", StringComparison.Ordinal)
             ? new UnavailableException(
                 "not enough memory is currently available for the model.",
                 error
             )
-            : null;
+        : null;
 
     public static string Shorten(string message)
     {

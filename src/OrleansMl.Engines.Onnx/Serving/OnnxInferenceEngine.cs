@@ -21,6 +21,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
     private readonly TimeProvider _time;
     private readonly ILogger<OnnxInferenceEngine> _logger;
     private readonly WeightGroups _weights = new();
+    private readonly Lazy<NativeMemoryLimit>? _memory;
 
     public OnnxInferenceEngine(
         IOptions<OnnxEngineOptions> options,
@@ -31,6 +32,10 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         _options = options.Value;
         _time = time;
         _logger = logger;
+        // Lazy, because creating the arena loads the native library.
+        _memory = _options.MaxMemoryBytes is { } bytes
+            ? new(() => NativeMemoryLimit.Of(bytes))
+            : null;
         if (_options.ExecutionProvider == "cuda" && !CudaDevice.IsProviderInstalled)
             throw new InvalidOperationException(
                 $"{nameof(OnnxEngineOptions)}.{nameof(OnnxEngineOptions.ExecutionProvider)} is cuda, but this build's ONNX Runtime has no CUDA support. Install the package orleansml-serving-cuda, or set ExecutionProvider to cpu."
@@ -48,6 +53,13 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
             var model = ReadHere(files, target);
             return target.Length == 0 ? model : WithDynamicBatch(model, files[0].Name, target);
         });
+    }
+
+    public long MeasureExpansion(string path)
+    {
+        CheckSize(Path.GetFileName(path), new FileInfo(path));
+        using var file = new MappedFile(path);
+        return ReadOutline(path, Path.GetFileName(path), file.Bytes).Expansion;
     }
 
     public IInferenceSession Load(string path, ModelSignature signature)
@@ -86,6 +98,9 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
                 signature,
                 _options.MaxOutputBytes
             )
+            {
+                UsesArena = _memory is not null,
+            }
         );
 
     // Both would keep a second form of each matrix.
@@ -120,6 +135,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
             loaded = new OnnxInferenceSession(session, signature, _options.MaxOutputBytes)
             {
                 Shared = shared,
+                UsesArena = _memory is not null,
             };
         }
         catch
@@ -163,18 +179,42 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
             );
     }
 
-    /// <summary>Creates a session on the CPU, unless <paramref name="configure"/> adds a device.</summary>
+    /// <summary>Creates a session. Unless it is on the CPU, <paramref name="configure"/> adds its device.</summary>
     internal InferenceSession Open(
         string path,
         string name,
         out GraphOutline outline,
         Action<SessionOptions>? configure = null,
-        WeightGroupLease? shared = null
+        WeightGroupLease? shared = null,
+        bool isOnCpu = true
     )
     {
-        CheckSize(name, new FileInfo(path));
+        var stored = new FileInfo(path);
+        CheckSize(name, stored);
         using (var file = new MappedFile(path))
             outline = ReadOutline(path, name, file.Bytes);
+        if (_memory is null)
+            return CreateSession(path, name, outline, configure, shared);
+
+        // The runtime holds the parsed file while it makes its own copy of the weights.
+        var graph = outline;
+        if (isOnCpu)
+            configure += NativeMemoryLimit.Apply;
+        return _memory.Value.Load(
+            name,
+            2 * (stored.Length + graph.Expansion),
+            () => CreateSession(path, name, graph, configure, shared)
+        );
+    }
+
+    private InferenceSession CreateSession(
+        string path,
+        string name,
+        GraphOutline outline,
+        Action<SessionOptions>? configure,
+        WeightGroupLease? shared
+    )
+    {
         using var sessionOptions = CreateOptions(configure);
         // The flag is set from another thread; the runtime checks it between loading steps.
         using var limit = new Deadline(

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
@@ -19,11 +20,11 @@ internal sealed partial class OnnxInferenceSession(
     DeviceRunner? device = null
 ) : IInferenceSession
 {
+    private const int SmallCallBytes = 4096;
+
     private readonly CallGate _gate = new();
-    private readonly RunOptions _options = new()
-    {
-        LogSeverityLevel = OrtLoggingLevel.ORT_LOGGING_LEVEL_FATAL,
-    };
+    private readonly RunOptions _options = CreateRunOptions();
+    private readonly RunOptions? _shrinking;
     private readonly string[] _outputs = [.. signature.Outputs.Select(o => o.Name)];
     private readonly NativeNames _names = new(session);
     private readonly Preprocessor? _preprocessor = PreprocessedSignature.Read(session)
@@ -42,10 +43,25 @@ internal sealed partial class OnnxInferenceSession(
     /// <summary>The shared weights, which this instance releases.</summary>
     public WeightGroupLease? Shared { get; init; }
 
+    /// <summary>Whether the session allocates from the arena of the <see cref="NativeMemoryLimit"/>.</summary>
+    public bool UsesArena
+    {
+        get => _shrinking is not null;
+        init
+        {
+            if (value)
+                NativeMemoryLimit.Shrink(_shrinking = CreateRunOptions());
+        }
+    }
+
     public SharedWeights? SharedWeights => Shared?.Weights;
 
     /// <summary>Fails all in-flight and future calls.</summary>
-    public void Terminate() => _options.Terminate = true;
+    public void Terminate()
+    {
+        _options.Terminate = true;
+        _shrinking?.Terminate = true;
+    }
 
     public IReadOnlyList<InferenceTensor> Run(
         IReadOnlyList<InferenceTensor> inputs,
@@ -78,10 +94,35 @@ internal sealed partial class OnnxInferenceSession(
         if (!_gate.CloseAndWait())
             return;
         lock (device?.Device.GetLifetimeGate() ?? new Lock())
-            session.Dispose();
+        {
+            if (device?.Device.IsLost is true)
+                Abandon(session);
+            else
+                session.Dispose();
+        }
         Shared?.Dispose();
         _options.Dispose();
+        _shrinking?.Dispose();
         _gate.Dispose();
+    }
+
+    private static RunOptions CreateRunOptions() =>
+        new() { LogSeverityLevel = OrtLoggingLevel.ORT_LOGGING_LEVEL_FATAL };
+
+    // Freeing memory on a lost device throws inside a native destructor, which aborts the process
+    // (https://github.com/microsoft/onnxruntime/issues/15174). The handle keeps the finalizer from trying.
+    private static void Abandon(InferenceSession lost) => GCHandle.Alloc(lost);
+
+    // Small calls of a fast model reuse the arena's blocks, because returning them would cost as much as the call.
+    private RunOptions OptionsFor(IReadOnlyList<InferenceTensor> inputs)
+    {
+        if (_shrinking is null)
+            return _options;
+
+        long bytes = 0;
+        for (var i = 0; i < inputs.Count; i++)
+            bytes += inputs[i].Data.Length;
+        return InlineVolume > 0 && bytes <= SmallCallBytes ? _options : _shrinking;
     }
 
     private static int ReadRowsPerRun(InferenceSession session) =>
@@ -164,7 +205,7 @@ internal sealed partial class OnnxInferenceSession(
             for (var i = 0; i < outputs.Count; i++)
                 names[inputs.Count + i] = _names[outputs[i]];
 
-            call.Run(session, _options, names);
+            call.Run(session, OptionsFor(inputs), names);
 
             var tensors = new InferenceTensor[outputs.Count];
             for (var i = 0; i < tensors.Length; i++)

@@ -22,6 +22,9 @@ internal static unsafe class OnnxNativeApi
     private const int ReleaseValueSlot = 96;
     private const int GetStringElementLengthSlot = 127;
     private const int GetStringElementSlot = 128;
+    private const int RegisterAllocatorSlot = 144;
+    private const int CreateArenaSettingsSlot = 156;
+    private const int ReleaseArenaSettingsSlot = 157;
     private const int GetAssignedSubgraphsSlot = 407;
     private const int GetSubgraphProviderSlot = 408;
     private const int GetSubgraphNodesSlot = 409;
@@ -152,6 +155,33 @@ internal static unsafe class OnnxNativeApi
                 nodes.Add((ReadText(GetNodeOperatorSlot, node), provider));
         }
         return nodes;
+    }
+
+    /// <summary>Creates the arena that sessions can share. The wrapper's settings cannot hold a limit of 4 GiB or more.</summary>
+    public static void RegisterArena(long maxBytes)
+    {
+        const int GrowAsRequested = 1;
+        const int Default = -1;
+        var create = (delegate* unmanaged<nuint, int, int, int, nint*, nint>)
+            Functions[CreateArenaSettingsSlot];
+        var register = (delegate* unmanaged<nint, nint, nint, nint>)
+            Functions[RegisterAllocatorSlot];
+        using var memory = new OrtMemoryInfo(
+            OrtMemoryInfo.allocatorCPU,
+            OrtAllocatorType.ArenaAllocator,
+            0,
+            OrtMemType.Default
+        );
+
+        nint settings;
+        Check(create((nuint)maxBytes, GrowAsRequested, Default, Default, &settings));
+        var status = register(
+            OrtEnv.Instance().DangerousGetHandle(),
+            memory.DangerousGetHandle(),
+            settings
+        );
+        ((delegate* unmanaged<nint, void>)Functions[ReleaseArenaSettingsSlot])(settings);
+        Check(status);
     }
 
     /// <summary>Releases a value.</summary>

@@ -17,6 +17,9 @@ internal sealed record MemoryShares(long Total, long Worker, long? Heap, long? M
     private const double HeapOfSilo = 0.5;
     private const double ModelsOfSilo = 0.3;
 
+    /// <summary>The limit of the inference runtime: the loaded models, and half as much for their calls. Null outside a container.</summary>
+    public long? Runtime => Models + (Models / 2);
+
     /// <summary>Computes the budgets for this process and its workers.</summary>
     public static MemoryShares Of(SiloOptions silo) =>
         Of(

@@ -12,7 +12,11 @@ internal static class InferenceServiceCollectionExtensions
         SiloConfiguration configuration
     )
     {
-        services.AddOnnxEngine(options => configuration.Fill(ConfigurationSections.Onnx, options));
+        services.AddOnnxEngine(options =>
+        {
+            configuration.Fill(ConfigurationSections.Onnx, options);
+            options.MaxMemoryBytes ??= MemoryShares.Of(configuration.Silo).Runtime;
+        });
         var settings = configuration.ReadServingDevices();
         services.AddSingleton(settings);
 

@@ -34,7 +34,8 @@ internal sealed partial class ModelLoader(
     ILocalArtifacts? artifacts = null,
     IArtifactStore? store = null,
     IInferenceEngine? engine = null,
-    IProjects? projects = null
+    IProjects? projects = null,
+    LoadQuarantine? quarantine = null
 ) : IDisposable
 {
     // Longer than the clients' default timeout, so that they report the error instead of waiting for a file that needs an operator.
@@ -79,7 +80,7 @@ internal sealed partial class ModelLoader(
         {
             // Reserve only now, because a queued load's reservation could not be evicted for others.
             var (session, unbatched) = await Task.Factory.StartNew(
-                OpenAnywhere,
+                () => quarantine?.Load(version, OpenAnywhere) ?? OpenAnywhere(),
                 CancellationToken.None,
                 TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach,
                 TaskScheduler.Default
@@ -104,6 +105,7 @@ internal sealed partial class ModelLoader(
             if (opened.Session is not null || needsGpu)
                 return opened;
 
+            memory = MemoryOf((info?.Bytes ?? 0) + runtime.MeasureExpansion(file.Path));
             check(memory);
             reserve(null, memory);
             return Open(runtime, file.Path, record, parts?.Files);
@@ -131,6 +133,8 @@ internal sealed partial class ModelLoader(
             time.TimestampFrequency
         );
     }
+
+    public void LiftQuarantine(ModelVersionId version) => quarantine?.Release(version);
 
     public void Dispose() => _loads.Dispose();
 

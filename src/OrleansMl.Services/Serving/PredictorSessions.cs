@@ -180,6 +180,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
             Remove(version);
         }
         _gpus.Forget(version);
+        _loader.LiftQuarantine(version);
         if (model is null)
             return;
 

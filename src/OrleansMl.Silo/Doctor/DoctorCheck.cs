@@ -8,6 +8,15 @@ namespace OrleansMl.Silo.Doctor;
 /// <param name="Detail">What was found, or what is wrong.</param>
 internal sealed record DoctorCheck(string Name, bool Passed, string Detail)
 {
+    // The checks need only a few megabytes, so these errors of CUDA say nothing about the node.
+    private static readonly string[] BusyTexts =
+    [
+        "CUDA out of memory",
+        "CUDA error: out of memory",
+        "CUDA failure 2: out of memory",
+        "busy or unavailable",
+    ];
+
     /// <summary>The speed of the checked work.</summary>
     public double? ExamplesPerSecond { get; init; }
 
@@ -55,6 +64,16 @@ internal sealed record DoctorCheck(string Name, bool Passed, string Detail)
         {
             // A limit of the platform, which the user cannot fix.
             return new DoctorCheck(name, true, e.Message) { IsWarning = true };
+        }
+        catch (Exception e)
+            when (Array.Exists(
+                    BusyTexts,
+                    text => e.Message.Contains(text, StringComparison.Ordinal)
+                )
+            )
+        {
+            var detail = $"Not checked, because other work occupies the GPU: {e.Message}";
+            return new DoctorCheck(name, true, detail.ReplaceLineEndings(" ")) { IsWarning = true };
         }
         catch (Exception e)
         {

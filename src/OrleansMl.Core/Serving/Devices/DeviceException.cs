@@ -11,4 +11,7 @@ public sealed class DeviceException(
 ) : Exception(message, innerException)
 {
     public DeviceFault Fault => fault;
+
+    /// <summary>With <see cref="DeviceFault.MemoryLimit"/>, the size of the allocation that failed; 0 if it is unknown.</summary>
+    public long RequestedBytes { get; init; }
 }

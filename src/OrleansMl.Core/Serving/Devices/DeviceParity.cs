@@ -10,7 +10,7 @@ public sealed class DeviceParity
     /// <summary>The allowed difference, relative to the output's largest magnitude if that exceeds 1, and otherwise absolute.</summary>
     public const double Tolerance = 1e-4;
 
-    /// <summary>The tolerance for 16-bit outputs, which the CPU computes with 32-bit intermediate values.</summary>
+    /// <summary>The tolerance for 16-bit outputs and models, which the CPU computes with 32-bit intermediate values.</summary>
     public const double HalfTolerance = 1e-2;
 
     private const int Rows = 3;
@@ -60,7 +60,7 @@ public sealed class DeviceParity
     /// <summary>Repeats the recorded runs on a device, and runs each padded batch size once, which also warms it up.</summary>
     /// <returns>The largest difference.</returns>
     /// <exception cref="DeviceException">An output differs, or the device failed.</exception>
-    public double Verify(IInferenceSession session, string device)
+    public double Verify(IInferenceSession session, string device, bool hasHalfWeights = false)
     {
         ArgumentNullException.ThrowIfNull(session);
         // The largest batch comes first, so that the smaller ones reuse its memory.
@@ -76,7 +76,7 @@ public sealed class DeviceParity
         return batches
             .Concat(_runs)
             .SelectMany(run => run.Outputs.Zip(session.Run(run.Inputs, [])))
-            .Max(pair => Compare(pair.First, pair.Second, device));
+            .Max(pair => Compare(pair.First, pair.Second, device, hasHalfWeights));
     }
 
     private static InferenceTensor[] RepeatFirstRow(
@@ -84,7 +84,12 @@ public sealed class DeviceParity
         int rows
     ) => [.. tensors.Select(tensor => TensorRows.Take(tensor, new int[rows]))];
 
-    private static double Compare(InferenceTensor cpu, InferenceTensor actual, string device)
+    private static double Compare(
+        InferenceTensor cpu,
+        InferenceTensor actual,
+        string device,
+        bool hasHalfWeights
+    )
     {
         if (!cpu.Shape.SequenceEqual(actual.Shape))
             throw Differs(
@@ -98,7 +103,8 @@ public sealed class DeviceParity
         )
             throw Differs("has other values");
 
-        var tolerance = cpu.Datatype is "FP16" or "BF16" ? HalfTolerance : Tolerance;
+        var tolerance =
+            hasHalfWeights || cpu.Datatype is "FP16" or "BF16" ? HalfTolerance : Tolerance;
         var scale = Math.Max(1, TensorCloseness.Largest(cpu));
         var largest = 0.0;
         for (var i = 0; i < expected.Length; i++)

@@ -17,6 +17,11 @@ internal sealed class CudaDevice(string name, int index) : OnnxDevice(name)
         "libcudnn.so.9",
     ];
 
+    private volatile bool _isUsed;
+
+    // CUDA keeps a fatal error in the context, and every later call returns it.
+    public override bool IsLost => _isUsed && !Synchronize(index);
+
     public static bool IsProviderInstalled =>
         OrtEnv
             .Instance()
@@ -51,6 +56,11 @@ internal sealed class CudaDevice(string name, int index) : OnnxDevice(name)
                 "this ONNX Runtime has no CUDA support. Install the package orleansml-serving-cuda, or serve on webgpu."
             );
 
+        if (IsLost)
+            throw Unavailable(
+                "it failed, and CUDA cannot recover in a running process. Restart the silo."
+            );
+
         var driver = OperatingSystem.IsWindows() ? "nvcuda.dll" : "libcuda.so.1";
         if (!NativeLibrary.TryLoad(driver, out _))
             throw Unavailable(
@@ -72,5 +82,19 @@ internal sealed class CudaDevice(string name, int index) : OnnxDevice(name)
         using var cuda = new OrtCUDAProviderOptions();
         cuda.UpdateOptions(CreateOptions(index, memoryLimit));
         options.AppendExecutionProvider_CUDA(cuda);
+        _isUsed = true;
+    }
+
+    private static unsafe bool Synchronize(int device)
+    {
+        var file = OperatingSystem.IsWindows() ? "cudart64_13.dll" : LinuxLibraries[0];
+        if (!NativeLibrary.TryLoad(file, out var runtime))
+            return true;
+
+        var select = (delegate* unmanaged<int, int>)
+            NativeLibrary.GetExport(runtime, "cudaSetDevice");
+        var synchronize = (delegate* unmanaged<int>)
+            NativeLibrary.GetExport(runtime, "cudaDeviceSynchronize");
+        return select(device) == 0 && synchronize() == 0;
     }
 }

@@ -66,7 +66,10 @@ internal static class DeviceErrors
                     fault,
                     $"The device {device} failed: {Summarize(error)}",
                     error
-                );
+                )
+                {
+                    RequestedBytes = OnnxErrors.FindRejectedBytes(error) ?? 0,
+                };
         }
         return null;
     }

@@ -14,6 +14,9 @@ internal abstract class OnnxDevice(string name)
 
     public string Name => name;
 
+    /// <summary>Whether the device fails every call until the process restarts, so that not even its memory can be freed.</summary>
+    public virtual bool IsLost => false;
+
     /// <summary>Held during a run. Concurrent runs would each need their own activation memory.</summary>
     public virtual Lock RunGate { get; } = new();
 

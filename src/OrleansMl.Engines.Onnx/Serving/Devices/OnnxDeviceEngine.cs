@@ -94,10 +94,11 @@ internal sealed class OnnxDeviceEngine(
         DeviceParity parity
     )
     {
-        var indexes = new IndexLimits(OnnxModel.Read(() => File.OpenRead(path)), ReadOutline(path));
+        var outline = ReadOutline(path);
+        var indexes = new IndexLimits(OnnxModel.Read(() => File.OpenRead(path)), outline);
         InferenceSession native;
         lock (device.GetLifetimeGate())
-            native = engine.Open(path, Path.GetFileName(path), out _, Configure);
+            native = engine.Open(path, Path.GetFileName(path), out _, Configure, isOnCpu: false);
 
         var limit = _options.MaxOutputBytes;
         var runner = new DeviceRunner(device, native, indexes, options.MaxRows, limit);
@@ -105,7 +106,11 @@ internal sealed class OnnxDeviceEngine(
         try
         {
             var cpuNodes = CountCpuNodes(native, device.Name);
-            return new OnnxDeviceSession(session, cpuNodes, Verify(session, options, parity));
+            return new OnnxDeviceSession(
+                session,
+                cpuNodes,
+                Verify(session, options, parity, outline.HasHalfWeights)
+            );
         }
         catch
         {
@@ -123,7 +128,8 @@ internal sealed class OnnxDeviceEngine(
     private double Verify(
         OnnxInferenceSession session,
         DeviceLoadOptions options,
-        DeviceParity parity
+        DeviceParity parity,
+        bool hasHalfWeights
     )
     {
         // Each batch size may compile shaders of its own.
@@ -131,7 +137,7 @@ internal sealed class OnnxDeviceEngine(
         using var deadline = new Deadline(time, timeout, session.Terminate);
         try
         {
-            var difference = parity.Verify(session, options.Device);
+            var difference = parity.Verify(session, options.Device, hasHalfWeights);
             deadline.Dispose();
             return deadline.Passed ? throw TooSlow() : difference;
         }

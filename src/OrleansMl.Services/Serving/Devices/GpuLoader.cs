@@ -61,12 +61,12 @@ internal sealed partial class GpuLoader(
         foreach (var gpu in gpus.FindCandidates(record.Id, requested))
         {
             if (TryLoad(record, path, gpu, template, reserve) is { } session)
-                return new GpuSession(record.Id, session, gpu, gpus);
+                return session;
         }
         return null;
     }
 
-    private IDeviceSession? TryLoad(
+    private GpuSession? TryLoad(
         ModelVersionSnapshot record,
         string path,
         ServingGpu gpu,
@@ -77,41 +77,48 @@ internal sealed partial class GpuLoader(
         // Each attempt that reaches its memory limit doubles the workspace, until the budget is too small.
         while (true)
         {
+            var allowance = Allow(record.Id, path, gpu);
             try
             {
                 // A missing driver must not cost other versions their memory.
                 Engine.Describe(gpu.Name);
-                var bytes = EstimateMemory(record.Id, path, gpu);
-                reserve(gpu, bytes);
-                return Engine.Load(
+                if (allowance.Weights + options.Value.DeviceWorkspaceBytes > gpu.BudgetBytes)
+                    throw TooLarge(allowance, gpu);
+
+                reserve(gpu, allowance.Bytes);
+                var session = Engine.Load(
                     path,
                     record.Signature,
                     template with
                     {
                         Device = gpu.Name,
-                        MemoryLimit = bytes,
+                        MemoryLimit = allowance.Bytes,
                     }
                 );
+                return new GpuSession(record.Id, session, gpu, allowance, gpus);
             }
             catch (DeviceException error)
             {
-                gpus.RecordFailure(record.Id, gpu, error);
-                if (error.Fault != DeviceFault.MemoryLimit)
+                var failure = allowance.CannotSatisfy(error) ? TooLarge(allowance, gpu) : error;
+                gpus.RecordFailure(record.Id, gpu, failure);
+                if (failure.Fault != DeviceFault.MemoryLimit)
                     return null;
             }
         }
     }
 
-    private long EstimateMemory(ModelVersionId version, string path, ServingGpu gpu)
+    private static DeviceException TooLarge(GpuAllowance allowance, ServingGpu gpu) =>
+        new(
+            DeviceFault.Unsupported,
+            $"The version needs {allowance.Weights:N0} bytes and its workspace on {gpu.Name}, but the device's budget is {gpu.BudgetBytes:N0} bytes (Silo:ServingDevices)."
+        );
+
+    // A workspace that large requests have grown must not keep the version off the GPU.
+    private GpuAllowance Allow(ModelVersionId version, string path, ServingGpu gpu)
     {
         var weights = (long)(new FileInfo(path).Length * options.Value.MemoryFactor);
-        var bytes = weights + gpus.WorkspaceOf(version);
-        return bytes <= gpu.BudgetBytes
-            ? bytes
-            : throw new DeviceException(
-                DeviceFault.Unsupported,
-                $"The version needs {bytes:N0} bytes on {gpu.Name}, but the device's budget is {gpu.BudgetBytes:N0} bytes (Silo:ServingDevices)."
-            );
+        var bytes = Math.Min(gpu.BudgetBytes, weights + gpus.WorkspaceOf(version));
+        return new(weights, bytes, gpu.BudgetBytes);
     }
 
     [LoggerMessage(

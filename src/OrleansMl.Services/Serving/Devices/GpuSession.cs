@@ -11,6 +11,7 @@ internal sealed class GpuSession(
     ModelVersionId version,
     IDeviceSession session,
     ServingGpu gpu,
+    GpuAllowance allowance,
     ServingGpus gpus
 ) : IInferenceSession
 {
@@ -37,6 +38,12 @@ internal sealed class GpuSession(
         try
         {
             return session.Run(inputs, outputs, memory);
+        }
+        catch (DeviceException error) when (allowance.CannotSatisfy(error))
+        {
+            throw new InvalidInputException(
+                $"the request needs more memory on {gpu.Name} than the device's budget of {gpu.BudgetBytes:N0} bytes (Silo:ServingDevices). Send fewer or smaller rows."
+            );
         }
         catch (DeviceException error)
         {

@@ -102,7 +102,7 @@ internal sealed partial class ServingGpus(
         {
             var history = HistoryOf(version);
             if (error.Fault == DeviceFault.MemoryLimit)
-                history.WorkspaceBytes = 2 * history.WorkspaceBytes;
+                history.WorkspaceBytes += Math.Max(history.WorkspaceBytes, error.RequestedBytes);
             else
                 history.Exclusions[gpu] = Exclude(error);
         }

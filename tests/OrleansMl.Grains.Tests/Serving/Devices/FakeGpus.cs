@@ -14,6 +14,9 @@ internal sealed class FakeGpus : IDeviceEngine
     /// <summary>The memory limit below which a load fails.</summary>
     public long NeededBytes { get; set; }
 
+    /// <summary>The memory that each run allocates at once.</summary>
+    public long RunBytes { get; set; }
+
     public string? CpuPreference { get; set; }
 
     /// <summary>The device of each run.</summary>
@@ -25,10 +28,10 @@ internal sealed class FakeGpus : IDeviceEngine
 
     public IDeviceSession Load(string path, ModelSignature signature, DeviceLoadOptions options) =>
         options.MemoryLimit >= NeededBytes
-            ? new Session(this, options.Device, signature)
+            ? new Session(this, options.Device, options.MemoryLimit, signature)
             : throw new DeviceException(DeviceFault.MemoryLimit, "The arena is too small.");
 
-    private sealed class Session(FakeGpus gpus, string device, ModelSignature signature)
+    private sealed class Session(FakeGpus gpus, string device, long limit, ModelSignature signature)
         : IDeviceSession
     {
         public ModelSignature Signature => signature;
@@ -47,6 +50,11 @@ internal sealed class FakeGpus : IDeviceEngine
         {
             if (gpus.RunFaults.TryGetValue(device, out var fault))
                 throw new DeviceException(fault, $"The device {device} failed.");
+            if (gpus.RunBytes > limit)
+                throw new DeviceException(DeviceFault.MemoryLimit, "The arena is too small.")
+                {
+                    RequestedBytes = gpus.RunBytes,
+                };
 
             gpus.Runs.Enqueue(device);
             return [inputs[0] with { Name = "y" }];

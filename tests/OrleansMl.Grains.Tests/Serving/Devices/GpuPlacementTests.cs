@@ -74,6 +74,22 @@ public sealed class GpuPlacementTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_large_request_costs_one_reload_and_an_oversized_one_is_rejected_on_the_gpu()
+    {
+        await StartAsync(Silo(new GpuBudget("cuda:0", 3 * Budget)));
+        await AddAsync("a", ServingDevice.Cuda);
+
+        _gpus.RunBytes = 290 << 20;
+        await Assert.ThrowsAsync<UnavailableException>(() => PredictAsync("a"));
+        await PredictAsync("a");
+
+        _gpus.RunBytes = 1L << 30;
+        var error = await Assert.ThrowsAsync<InvalidInputException>(() => PredictAsync("a"));
+        Assert.Contains("budget of 314,572,800 bytes", error.Message);
+        Assert.Equal(["a silo-0 cuda:0"], await ListAsync());
+    }
+
+    [Fact]
     public async Task Auto_leaves_a_small_model_on_the_cpu_and_a_new_policy_moves_it()
     {
         await StartAsync(Silo(new GpuBudget("webgpu:0", Budget)));
