@@ -152,6 +152,8 @@ tests:
         values: 0x20 1x20
       - series: oml_health_problem{instance="b",check="silo"}
         values: 0x40
+      - series: oml_database_rollback{instance="b"}
+        values: 0x20 1x20
       - series: oml_link_broken{instance="b",silo="a",peer="database"}
         values: 0x20 1x20
       - series: oml_training_attempts_total{instance="b",outcome="OutOfMemory"}
@@ -167,6 +169,7 @@ tests:
       - expr: sort(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 35m
         exp_samples:
+          - { labels: '{alertname="DatabaseRolledBack"}', value: 1 }
           - { labels: '{alertname="DeadLetters"}', value: 1 }
           - { labels: '{alertname="LinkBroken"}', value: 1 }
           - { labels: '{alertname="SiloDown"}', value: 1 }

@@ -111,6 +111,12 @@ groups:
         annotations:
           summary: 'Silo {{ $labels.silo }} cannot reach {{ $labels.peer }}.'
           action: 'Check the network and firewalls between the two, in both directions. If oml status says that the silo was removed, it rejoins when it is restarted and the link works.'
+      - alert: DatabaseRolledBack
+        expr: max(oml_database_rollback) == 1
+        labels: { severity: critical }
+        annotations:
+          summary: 'The database may have lost commits within the last day.'
+          action: 'oml status names the period. Repeat its key revocations and erasures, restart the silos of your own applications, and decide whether to resume private federated jobs.'
       - alert: InferenceThreadsBusy
         expr: avg_over_time(oml_serving_threads_utilization[15m]) > 0.9
         labels: { severity: warning }

@@ -81,8 +81,17 @@ public static class StorageServiceCollectionExtensions
         if (options.Database.Provider == DatabaseProvider.PostgreSql)
             services
                 .AddHostedService<OutageThreads>()
+                .AddSingleton(provider => new RollbackDetector(
+                    (PostgreSqlDatabase)provider.GetRequiredService<Database>(),
+                    provider.GetService<ClusterLinks>()?.IsSuspendable is not true,
+                    TimeProvider.System
+                ))
+                .AddSingleton<IRollbackDetector>(provider =>
+                    provider.GetRequiredService<RollbackDetector>()
+                )
                 .AddSingleton<ISiloFence>(provider => new SqlSiloFence(
                     (PostgreSqlDatabase)provider.GetRequiredService<Database>(),
+                    provider.GetRequiredService<RollbackDetector>(),
                     TimeSpan.FromSeconds(options.Database.HealthTimeoutSeconds)
                 ));
         services.AddConnections(options);
@@ -131,6 +140,7 @@ public static class StorageServiceCollectionExtensions
     {
         services.AddSingleton<PendingArtifacts>();
         services.AddSingleton<IImmediateCollector>(CreateCollector<ImmediateCollector>);
+        services.AddSingleton<IArtifactCopies>(CreateCollector<ArtifactCopies>);
         if (database == DatabaseProvider.Sqlite)
         {
             services.AddSingleton<IDatabaseMaintenance, SqliteMaintenance>();

@@ -37,6 +37,10 @@ internal static class StatusCommand
                 );
                 foreach (var link in status.BrokenLinks)
                     session.Line(link.Description);
+                if (status.Rollback is { } rollback)
+                    session.Line(
+                        $"{rollback.Description} Repeat that period's revocations and erasures. Private federated jobs stay paused until you resume them."
+                    );
                 if (status.Pool.Slots.Count > 0)
                     session.Table(
                         status.Pool.Slots,

@@ -7,11 +7,15 @@ namespace OrleansMl.Cli.Operations;
 internal static class StorageCommand
 {
     public static Command Build() =>
-        new Command("storage", "Show storage usage, collect garbage and compact the database.")
+        new Command(
+            "storage",
+            "Show storage usage, collect garbage, verify files and compact the database."
+        )
         {
             Usage(),
             Collect(),
             Compact(),
+            StorageVerifyCommand.Build(),
         }.Examples("oml storage show", "oml storage gc");
 
     private static Command Usage()

@@ -20,4 +20,11 @@ public interface IStorageClient
 
     /// <inheritdoc cref="StorageClient.CompactAsync"/>
     Task<CompactionResult> CompactAsync(CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="StorageClient.VerifyAsync"/>
+    Task<StorageVerification> VerifyAsync(
+        bool repair = false,
+        string? after = null,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support verification.");
 }

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Client.Maintenance;
 
-/// <summary>Reports storage usage, collects garbage and compacts the database.</summary>
+/// <summary>Reports storage usage, collects garbage, verifies files and compacts the database.</summary>
 public sealed class StorageClient : IStorageClient
 {
     private readonly GatewayTransport _transport;
@@ -40,6 +40,25 @@ public sealed class StorageClient : IStorageClient
     /// <exception cref="OrleansMlException">The database is busy, the disk is too full, or the cluster did not respond.</exception>
     public Task<CompactionResult> CompactAsync(CancellationToken cancellationToken = default) =>
         SendAsync<CompactionResult>(Path().Add("compact").Call(HttpMethod.Post), cancellationToken);
+
+    /// <summary>Checks the hashes of one page of stored files, in the store and on every silo. The caller must be a cluster administrator.</summary>
+    /// <param name="repair">Whether to replace damaged copies with an intact one.</param>
+    /// <param name="after">The previous page's <see cref="StorageVerification.Next"/>; null for the first page.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">A silo or the store did not respond.</exception>
+    public Task<StorageVerification> VerifyAsync(
+        bool repair = false,
+        string? after = null,
+        CancellationToken cancellationToken = default
+    ) =>
+        SendAsync<StorageVerification>(
+            Path()
+                .Add("verify")
+                .With("repair", repair ? "true" : null)
+                .With("after", after)
+                .Call(HttpMethod.Post),
+            cancellationToken
+        );
 
     // Scanning a large store takes as long as a transfer.
     private Task<T> SendAsync<T>(GatewayCall call, CancellationToken cancellationToken) =>

@@ -59,6 +59,9 @@ internal sealed class OverviewReader(
                 link.Description,
                 $"{Href(range)}#silos"
             )),
+            .. status.Rollback is { } rollback
+                ? [new Concern("bad", "Database", rollback.Description, $"{Href(range)}#silos")]
+                : Array.Empty<Concern>(),
             .. silos.SelectMany(silo => SiloConcerns.Of(silo, $"{Href(range)}#silos")),
             .. active.SelectMany(ServingConcerns.Of),
             .. work

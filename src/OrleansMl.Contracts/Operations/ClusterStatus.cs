@@ -49,4 +49,8 @@ public sealed record ClusterStatus
     /// </summary>
     [Id(9)]
     public IReadOnlyList<BrokenLink> BrokenLinks { get; init; } = [];
+
+    /// <summary>The database's latest rollback, if it was detected within the last day.</summary>
+    [Id(10)]
+    public DatabaseRollback? Rollback { get; init; }
 }

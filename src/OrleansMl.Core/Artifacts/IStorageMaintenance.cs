@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Core.Artifacts;
 
-/// <summary>Frees storage on demand in the whole cluster. Every call is idempotent, and safe while other work runs.</summary>
+/// <summary>Frees and verifies storage on demand in the whole cluster. Every call is idempotent, and safe while other work runs.</summary>
 public interface IStorageMaintenance
 {
     /// <summary>Lists the files that would become garbage if some owners released their references, with their sizes in bytes.</summary>
@@ -24,4 +24,13 @@ public interface IStorageMaintenance
     /// <summary>Compacts the database. Afterwards, deleted rows are in neither SQLite's file nor its write-ahead log.</summary>
     /// <exception cref="UnavailableException">The database is busy, or the disk is too full.</exception>
     Task<CompactionResult> CompactAsync(CancellationToken cancellationToken);
+
+    /// <summary>Checks the hashes of one page of the referenced files, and optionally repairs them from an intact copy.</summary>
+    /// <param name="after">The last file of the previous page, or null.</param>
+    /// <exception cref="UnavailableException">A silo or the store did not respond.</exception>
+    Task<StorageVerification> VerifyAsync(
+        ArtifactId? after,
+        bool repair,
+        CancellationToken cancellationToken
+    );
 }

@@ -59,4 +59,7 @@ public static class CatalogKinds
 
     /// <summary>Pinned resources, by <c>KIND/NAME</c>.</summary>
     public const string Pin = "pin";
+
+    /// <summary>The database's heartbeat and its latest rollback.</summary>
+    public const string Database = "database";
 }

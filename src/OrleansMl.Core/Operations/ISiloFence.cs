@@ -3,6 +3,9 @@ namespace OrleansMl.Core.Operations;
 /// <summary>Revokes the write access of silos that have left the cluster. A silo is identified by its Orleans address.</summary>
 public interface ISiloFence
 {
+    /// <summary>The reason why this silo stays fenced until it restarts: it holds state that the database has lost. Otherwise null.</summary>
+    string? Outdated => null;
+
     /// <summary>Returns once the silos' writes in progress have ended and the database rejects all further ones. Idempotent.</summary>
     Task FenceAsync(IReadOnlyCollection<string> silos, CancellationToken cancellationToken);
 

@@ -12,7 +12,7 @@ using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Gateway.Maintenance;
 
-/// <summary>Reports storage usage, collects garbage and compacts the database.</summary>
+/// <summary>Reports storage usage, collects garbage, verifies files and compacts the database.</summary>
 internal static class StorageEndpoints
 {
     private const int DefaultLimit = 20;
@@ -52,6 +52,20 @@ internal static class StorageEndpoints
             .Audited("storage.compact", "storage")
             .WithSummary("Compact the database; with SQLite, writes wait meanwhile")
             .WithName("compactDatabase")
+            .TakesNoBody();
+        storage
+            .MapPost("/verify", VerifyAsync)
+            .Audited("storage.verify", "storage")
+            .WithSummary(
+                "Check the hashes of one page of stored files, in the store and on every silo"
+            )
+            .WithName("verifyStorage")
+            .TakesQuery("after", "The value of 'next' in the previous page.")
+            .TakesQuery(
+                "repair",
+                "Replace damaged copies with an intact one.",
+                JsonSchemaType.Boolean
+            )
             .TakesNoBody();
     }
 
@@ -116,6 +130,28 @@ internal static class StorageEndpoints
     {
         var result = await storage.CompactAsync(context.RequestAborted);
         AuditTrail.AddDetail(context, $"{result.BytesBefore} -> {result.BytesAfter} bytes");
+        return result;
+    }
+
+    private static async Task<StorageVerification> VerifyAsync(
+        IStorageMaintenance storage,
+        HttpContext context
+    )
+    {
+        ArtifactId? after = null;
+        if (QueryReading.Text(context.Request, "after") is { } text)
+            after = ArtifactId.TryParse(text, null, out var id)
+                ? id
+                : throw RequestException.Invalid(
+                    $"after: expected the value of 'next' in the previous page, got '{text}'."
+                );
+
+        var repair = QueryReading.Flag(context.Request, "repair");
+        var result = await storage.VerifyAsync(after, repair, context.RequestAborted);
+        AuditTrail.AddDetail(
+            context,
+            $"{result.Files} files, {result.Damaged.Count} damaged, {result.Damaged.Count(file => file.IsRepaired)} repaired"
+        );
         return result;
     }
 }

@@ -85,7 +85,8 @@ internal sealed class ClusterStatusReader(
         var versions = CountAsync(CatalogKinds.ModelVersion, ResourceKind.Model);
         var silos = ReadSilosAsync(cancellationToken);
         var upgrading = upgrade.IsOpenAsync(cancellationToken);
-        await Task.WhenAll(pool, runs, datasets, models, versions, silos, upgrading);
+        var rollback = catalog.FindRollbackAsync(cancellationToken);
+        await Task.WhenAll(pool, runs, datasets, models, versions, silos, upgrading, rollback);
         return new ClusterStatus
         {
             ClusterId = cluster.Value.ClusterId,
@@ -93,6 +94,7 @@ internal sealed class ClusterStatusReader(
             Silos = await silos,
             Upgrading = await upgrading,
             BrokenLinks = [.. links.Status.Broken, .. links.Status.Evictions],
+            Rollback = (await rollback).IsRecent(time) ? await rollback : null,
             Pool = policy.Filter(await pool, caller),
             Runs = (await runs).ToDictionary(
                 count => CatalogPages.Status(count.Key),

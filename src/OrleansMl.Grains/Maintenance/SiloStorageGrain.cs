@@ -7,7 +7,7 @@ using OrleansMl.Services.Maintenance;
 
 namespace OrleansMl.Grains.Maintenance;
 
-/// <summary>Forwards calls to the garbage collector of the silo named by its key. It has no state, so it works on a full disk.</summary>
+/// <summary>Forwards calls to the files of the silo named by its key. It has no state, so it works on a full disk.</summary>
 [GrainType("silo-storage")]
 [Immovable]
 [Reentrant]
@@ -15,6 +15,7 @@ namespace OrleansMl.Grains.Maintenance;
 internal sealed class SiloStorageGrain(
     PendingArtifacts pending,
     IImmediateCollector collector,
+    IArtifactCopies copies,
     SiloStorages silos
 ) : Grain, ISiloStorageGrain
 {
@@ -42,4 +43,24 @@ internal sealed class SiloStorageGrain(
                     ),
             cancellationToken
         );
+
+    public async Task<(string Silo, CopyState[] Copies)> CheckAsync(
+        ArtifactId[] files,
+        CancellationToken cancellationToken
+    )
+    {
+        var states = new CopyState[files.Length];
+        for (var i = 0; i < files.Length; i++)
+        {
+            var file = files[i];
+            states[i] = await Task.Run(
+                () => copies.CheckLocalAsync(file, cancellationToken),
+                cancellationToken
+            );
+        }
+        return (this.GetPrimaryKeyString(), states);
+    }
+
+    public Task<bool> RepairAsync(ArtifactId file, CancellationToken cancellationToken) =>
+        Task.Run(() => copies.RepairAsync(file, cancellationToken), cancellationToken);
 }

@@ -49,7 +49,7 @@ internal static class DatabaseProviders
             silo.AddLinkMonitoring(
                 TimeSpan.FromSeconds(configuration.Membership.LinkTimeoutSeconds)
             );
-            silo.Services.AddHostedService<LinkTelemetry>();
+            silo.Services.AddHostedService<LinkTelemetry>().AddHostedService<RollbackRecovery>();
         }
 
         silo.AddAdoNetGrainStorage(

@@ -55,6 +55,13 @@ internal static class SiloTelemetry
             description: "1 while a silo cannot reach a peer or the database, or was removed for that reason, otherwise 0"
         );
 
+    /// <summary>1 for a day after the database lost commits.</summary>
+    public static Gauge<int> Rollback { get; } =
+        Meter.CreateGauge<int>(
+            "oml.database.rollback",
+            description: "1 for a day after the database may have lost commits, and then 0"
+        );
+
     /// <summary>Free bytes where the silo writes, by <c>place</c>.</summary>
     public static Gauge<long> DiskFree { get; } =
         Meter.CreateGauge<long>(

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Core.Artifacts;
 
 namespace OrleansMl.Services.Maintenance;
 
@@ -6,7 +7,7 @@ namespace OrleansMl.Services.Maintenance;
 [Alias("oml.ISiloStorageGrain")]
 internal interface ISiloStorageGrain : IGrainWithStringKey
 {
-    /// <inheritdoc cref="Core.Artifacts.PendingArtifacts.Find"/>
+    /// <inheritdoc cref="PendingArtifacts.Find"/>
     [Alias("FindPending")]
     Task<ArtifactId[]> FindPendingAsync(
         ArtifactId[] candidates,
@@ -22,4 +23,17 @@ internal interface ISiloStorageGrain : IGrainWithStringKey
         bool dryRun,
         CancellationToken cancellationToken
     );
+
+    /// <summary>Returns the silo's name, and the state of its copy of each file.</summary>
+    [Alias("Check")]
+    [ResponseTimeout("00:30:00")]
+    Task<(string Silo, CopyState[] Copies)> CheckAsync(
+        ArtifactId[] files,
+        CancellationToken cancellationToken
+    );
+
+    /// <inheritdoc cref="IArtifactCopies.RepairAsync"/>
+    [Alias("Repair")]
+    [ResponseTimeout("00:30:00")]
+    Task<bool> RepairAsync(ArtifactId file, CancellationToken cancellationToken);
 }

@@ -38,14 +38,14 @@ internal sealed class SiloStorages(
                 || !names.Add(name)
             )
                 throw new UnavailableException(
-                    $"Garbage collection needs every silo, but {silo} is starting, is stopping or has the name of another silo. Try again later."
+                    $"Storage maintenance needs every silo, but {silo} is starting, is stopping or has the name of another silo. Try again later."
                 );
         }
 
         return Task.WhenAll(names.Select(name => CallAsync(name, call)));
     }
 
-    private async Task<T> CallAsync<T>(string silo, Func<ISiloStorageGrain, Task<T>> call)
+    public async Task<T> CallAsync<T>(string silo, Func<ISiloStorageGrain, Task<T>> call)
     {
         try
         {
@@ -54,7 +54,7 @@ internal sealed class SiloStorages(
         catch (Exception error) when (error is OrleansException or TimeoutException)
         {
             throw new UnavailableException(
-                $"Garbage collection needs every silo, but '{silo}' did not respond. Try again later.",
+                $"Storage maintenance needs every silo, but '{silo}' did not respond. Try again later.",
                 error
             );
         }

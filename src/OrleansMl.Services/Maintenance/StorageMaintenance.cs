@@ -5,7 +5,7 @@ using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Maintenance;
 
-/// <summary>Coordinates garbage collection across the silos.</summary>
+/// <summary>Coordinates garbage collection and verification across the silos.</summary>
 public sealed class StorageMaintenance(
     IArtifactReferences references,
     ArtifactSizes sizes,
@@ -75,6 +75,16 @@ public sealed class StorageMaintenance(
     /// <inheritdoc/>
     public Task<CompactionResult> CompactAsync(CancellationToken cancellationToken) =>
         services.GetRequiredService<IDatabaseMaintenance>().CompactAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<StorageVerification> VerifyAsync(
+        ArtifactId? after,
+        bool repair,
+        CancellationToken cancellationToken
+    ) =>
+        ActivatorUtilities
+            .CreateInstance<StorageVerifier>(services)
+            .VerifyAsync(after, repair, cancellationToken);
 
     /// <summary>Returns what a collection of the whole store would delete and keep.</summary>
     public Task<GarbageCollectionResult> MeasureGarbageAsync(CancellationToken cancellationToken) =>

@@ -96,7 +96,7 @@ internal sealed partial class LinkMonitor(
         {
             var sentAt = time.GetTimestamp();
             var isFenced = await fence.ProbeAsync(stop);
-            Update(() => _tracker.RecordDatabase(sentAt, isFenced), stop);
+            Update(() => _tracker.RecordDatabase(sentAt, isFenced, fence.Outdated), stop);
             if (isFenced is true && _refresh.IsCompleted)
                 _refresh = TryAsync(() => peers.RefreshAsync(stop));
             if (isFenced is not null && links.IsSuspendable)

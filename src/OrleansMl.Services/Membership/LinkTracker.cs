@@ -29,6 +29,7 @@ internal sealed class LinkTracker(
     private long? _databaseBrokenAt;
     private bool _isRemoved;
     private bool _isFenced;
+    private string? _outdated;
     private string? _cutOff;
 
     public IEnumerable<SiloAddress> Peers => _peers.Keys;
@@ -96,9 +97,11 @@ internal sealed class LinkTracker(
     }
 
     /// <summary>Records a database probe's outcome, which is null if there was no response.</summary>
-    public void RecordDatabase(long sentAt, bool? isFenced)
+    /// <param name="outdated">The reason why this silo must restart after a rollback of the database, or null.</param>
+    public void RecordDatabase(long sentAt, bool? isFenced, string? outdated = null)
     {
-        _isRemoved |= isFenced is true && !isSuspendable;
+        _outdated = outdated;
+        _isRemoved |= outdated is not null || (isFenced is true && !isSuspendable);
         _isFenced = isFenced ?? _isFenced;
         _database.Record(sentAt, isFenced is not null);
     }
@@ -196,7 +199,7 @@ internal sealed class LinkTracker(
     private string? ExplainCutOff(LinkView view, LinkReport own)
     {
         if (_isRemoved)
-            return $"Silo {_names[self]} was removed from the cluster.";
+            return _outdated ?? $"Silo {_names[self]} was removed from the cluster.";
         if (_isFenced || Suspensions.IsSuspended)
             return $"OrleansMl is suspended on silo {_names[self]} until that silo reaches the database and all other silos.";
         if (_halfConnected.Find(fault => fault.Silo.Equals(self)) is { } fault)

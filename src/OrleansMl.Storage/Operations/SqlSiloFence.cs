@@ -9,9 +9,11 @@ namespace OrleansMl.Storage.Operations;
 /// without their cooperation (ADR 0039).
 /// </summary>
 /// <param name="probeTimeout">How long a probe waits for the database.</param>
-internal sealed class SqlSiloFence(PostgreSqlDatabase database, TimeSpan probeTimeout)
-    : ISiloFence,
-        IAsyncDisposable
+internal sealed class SqlSiloFence(
+    PostgreSqlDatabase database,
+    RollbackDetector rollbacks,
+    TimeSpan probeTimeout
+) : ISiloFence, IAsyncDisposable
 {
     /// <summary>The SQLSTATE with which the database rejects a fenced silo's write.</summary>
     public const string Rejected = "OM001";
@@ -33,6 +35,8 @@ internal sealed class SqlSiloFence(PostgreSqlDatabase database, TimeSpan probeTi
         settings.Timeout = settings.CommandTimeout = (int)probeTimeout.TotalSeconds
     );
     private NpgsqlConnection? _probe;
+
+    public string? Outdated => rollbacks.Outdated;
 
     /// <summary>Adds the trigger to each table that lacks it, so that no migration can forget it.</summary>
     public static async Task GuardTablesAsync(DbConnection connection, CancellationToken token)
@@ -172,14 +176,17 @@ internal sealed class SqlSiloFence(PostgreSqlDatabase database, TimeSpan probeTi
         _probe = null;
 
         // The driver's own cancellation needs the broken link, so a slow probe is abandoned instead.
-        var probe = IsFencedAsync(connection);
+        var probe = QueryAsync(connection);
         await (
             (Task)probe.WaitAsync(probeTimeout, TimeProvider.System, cancellationToken)
         ).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (probe.IsCompletedSuccessfully)
         {
             _probe = connection;
-            return await probe;
+            var (isFenced, position) = await probe;
+            if (position is not null)
+                rollbacks.Observe(position);
+            return isFenced || Outdated is not null;
         }
 
         _ = CloseAsync(connection, probe);
@@ -187,17 +194,19 @@ internal sealed class SqlSiloFence(PostgreSqlDatabase database, TimeSpan probeTi
         return null;
     }
 
-    private async Task<bool> IsFencedAsync(NpgsqlConnection connection)
+    private async Task<(bool IsFenced, DatabasePosition? Position)> QueryAsync(
+        NpgsqlConnection connection
+    )
     {
         if (connection.State != System.Data.ConnectionState.Open)
             await connection.OpenAsync(CancellationToken.None);
 
-        return await connection.ScalarAsync(
+        var fence = await connection.ScalarAsync(
             "SELECT 1 FROM oml_fenced_silo WHERE tag = @tag",
             CancellationToken.None,
             ("tag", database.Tag)
-        )
-            is not null;
+        );
+        return (fence is not null, await rollbacks.ReadAsync(connection));
     }
 
     private static async Task CloseAsync(NpgsqlConnection connection, Task probe)

@@ -30,7 +30,7 @@ public sealed class DeletionRuleTests
     };
 
     private const string ClusterWide =
-        "api-key-ring feature-snapshot notice-board report-queue training-pool training-pool-backlog";
+        "api-key-ring database feature-snapshot notice-board report-queue training-pool training-pool-backlog";
     private const string Expiring = "model-sequence";
 
     // Deleting these would reset a request quota, or lift a protection of personal data.

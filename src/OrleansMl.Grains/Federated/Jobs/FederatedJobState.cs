@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Operations;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Services.Federated.Submission;
@@ -230,6 +231,11 @@ internal sealed record FederatedJobState
     /// <summary>The dataset version with those rows, once it exists.</summary>
     [Id(53)]
     public DatasetVersionId? Imported { get; init; }
+
+    /// <summary>The latest rollback of the database for which this private job was paused.</summary>
+    [Id(54)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DatabaseRollback? Rollback { get; init; }
 
     /// <summary>The state that a restore brings back; null unless the resource is in the trash. Empty once it is purged.</summary>
     [Id(90)]

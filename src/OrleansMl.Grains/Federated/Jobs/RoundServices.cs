@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Federated;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Selection;
@@ -16,6 +17,7 @@ internal sealed record RoundServices(
     IArtifactReferences References,
     CohortDraws Draws,
     RoundCleanup Cleanup,
+    ICatalog Catalog,
     [FromKeyedServices(ParticipatingSilos.Key)] IClusterMembershipService Membership,
     IOptions<FederatedOptions> Configured,
     TimeProvider Time

@@ -29,6 +29,7 @@ internal sealed partial class RoundStateMachine
     private readonly StartPreparation _start;
     private readonly BackgroundCleanup _cleanup;
     private readonly StepAttempts _attempts;
+    private bool _hasCheckedRollback;
 
     public RoundStateMachine(IJobHost host, IJobCalls calls, RoundServices services, ILogger logger)
     {
@@ -114,6 +115,9 @@ internal sealed partial class RoundStateMachine
 
     private async Task RunPendingStepAsync(CancellationToken cancellationToken)
     {
+        if (!_hasCheckedRollback)
+            await PauseAfterRollbackAsync(cancellationToken);
+
         var state = _host.State;
         if (state.CancelRequested && !RoundTransitions.IsEnded(state.Phase))
             await EndCancelledAsync(cancellationToken);
@@ -136,16 +140,7 @@ internal sealed partial class RoundStateMachine
         if (state.Spec!.Model is { Start: null, Config: { } config })
             await _calls.CancelStartAsync(config, cancellationToken);
 
-        _collector.WithdrawOffer();
-        await _cleanup.CompleteAsync();
-
-        var cancelled = state.IsBetweenRounds()
-            ? state
-            : await RoundAccounting.FailAsync(
-                state,
-                _collector.RecordRound(state, RoundPhase.Failed, "The job was cancelled."),
-                counts: false
-            );
+        var cancelled = await AbortRoundAsync(state, "The job was cancelled.");
         await EndAsync(cancelled, FederatedJobPhase.Cancelled, null);
     }
 

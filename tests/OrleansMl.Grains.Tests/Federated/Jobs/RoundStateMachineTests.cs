@@ -1,4 +1,8 @@
+using System.Text.Json;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Operations;
+using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Federated.Jobs;
 using OrleansMl.Services.Federated.Submission;
 
@@ -6,7 +10,7 @@ namespace OrleansMl.Grains.Tests.Federated.Jobs;
 
 public sealed class RoundStateMachineTests
 {
-    private readonly ScriptedJobHost _host = new(
+    private ScriptedJobHost _host = new(
         JobWorld.Spec(
             "job",
             spec =>
@@ -134,6 +138,47 @@ public sealed class RoundStateMachineTests
         await _host.Machine.CombinedAsync(2, _host.State.Newest!, Token);
         await _host.Machine.AdvanceAsync(Token);
         Assert.Equal(["register", "write Cancelled 2 Failed", "stop"], _host.TakeEffects());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_rollback_of_the_database_pauses_a_private_job_once(bool isPrivate)
+    {
+        var privacy = new PrivacySpec
+        {
+            Type = PrivacyKind.Central,
+            Epsilon = 12,
+            Delta = 1e-5,
+            Noise = 2,
+        };
+        _host = new(_host.State.Spec! with { Privacy = isPrivate ? privacy : null });
+        await PrepareAsync();
+        var rollback = new DatabaseRollback { To = _host.Time.GetUtcNow(), Description = "Lost." };
+        var summary = JsonSerializer.Serialize(rollback, ContractsJson.Options);
+        await _host.Catalog.UpsertAsync(
+            new(CatalogKinds.Database, DatabaseRollbacks.Key, "", rollback.To, summary),
+            Token
+        );
+
+        _host.Restart();
+        await _host.Machine.AdvanceAsync(Token);
+
+        var job = _host.Machine.CreateSnapshot();
+        Assert.Equal(isPrivate ? FederatedJobPhase.Paused : FederatedJobPhase.Running, job.Phase);
+        Assert.Equal(isPrivate ? RoundPhase.Failed : RoundPhase.Open, job.RoundPhase);
+        Assert.Equal(isPrivate, job.Notes?.Any(note => note.Contains("omits any rounds")) is true);
+
+        await _host.CommitAsync(
+            _host.State with
+            {
+                Phase = FederatedJobPhase.Running,
+                OpenAt = null,
+            }
+        );
+        _host.Restart();
+        await _host.Machine.AdvanceAsync(Token);
+        Assert.True(_host.State.IsIn(RoundPhase.Open));
     }
 
     private async Task PrepareAsync()

@@ -50,6 +50,7 @@ internal sealed class ScriptedJobHost
             references,
             new(devices, ProjectTable.Empty),
             cleanup,
+            Catalog = new(faults),
             this,
             Options.Create(new FederatedOptions()),
             Time
@@ -59,6 +60,8 @@ internal sealed class ScriptedJobHost
     }
 
     public FakeTimeProvider Time { get; } = new();
+
+    public MemoryCatalog Catalog { get; }
 
     public RoundStateMachine Machine { get; private set; }
 

@@ -483,18 +483,8 @@ internal static class AccessTable
         GET /api/v1/keys/{id}/usage
         POST /api/v1/keys/{id}/rotate
         DELETE /api/v1/keys/{id}
-
-        admin | cluster
-        POST /api/v1/projects
-        PUT /api/v1/projects/{project}/quotas => /api/v1/projects/%/quotas
-        DELETE /api/v1/projects/{project} => /api/v1/projects/%
-        PUT /api/v1/keys/{id}/limits
-        POST /api/v1/cluster-tokens/key/rotate
-        POST /api/v1/storage/gc
-        POST /api/v1/storage/compact
-        POST /api/v1/upgrade/finish
         """;
 
     public static IReadOnlyList<Entrance> Entrances { get; } =
-        Entrance.ParseTable($"{Text}\n\n{AppGrainAccess.Text}");
+        Entrance.ParseTable($"{Text}\n\n{ClusterAdminAccess.Text}\n\n{AppGrainAccess.Text}");
 }
