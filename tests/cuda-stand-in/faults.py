@@ -66,7 +66,7 @@ def expect(name, rows, statuses, device):
 environment = os.environ | {"LD_LIBRARY_PATH": str(work), "FAKE_CUDA_BROKEN": str(work / "broken")}
 options = ["--Silo:Roles", "gateway,serve", "--Silo:ServingDevices", "cuda:0=1GiB", "--Silo:SiloPort", "0"]
 command = ["dotnet", work / "silo/OrleansMl.Silo.dll", "--url", url, "--data", work / "data", *options]
-with subprocess.Popen(command, env=environment) as silo:
+with subprocess.Popen(command, env=environment, stdout=subprocess.DEVNULL) as silo:
     try:
         while call("GET", "/health/ready")[0] != 200:
             assert silo.poll() is None, "The silo did not start."

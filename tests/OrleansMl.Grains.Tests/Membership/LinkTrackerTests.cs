@@ -1,3 +1,6 @@
+using System.Net;
+using Microsoft.Extensions.Time.Testing;
+using OrleansMl.Services.Membership;
 using static OrleansMl.Grains.Tests.Membership.SimulatedLinks;
 
 namespace OrleansMl.Grains.Tests.Membership;
@@ -136,6 +139,27 @@ public sealed class LinkTrackerTests
         }
 
         Assert.Single(_links.Evicted.Distinct());
+    }
+
+    [Fact]
+    public void A_guest_that_saw_a_rollback_stays_suspended_and_says_why()
+    {
+        var time = new FakeTimeProvider();
+        var self = SiloAddress.New(IPAddress.Loopback, 11_111, 1);
+        var tracker = new LinkTracker(self, Lease, time, isSuspendable: true);
+        tracker.SetMembers(new Dictionary<SiloAddress, string> { [self] = "a" });
+        tracker.Suspensions.Add(self, epoch: 1);
+
+        for (var second = 0; second < 20; second++)
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            tracker.RecordDatabase(time.GetTimestamp(), isFenced: true);
+        }
+        Assert.True(tracker.MayResume);
+
+        tracker.RecordDatabase(time.GetTimestamp(), isFenced: true, outdated: "It must restart.");
+        Assert.False(tracker.MayResume);
+        Assert.Equal("It must restart.", tracker.Evaluate().CutOff);
     }
 
     [Theory]

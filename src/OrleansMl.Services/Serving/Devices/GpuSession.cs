@@ -41,9 +41,7 @@ internal sealed class GpuSession(
         }
         catch (DeviceException error) when (allowance.CannotSatisfy(error))
         {
-            throw new InvalidInputException(
-                $"the request needs more memory on {gpu.Name} than the device's budget of {gpu.BudgetBytes:N0} bytes (Silo:ServingDevices). Send fewer or smaller rows."
-            );
+            throw CreateRejection();
         }
         catch (DeviceException error)
         {
@@ -58,4 +56,9 @@ internal sealed class GpuSession(
     // The inner exception is omitted, because it cannot be sent to other silos.
     private UnavailableException CreateError(DeviceException error) =>
         new($"Model version {version} is being loaded again; retry the request. {error.Message}");
+
+    private InvalidInputException CreateRejection() =>
+        new(
+            $"the request needs more memory on {gpu.Name} than the device's budget of {gpu.BudgetBytes:N0} bytes (Silo:ServingDevices). Send fewer or smaller rows."
+        );
 }
