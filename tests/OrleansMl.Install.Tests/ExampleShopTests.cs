@@ -87,9 +87,11 @@ public sealed class ExampleShopTests(Packages packages, ITestOutputHelper output
         Directory.Delete(_folder, recursive: true);
     }
 
-    private static async Task<string[]> LocateAsync(ShopSilo silo) =>
+    private static async Task<string[]> LocateAsync(ShopSilo silo, int first) =>
         await Task.WhenAll(
-            Enumerable.Range(0, Orders).Select(id => silo.SendAsync($"GET /orders/{id}/activation"))
+            Enumerable
+                .Range(first, Orders)
+                .Select(id => silo.SendAsync($"GET /orders/{id}/activation"))
         );
 
     private static async Task CheckSignInAsync(ShopSilo silo)
@@ -150,11 +152,20 @@ public sealed class ExampleShopTests(Packages packages, ITestOutputHelper output
     private async Task CheckOutageAsync(DatabaseLink link, ShopSilo victim, ShopSilo other)
     {
         await victim.SendAsync("GET /Account/Login?name=ada&role=staff");
-        var activations = await LocateAsync(other);
-        Assert.Contains(
-            activations,
-            activation => activation.Contains($":{victim.SiloPort}", StringComparison.Ordinal)
-        );
+
+        // Orleans places grains by load, so one silo may get all of the first ones.
+        var first = 0;
+        var activations = await LocateAsync(victim, first);
+        while (
+            !activations.Any(each =>
+                each.Contains($":{victim.SiloPort}:", StringComparison.Ordinal)
+            )
+        )
+        {
+            first += 1_000;
+            Assert.True(first < 100_000, "No order's grain was placed on the victim.");
+            activations = await LocateAsync(victim, first);
+        }
 
         link.Cut();
         var cut = Stopwatch.StartNew();
@@ -173,8 +184,8 @@ public sealed class ExampleShopTests(Packages packages, ITestOutputHelper output
         );
         do
         {
-            Assert.Equal(activations, await LocateAsync(victim));
-            Assert.Equal(activations, await LocateAsync(other));
+            Assert.Equal(activations, await LocateAsync(victim, first));
+            Assert.Equal(activations, await LocateAsync(other, first));
             await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, Cancel);
         } while (cut.Elapsed < Outage);
 
@@ -186,7 +197,7 @@ public sealed class ExampleShopTests(Packages packages, ITestOutputHelper output
         );
         await DeliverAsync(victim);
         await victim.WaitForAsync("GET /ml/api/v1/models/late-orders", "\"latestVersion\":5");
-        Assert.Equal(activations, await LocateAsync(victim));
+        Assert.Equal(activations, await LocateAsync(victim, first));
     }
 
     private async Task DeliverAsync(ShopSilo silo)

@@ -1,6 +1,5 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Contracts.Operations;
 using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Core.Federated.Rounds.Strategies;
 using OrleansMl.Core.Operations;
@@ -106,20 +105,6 @@ internal static class JobStateMachine
         if (state.Start?.Scoring is { } scoring)
             ScoringPreparation.CheckConditions(next, scoring);
         return next;
-    }
-
-    /// <summary>Pauses the job between two rounds, or once it is prepared.</summary>
-    public static FederatedJobState PauseFor(FederatedJobState state, DatabaseRollback rollback)
-    {
-        var isPreparing = state.Phase is FederatedJobPhase.Preparing;
-        return state with
-        {
-            Phase = isPreparing ? state.Phase : FederatedJobPhase.Paused,
-            PauseRequested = isPreparing,
-            Rollback = rollback,
-            Error =
-                $"{rollback.Description} Lost rounds may have spent privacy budget, so the job is paused. Resume it to accept that.",
-        };
     }
 
     public static FederatedJobState Restart(FederatedJobState state) =>

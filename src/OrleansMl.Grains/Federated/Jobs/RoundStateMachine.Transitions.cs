@@ -1,7 +1,6 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated.Configuration;
-using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
@@ -68,28 +67,6 @@ internal sealed partial class RoundStateMachine
         if (next.IsIn(RoundPhase.Open))
             _collector.Reset();
         await TransitionAsync(next, cancellationToken);
-    }
-
-    /// <summary>
-    /// Pauses a private job whose lost rounds may have spent budget that its ε does not include. Once per activation suffices, because a
-    /// rollback restarts the silos.
-    /// </summary>
-    private async Task PauseAfterRollbackAsync(CancellationToken cancellationToken)
-    {
-        var state = _host.State;
-        if (state is not { Spec.Privacy: not null, EndedAt: null })
-            return;
-
-        var rollback = await _services.Catalog.FindRollbackAsync(cancellationToken);
-        if (rollback?.To > (state.Rollback?.To ?? state.SubmittedAt))
-        {
-            // A round in progress may already have been released once.
-            _services.Work.Abandon(_host.Job);
-            state = await AbortRoundAsync(_host.State, "The database was rolled back.");
-            await _host.CommitAsync(JobStateMachine.PauseFor(state, rollback!));
-        }
-
-        _hasCheckedRollback = true;
     }
 
     /// <summary>Returns the state after the round in progress, if any, has failed through no fault of its devices.</summary>

@@ -29,7 +29,7 @@ internal sealed partial class RoundStateMachine
     private readonly StartPreparation _start;
     private readonly BackgroundCleanup _cleanup;
     private readonly StepAttempts _attempts;
-    private bool _hasCheckedRollback;
+    private readonly RollbackPause _rollback;
 
     public RoundStateMachine(IJobHost host, IJobCalls calls, RoundServices services, ILogger logger)
     {
@@ -58,6 +58,7 @@ internal sealed partial class RoundStateMachine
             logger
         );
         _start = new(host, calls);
+        _rollback = new(host, services, AbortRoundAsync);
         _cleanup = new(host.Job, () => host.State, CleanUpAsync, logger);
         _attempts = new(services.Options.MaxWorkAttempts, services.Time);
     }
@@ -115,8 +116,7 @@ internal sealed partial class RoundStateMachine
 
     private async Task RunPendingStepAsync(CancellationToken cancellationToken)
     {
-        if (!_hasCheckedRollback)
-            await PauseAfterRollbackAsync(cancellationToken);
+        await _rollback.PauseIfNeededAsync(cancellationToken);
 
         var state = _host.State;
         if (state.CancelRequested && !RoundTransitions.IsEnded(state.Phase))
