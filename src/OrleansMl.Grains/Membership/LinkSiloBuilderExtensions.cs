@@ -17,6 +17,7 @@ public static class LinkSiloBuilderExtensions
         var services = builder.Services;
         services.AddSingleton<ILinkPeers, LinkPeers>();
         services.AddSingleton<OwnActivations>();
+        services.AddSingleton<SlowCalls>();
         services.AddSingleton(provider => new Lazy<SiloRelay>(() =>
             ActivatorUtilities.CreateInstance<SiloRelay>(provider)
         ));

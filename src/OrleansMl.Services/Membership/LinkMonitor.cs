@@ -6,19 +6,20 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Membership;
 
-/// <summary>Probes the database and the other silos every second, publishes the result and evicts half-connected silos. Thread-safe.</summary>
+/// <summary>Probes the database and other silos every second, publishes the result and evicts half-connected silos. Thread-safe.</summary>
 /// <param name="timeout">How long a silo may stay half-connected.</param>
 internal sealed partial class LinkMonitor(
     ILinkPeers peers,
     ISiloFence fence,
     ClusterLinks links,
     OwnActivations activations,
+    SlowCalls calls,
     TimeSpan timeout,
     TimeProvider time,
     ILogger<LinkMonitor> logger
 )
 {
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Period = LinkHistory.Period;
 
     private readonly Lock _lock = new();
     private readonly LinkTracker _tracker = new(peers.Self, timeout, time, links.IsSuspendable);
@@ -38,7 +39,7 @@ internal sealed partial class LinkMonitor(
         }
     }
 
-    /// <summary>Whether all other silos responded so recently that none can have declared this one dead.</summary>
+    /// <summary>Whether the membership was confirmed so recently that calls need not wait for another confirmation.</summary>
     public bool IsConfirmed => time.GetTimestamp() < Volatile.Read(ref _confirmedUntil);
 
     /// <summary>Runs until canceled; never throws.</summary>
@@ -135,14 +136,17 @@ internal sealed partial class LinkMonitor(
 
     private async Task ProbePeersAsync(CancellationToken stop)
     {
-        var members = peers.Members;
+        var (members, sentAt) = (peers.Members, time.GetTimestamp());
         SiloAddress[] targets;
         LinkFault? eviction;
         var epoch = 0;
         lock (_lock)
         {
             Update(() => _tracker.SetMembers(members), stop);
-            (targets, eviction) = ([.. _tracker.Peers], _tracker.Eviction);
+            (targets, eviction) = (
+                _tracker.StartRound(sentAt, calls.EndPeriod()),
+                _tracker.Eviction
+            );
             if (eviction is not null && (epoch = _tracker.EpochOf(eviction.Silo)) > 0)
                 LogSuspending(_tracker.Describe(eviction).Description, eviction.Silo);
             else if (eviction is not null)
@@ -151,7 +155,7 @@ internal sealed partial class LinkMonitor(
 
         _probeRequests.Writer.TryWrite(0);
         foreach (var silo in targets)
-            _ = ProbePeerAsync(silo, stop);
+            _ = ProbePeerAsync(silo, sentAt, stop);
         if (eviction is not null)
             await TryAsync(() =>
                 EvictAsync(eviction.Silo, epoch, stop).WaitAsync(Period, time, stop)
@@ -170,9 +174,8 @@ internal sealed partial class LinkMonitor(
         Update(() => _tracker.Suspensions.Add(silo, epoch), stop);
     }
 
-    private async Task ProbePeerAsync(SiloAddress silo, CancellationToken stop)
+    private async Task ProbePeerAsync(SiloAddress silo, long sentAt, CancellationToken stop)
     {
-        var sentAt = time.GetTimestamp();
         try
         {
             var probe = peers.ProbeAsync(silo);
@@ -199,10 +202,7 @@ internal sealed partial class LinkMonitor(
             change();
             links.Update(_tracker.Evaluate());
             var validity = (long)(LinkHistory.Validity.TotalSeconds * time.TimestampFrequency);
-            Volatile.Write(
-                ref _confirmedUntil,
-                _tracker.PeersConfirmedAt + validity ?? long.MinValue
-            );
+            Volatile.Write(ref _confirmedUntil, _tracker.ConfirmedAt + validity ?? long.MinValue);
 
             _updated.SetResult();
             _updated = new(TaskCreationOptions.RunContinuationsAsynchronously);

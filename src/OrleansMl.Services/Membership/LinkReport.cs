@@ -13,7 +13,7 @@ internal sealed record LinkReport
     [Id(1)]
     public TimeSpan DatabaseDown { get; init; }
 
-    /// <summary>The silos that responded just now.</summary>
+    /// <summary>The silos that responded just now. Only a witness needs them, so the list is empty unless <see cref="KnowsOfFault"/>.</summary>
     [Id(2)]
     public IReadOnlyList<SiloAddress> Reached { get; init; } = [];
 
@@ -29,4 +29,16 @@ internal sealed record LinkReport
     /// <summary>The silos that this silo knows at first hand to be suspended, possibly itself, each with its epoch.</summary>
     [Id(5)]
     public IReadOnlyDictionary<SiloAddress, int>? Suspended { get; init; }
+
+    /// <summary>Whether a response on one of the silo's own links is overdue, or it knows of a suspension.</summary>
+    [Id(6)]
+    public bool SuspectsFault { get; init; }
+
+    /// <summary>Whether this silo, or one that responded to it just now, <see cref="ShowsFault"/>. It is passed on no further, so it cannot sustain itself.</summary>
+    [Id(7)]
+    public bool KnowsOfFault { get; init; }
+
+    /// <summary>Like <see cref="SuspectsFault"/>, but also for a silo of release 0.5, which reports only failed probes.</summary>
+    public bool ShowsFault =>
+        SuspectsFault || DatabaseDown > TimeSpan.Zero || Unreachable.Count > 0;
 }

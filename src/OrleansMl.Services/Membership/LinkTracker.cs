@@ -13,6 +13,9 @@ internal sealed class LinkTracker(
     bool isSuspendable = false
 )
 {
+    // A constant, so that a healthy cluster's traffic per silo does not grow with its size.
+    private const int ProbesPerRound = 3;
+
     // An evicted silo that never returns must not keep the alert active forever.
     private static readonly TimeSpan EvictionMemory = TimeSpan.FromHours(1);
 
@@ -32,8 +35,6 @@ internal sealed class LinkTracker(
     private string? _outdated;
     private string? _cutOff;
 
-    public IEnumerable<SiloAddress> Peers => _peers.Keys;
-
     public Suspensions Suspensions { get; } = new(self, isSuspendable);
 
     /// <summary>Whether this silo is suspended, although all of its links have been working for a while.</summary>
@@ -49,27 +50,63 @@ internal sealed class LinkTracker(
     /// <summary>When the last database probe that found this silo unfenced was sent.</summary>
     public long? DatabaseConfirmedAt => _database.ConfirmedAt;
 
-    /// <summary>A timestamp at which every other silo still considered this one a member; null if there is none or the silo is cut off.</summary>
-    public long? PeersConfirmedAt { get; private set; }
+    /// <summary>A timestamp at which no other silo had taken over this one's grains; null if there is none or the silo is cut off.</summary>
+    public long? ConfirmedAt { get; private set; }
 
     /// <summary>The link of a silo that this silo should declare dead, as of the last <see cref="Evaluate"/>.</summary>
     public LinkFault? Eviction { get; private set; }
 
-    public LinkReport Report =>
-        new()
+    public LinkReport Report
+    {
+        get
         {
-            DatabaseUp = _database.Up,
-            DatabaseDown = _database.Down,
-            Reached = _peers
-                .Where(peer => peer.Value.Link.IsCurrent)
-                .Select(peer => peer.Key)
-                .ToArray(),
-            Unreachable = _peers
-                .Where(peer => peer.Value.Link.Down > TimeSpan.Zero)
-                .ToDictionary(peer => peer.Key, peer => peer.Value.Link.Down),
-            Epoch = Suspensions.Epoch,
-            Suspended = Suspensions.Known,
-        };
+            var suspended = Suspensions.Known;
+            var suspectsFault =
+                _database.IsLate
+                || _isFenced
+                || suspended.Count > 0
+                || _peers.Values.Any(peer => peer.Link.IsLate);
+            var knowsOfFault = suspectsFault || CurrentPeers.Any(peer => peer.Report!.ShowsFault);
+            return new()
+            {
+                DatabaseUp = _database.Up,
+                DatabaseDown = _database.Down,
+                Reached = knowsOfFault ? CurrentPeers.Select(peer => peer.Silo).ToArray() : [],
+                Unreachable = _peers
+                    .Values.Where(peer => peer.Link.Down > TimeSpan.Zero)
+                    .ToDictionary(peer => peer.Silo, peer => peer.Link.Down),
+                Epoch = Suspensions.Epoch,
+                Suspended = suspended,
+                SuspectsFault = suspectsFault,
+                KnowsOfFault = knowsOfFault,
+            };
+        }
+    }
+
+    private IEnumerable<Peer> CurrentPeers => _peers.Values.Where(peer => peer.Link.IsCurrent);
+
+    /// <summary>Returns the peers to probe in this round: a few in turn, or all of them at any sign of a fault.</summary>
+    /// <param name="hasSlowCalls">Whether a call of this silo may be waiting on a link whose turn has not come.</param>
+    public SiloAddress[] StartRound(long sentAt, bool hasSlowCalls)
+    {
+        var probesAll =
+            hasSlowCalls
+            || Report.KnowsOfFault
+            || CurrentPeers.Any(peer => peer.Report!.KnowsOfFault);
+
+        // Ties go by the distance on Orleans' ring, so that the silos do not all choose the same peers.
+        var targets = _peers
+            .Values.OrderBy(peer => peer.Link.ProbedAt)
+            .ThenBy(peer =>
+                unchecked((uint)(peer.Silo.GetConsistentHashCode() - self.GetConsistentHashCode()))
+            )
+            .Where((peer, index) => probesAll || index < ProbesPerRound || !peer.Link.IsAnswered)
+            .ToList();
+
+        foreach (var peer in targets)
+            peer.Link.RecordSent(sentAt);
+        return [.. targets.Select(peer => peer.Silo)];
+    }
 
     /// <summary>Returns the epoch in which a peer can be suspended, or zero if it must be declared dead.</summary>
     public int EpochOf(SiloAddress silo) => _peers.GetValueOrDefault(silo)?.Report?.Epoch ?? 0;
@@ -92,7 +129,7 @@ internal sealed class LinkTracker(
         foreach (var gone in _peers.Keys.Except(members.Keys).ToList())
             _peers.Remove(gone);
         foreach (var silo in members.Keys.Where(silo => !silo.Equals(self)))
-            _peers.TryAdd(silo, new Peer(new LinkHistory(time)));
+            _peers.TryAdd(silo, new Peer(silo, new LinkHistory(time)));
         (_names, _membersReadAt) = (members, time.GetTimestamp());
     }
 
@@ -123,9 +160,7 @@ internal sealed class LinkTracker(
     public LinkStatus Evaluate()
     {
         var own = Report;
-        var reports = _peers
-            .Where(peer => peer.Value.Link.IsCurrent)
-            .ToDictionary(peer => peer.Key, peer => peer.Value.Report!);
+        var reports = CurrentPeers.ToDictionary(peer => peer.Silo, peer => peer.Report!);
         var suspended = Suspensions.Update(reports);
         var isExcluded = _isRemoved || _isFenced || Suspensions.IsSuspended;
         reports[self] = own;
@@ -133,15 +168,17 @@ internal sealed class LinkTracker(
 
         _halfConnected = [.. view.FindHalfConnected()];
         _cutOff = ExplainCutOff(view, own);
-        Eviction = isExcluded ? null : view.FindEviction(timeout, _evictions.Count, suspended);
-        PeersConfirmedAt =
-            _cutOff is null && _peers.Values.All(peer => peer.Link.ConfirmedAt is not null)
-                ? _peers.Values.Select(peer => peer.Link.ConfirmedAt).Append(_membersReadAt).Min()
-                : null;
+        // The reports of a few peers cannot show whether most silos share a fault.
+        var hasAskedAll = _peers.Values.All(peer => peer.Link.IsCurrent || peer.Link.IsLate);
+        Eviction =
+            isExcluded || !hasAskedAll
+                ? null
+                : view.FindEviction(timeout, _evictions.Count, suspended);
+        ConfirmedAt = _cutOff is null ? FindConfirmation() : null;
         if (_cutOff is null)
             _lastConfirmedAt = Math.Max(
                 _lastConfirmedAt,
-                Math.Max(PeersConfirmedAt ?? long.MinValue, DatabaseConfirmedAt ?? long.MinValue)
+                Math.Max(ConfirmedAt ?? long.MinValue, DatabaseConfirmedAt ?? long.MinValue)
             );
 
         var lacksDatabase = own.DatabaseDown > TimeSpan.Zero;
@@ -163,7 +200,7 @@ internal sealed class LinkTracker(
             LacksDatabase = lacksDatabase,
             Unconfirmed =
                 isExcluded ? TimeSpan.MaxValue
-                : _cutOff is not null || (lacksDatabase && !IsRecent(PeersConfirmedAt))
+                : _cutOff is not null || (lacksDatabase && !IsRecent(ConfirmedAt))
                     ? time.GetElapsedTime(_lastConfirmedAt)
                 : TimeSpan.Zero,
         };
@@ -181,6 +218,24 @@ internal sealed class LinkTracker(
                 ? $"Silo {silo} was removed from the cluster because it could not reach {target}."
                 : $"Silo {silo} cannot reach {target}.",
         };
+    }
+
+    // Either all peers confirm the membership, or the database does, because a successor first fences this silo there.
+    // The database alone does not count once a peer is silent: removal is then likely, and reads must not be stale.
+    private long? FindConfirmation()
+    {
+        var links = _peers.Values.Select(peer => peer.Link).ToList();
+        if (links.Exists(link => link.ConfirmedAt is null))
+            return null;
+
+        var byPeers = links.Select(link => link.ConfirmedAt!.Value).Append(_membersReadAt).Min();
+        var byDatabase = links
+            .Where(link => !link.IsAnswered)
+            .Select(link => link.PresumedUpAt)
+            .Append(_membersReadAt)
+            .Append(DatabaseConfirmedAt ?? long.MinValue)
+            .Min();
+        return Math.Max(byPeers, byDatabase);
     }
 
     private bool IsRecent(long? timestamp) =>
@@ -212,7 +267,7 @@ internal sealed class LinkTracker(
         return mayBeEvicted ? _cutOff : null;
     }
 
-    private sealed record Peer(LinkHistory Link)
+    private sealed record Peer(SiloAddress Silo, LinkHistory Link)
     {
         public LinkReport? Report { get; set; }
     }

@@ -3,17 +3,25 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Membership;
 
-/// <summary>Applies a request's <see cref="OutageDeadline"/> to its grain calls, and stops the calls of abandoned activations.</summary>
-internal sealed class OutageCallFilter(OwnActivations activations) : IOutgoingGrainCallFilter
+/// <summary>Applies a request's <see cref="OutageDeadline"/> to its grain calls, tracks them, and stops the calls of abandoned activations.</summary>
+internal sealed class OutageCallFilter(OwnActivations activations, SlowCalls calls)
+    : IOutgoingGrainCallFilter
 {
-    // Orleans' own calls, such as those to the grain directory, are part of the deactivation.
-    public Task Invoke(IOutgoingGrainCallContext context) =>
-        activations.IsAbandoned(context.SourceContext) && !context.TargetId.IsSystemTarget()
-            ? throw new UnavailableException(
+    public Task Invoke(IOutgoingGrainCallContext context)
+    {
+        // Orleans' own calls, such as those to the grain directory, are part of the deactivation.
+        if (activations.IsAbandoned(context.SourceContext) && !context.TargetId.IsSystemTarget())
+            throw new UnavailableException(
                 "OrleansMl is suspended on this silo. Retry the request."
             )
             {
                 IsOutage = true,
-            }
-            : OutageDeadline.LimitAsync(context.Invoke());
+            };
+
+        // A request may be waiting for any call of a grain. Background services are left out, because they use long polls.
+        var call = context.Invoke();
+        if (context.SourceContext is not null || OutageDeadline.Current is not null)
+            calls.Track(call);
+        return OutageDeadline.LimitAsync(call);
+    }
 }

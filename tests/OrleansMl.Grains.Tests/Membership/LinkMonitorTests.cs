@@ -33,6 +33,7 @@ public sealed class LinkMonitorTests
             _fence,
             new ClusterLinks(),
             new OwnActivations(new()),
+            new SlowCalls(),
             TimeSpan.FromSeconds(10),
             time,
             NullLogger<LinkMonitor>.Instance
@@ -51,6 +52,23 @@ public sealed class LinkMonitorTests
         Assert.Equal(isFenced ? typeof(UnavailableException) : null, error?.GetType());
         await stop.CancelAsync();
         await running;
+    }
+
+    [Fact]
+    public void A_call_is_slow_from_the_end_of_its_first_full_period_until_it_ends()
+    {
+        var calls = new SlowCalls();
+        var (slow, quick) = (new TaskCompletionSource(), new TaskCompletionSource());
+
+        calls.Track(slow.Task);
+        Assert.False(calls.EndPeriod());
+        Assert.True(calls.EndPeriod());
+        calls.Track(quick.Task);
+        Assert.True(calls.EndPeriod());
+
+        slow.SetCanceled(Token);
+        quick.SetResult();
+        Assert.False(calls.EndPeriod());
     }
 
     [Fact]

@@ -29,12 +29,21 @@ internal sealed class SimulatedLinks
         foreach (var silo in silos)
             Start(silo);
         Run(20);
+        EverUnconfirmed.Clear();
     }
 
     public List<string> Evicted { get; } = [];
 
     /// <summary>The silos that rejected requests at any time.</summary>
     public HashSet<string> EverCutOff { get; } = [];
+
+    public HashSet<string> WithSlowCalls { get; } = [];
+
+    /// <summary>The silos whose calls would have had to wait for a confirmation at the start of a round.</summary>
+    public HashSet<string> EverUnconfirmed { get; } = [];
+
+    /// <summary>The number of probes that silos have sent to each other.</summary>
+    public int Probes { get; set; }
 
     public LinkStatus StatusOf(string silo) => _silos[silo].Tracker.Evaluate();
 
@@ -80,6 +89,9 @@ internal sealed class SimulatedLinks
     private void Tick(string silo)
     {
         var (tracker, now) = (_silos[silo].Tracker, _time.GetTimestamp());
+        if (tracker.ConfirmedAt is not { } at || _time.GetElapsedTime(at) >= LinkHistory.Validity)
+            EverUnconfirmed.Add(silo);
+
         // Nobody notifies a dead silo, so it keeps its last view.
         if (!_dead.Contains(silo))
             tracker.SetMembers(
@@ -93,9 +105,18 @@ internal sealed class SimulatedLinks
         else
             tracker.RecordDatabase(now, _dead.Contains(silo) || _fenced.Contains(silo));
 
-        foreach (var (name, (address, peer)) in _silos.Where(other => other.Key != silo))
+        foreach (var address in tracker.StartRound(now, WithSlowCalls.Contains(silo)))
         {
-            if (_cuts.Contains((silo, name)) || _dead.Contains(name) || _dead.Contains(silo))
+            Probes++;
+            var (name, (_, peer)) = _silos.FirstOrDefault(other =>
+                other.Value.Address.Equals(address)
+            );
+            if (
+                name is null
+                || _cuts.Contains((silo, name))
+                || _dead.Contains(name)
+                || _dead.Contains(silo)
+            )
                 _lost.Add((now, () => tracker.RecordPeer(address, now, null)));
             else
                 tracker.RecordPeer(address, now, peer.Report);
