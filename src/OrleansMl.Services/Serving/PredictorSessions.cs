@@ -298,7 +298,9 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
                 );
             }
 
-            var model = await load.WaitAsync(cancellationToken);
+            // The load may wait for the database or the store, and continues for later requests if this one gives up.
+            await OutageDeadline.LimitAsync(load.WaitAsync(cancellationToken));
+            var model = await load;
             if (model.TryEnter())
             {
                 model.UsedAt = _time.GetTimestamp();

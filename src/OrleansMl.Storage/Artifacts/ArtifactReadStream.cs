@@ -133,7 +133,7 @@ internal sealed class ArtifactReadStream : ForwardStream
         {
             _damaged?.Invoke();
             throw new ArtifactCorruptException(
-                $"Artifact {_id} in {_place} is corrupt: its {_length} bytes have the SHA-256 {actual}. Import the same file again, which repairs it, or restore it from a backup."
+                $"Artifact {_id} in {_place} is corrupt: its {_length} bytes have the SHA-256 {actual}. Run 'oml storage verify --repair'. If no intact copy exists, import the same file again, or restore it from a backup."
             );
         }
         _checked = true;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Storage.Artifacts;
 
@@ -147,7 +148,7 @@ internal sealed partial class CachedArtifactStore
                 LogDamaged(e.Message);
                 await DropAsync(id, cancellationToken);
             }
-            await FetchOnceAsync(id).WaitAsync(cancellationToken);
+            await OutageDeadline.LimitAsync(FetchOnceAsync(id).WaitAsync(cancellationToken));
         }
     }
 

@@ -282,6 +282,21 @@ internal sealed class PostgreSqlDatabase : Database
             || DatabaseRetry.LacksPrimary(error)
         )
             _dataSource.Clear();
+        RecheckHosts(_dataSource, error);
+    }
+
+    /// <summary>
+    /// Makes the next connection try every server again if none was suitable. The driver otherwise remembers for 10 s that a
+    /// server was a replica or offline, and a silo that finds a new primary that much later than the others is removed.
+    /// </summary>
+    public static void RecheckHosts(NpgsqlDataSource source, Exception? error)
+    {
+        if (
+            source is NpgsqlMultiHostDataSource hosts
+            && error is DbException failure
+            && DatabaseRetry.LacksPrimary(failure)
+        )
+            hosts.ClearDatabaseStates();
     }
 
     public override async Task LockMigrationsAsync(

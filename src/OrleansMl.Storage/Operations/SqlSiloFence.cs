@@ -189,6 +189,7 @@ internal sealed class SqlSiloFence(
             return isFenced || Outdated is not null;
         }
 
+        PostgreSqlDatabase.RecheckHosts(_probes, probe.Exception?.InnerException);
         _ = CloseAsync(connection, probe);
         cancellationToken.ThrowIfCancellationRequested();
         return null;

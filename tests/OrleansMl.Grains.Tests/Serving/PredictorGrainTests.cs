@@ -1,8 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Services.Operations;
@@ -68,6 +70,37 @@ public sealed class PredictorGrainTests
 
         Assert.Single(cluster.Engine.Loads);
         Assert.False(Assert.Single(cluster.Engine.LoadedOnPool));
+    }
+
+    [Fact]
+    public async Task A_request_stops_waiting_for_a_load_during_an_outage_and_the_load_continues()
+    {
+        await using var cluster = await ServingAsync();
+        var (links, time) = (new ClusterLinks(), new FakeTimeProvider());
+        cluster.Engine.LoadGate.Reset();
+        var request = PredictAsync();
+
+        time.Advance(TimeSpan.FromSeconds(10));
+        links.Update(new() { Outage = "Silo a cannot reach the database." });
+        var error = await Assert.ThrowsAsync<UnavailableException>(() => request);
+        cluster.Engine.LoadGate.Set();
+
+        Assert.Contains("Silo a cannot reach the database.", error.Message);
+        await Predictor(cluster, "churn@1")
+            .PredictAsync(TestModels.Request(1, 2), GrainCluster.Cancel);
+        Assert.Single(cluster.Engine.Loads);
+
+        async Task PredictAsync()
+        {
+            var (sessions, version) = (
+                cluster.Inner.Silos[0].ServiceProvider.GetRequiredService<PredictorSessions>(),
+                ModelVersionId.Parse("churn@1")
+            );
+            // The load is another caller's, so it has no deadline of its own.
+            _ = sessions.LoadAsync(version, GrainCluster.Cancel);
+            OutageDeadline.Begin(links, time);
+            await sessions.PredictAsync(version, TestModels.Request(1, 2), GrainCluster.Cancel);
+        }
     }
 
     [Fact]

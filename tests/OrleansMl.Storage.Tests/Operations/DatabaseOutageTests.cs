@@ -62,7 +62,8 @@ public sealed class DatabaseOutageTests : IAsyncLifetime
         (settings.Host, settings.TargetSessionAttributes, settings.HostRecheckSeconds) = (
             $"{settings.Host}:{settings.Port},{settings.Host}:{settings.Port}",
             "read-write",
-            0
+            // The write must not depend on the driver forgetting that the server was read-only.
+            3600
         );
         _db.Options.Database.ConnectionString = settings.ConnectionString;
         await using var services = new ServiceCollection()

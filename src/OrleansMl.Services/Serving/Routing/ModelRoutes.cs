@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Services.Serving.Traffic;
@@ -130,7 +131,9 @@ public sealed partial class ModelRoutes(
                 return known;
             }
         }
-        return await refresh.WaitAsync(cancellationToken);
+
+        await OutageDeadline.LimitAsync(refresh.WaitAsync(cancellationToken));
+        return await refresh;
     }
 
     private Task<RouteSnapshot> RefreshAsync(string model, ModelRoute route)
