@@ -10,6 +10,7 @@ from soak_partitions import specifications as spec
 from soak_partitions.budgets import BUDGET, check_ledger
 from soak_partitions.faults import Disturbance, stale_since
 from soak_partitions.federated import Upload, check_rounds
+from soak_partitions.files import Version, check_predictions
 from soak_partitions.flows import check_runs
 from soak_partitions.history import NO_RESPONSE, NOT_SENT, Request, Verdict
 from soak_partitions.linearizability import Operation, find_violation
@@ -176,3 +177,21 @@ def test_a_seed_determines_a_schedule_with_overlapping_faults():
     for faults in plans:
         pairs = itertools.combinations([fault for fault in faults if fault.kind != "skew"], 2)
         assert any(first.kind != second.kind and second.start <= first.end for first, second in pairs)
+
+
+def test_ten_seeds_draw_both_rollbacks_with_and_without_another_fault():
+    plans = [schedule.plan_rollback(seed) for seed in range(1, 11)]
+
+    assert {plan.kind for plan in plans} == {"promotion", "restore"}
+    assert {plan.fault and plan.fault.kind for plan in plans} == {None, "pause", "database", "peers"}
+
+
+def test_a_prediction_with_another_value_is_a_violation_and_an_error_is_not():
+    def predicted(status, value):
+        return Request("silo-1", "POST", "infer", 0, 1, status, {"outputs": [{"data": [value]}]})
+
+    verdict, version = Verdict("files"), Version("files", 2, 1000)
+    check_predictions(verdict, [(version, predicted(*each)) for each in [(200, 1000), (200, 1004), (503, 0)]])
+
+    assert [text.splitlines()[0] for text in verdict.violations] == ["files@2 predicted [1004] instead of 1000"]
+    assert verdict.inconclusive

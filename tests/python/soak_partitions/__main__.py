@@ -10,6 +10,7 @@ import tempfile
 from pathlib import Path
 
 from .history import Request, SetupError, Verdict, clock, now
+from .links import Links
 from .soak import Soak
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -31,7 +32,8 @@ def save_history(path: Path, requests: list[Request]) -> None:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="scripts/soak partitions", description=__doc__)
+    parser = argparse.ArgumentParser(prog="scripts/soak", description=__doc__)
+    parser.add_argument("test", choices=["partitions", "links"])
     parser.add_argument("--seed", type=int, required=True)
     parser.add_argument("--minutes", type=int, default=3)
     parser.add_argument("--checkout", type=Path, default=ROOT)
@@ -46,10 +48,11 @@ def main() -> int:
         sys.stdout.reconfigure(line_buffering=True)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(2))
     (ROOT / "artifacts/soak").mkdir(parents=True, exist_ok=True)
-    folder = Path(tempfile.mkdtemp(prefix=f"partitions-{options.seed}-", dir=ROOT / "artifacts/soak"))
+    folder = Path(tempfile.mkdtemp(prefix=f"{options.test}-{options.seed}-", dir=ROOT / "artifacts/soak"))
     print(f"{clock(now())} UTC: seed {options.seed}; logs and history in {folder}")
 
-    soak = Soak(options.seed, options.minutes, options.checkout.resolve(), folder, options.silo_arguments)
+    setup = options.checkout.resolve(), folder, options.silo_arguments
+    soak = Links(*setup) if options.test == "links" else Soak(options.seed, options.minutes, *setup)
     try:
         verdicts = soak.run()
     finally:

@@ -1,4 +1,4 @@
-"""PostgreSQL and three supervised silos."""
+"""PostgreSQL and supervised silos."""
 
 import hashlib
 import os
@@ -6,18 +6,19 @@ import secrets
 import shutil
 import signal
 import subprocess
-import tempfile
 import threading
-from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, suppress
 from pathlib import Path
 from typing import NamedTuple
 
 from . import network
-from .history import SetupError, clock, now
-from .network import ADDRESSES, CLIENT_ADDRESS, DATABASE, SILOS, inside, run
+from .database import CONNECTION, Database
+from .history import Api, SetupError, clock, now, wait_until
+from .network import ADDRESSES, CLIENT_ADDRESS, find_installed, inside
 
 WEBHOOK_PORT = 8000
+SILO_PORT = 11111
+START_SECONDS = 300
 # As in build/packaging/orleansml.service.
 RESTART_SECONDS = 2
 FINAL_EXIT_CODES = (0, 2)
@@ -33,28 +34,35 @@ class Cluster:
     def __init__(self, checkout: Path, folder: Path, silo_arguments: list[str], skewed: set[str]) -> None:
         self.key = secrets.token_hex(16)
         self.exits: list[Exit] = []
+        self.database = Database(folder)
         self._program = checkout / "src/OrleansMl.Silo/bin/Release/net10.0/OrleansMl.Silo.dll"
         if not self._program.exists():
             raise SetupError(f"{self._program} does not exist. Build the silo and the worker.")
 
         self._folder, self._silo_arguments, self._skewed = folder, silo_arguments, skewed
-        self._faketime = _find("libfaketime", "/usr/lib", "*/faketime/libfaketimeMT.so.1")
-        self._postgres = Path(os.environ.get("PG_BIN") or _find("postgresql", "/usr/lib/postgresql", "*/bin"))
+        self._faketime = find_installed("libfaketime", "/usr/lib", "*/faketime/libfaketimeMT.so.1")
         self._processes: dict[str, subprocess.Popen[bytes]] = {}
         self._stopping = threading.Event()
 
     def open(self, cleanup: ExitStack) -> None:
         network.create(cleanup)
-        self._start_database(cleanup)
-        for silo in SILOS:
-            self.set_clock(silo, 0)
-            cleanup.callback(shutil.rmtree, self._folder / silo, ignore_errors=True)
+        self.database.open(cleanup)
 
-    def start(self, silo: str, cleanup: ExitStack) -> None:
-        self._launch(silo)
-        supervisor = threading.Thread(target=self._supervise, args=(silo,))
-        supervisor.start()
-        cleanup.callback(self._stop, supervisor)
+    def start(self, silos: list[str], api: Api, cleanup: ExitStack) -> None:
+        for silo in silos:
+            self.set_clock(silo, 0)
+            cleanup.callback(shutil.rmtree, self.data_of(silo), ignore_errors=True)
+            self._launch(silo)
+            supervisor = threading.Thread(target=self._supervise, args=(silo,))
+            supervisor.start()
+            cleanup.callback(self._stop, supervisor)
+
+        if not wait_until(lambda: all(map(api.is_ready, silos)), START_SECONDS):
+            raise SetupError(f"{' and '.join(silos)} did not start in {START_SECONDS} s.")
+        print(f"{clock(now())} ready: {' '.join(silos)}")
+
+    def data_of(self, silo: str) -> Path:
+        return self._folder / silo
 
     def signal(self, silo: str, number: int) -> None:
         self._processes[silo].send_signal(number)
@@ -65,32 +73,20 @@ class Cluster:
         draft.write_text(f"{offset_seconds:+}\n")
         draft.replace(self._folder / f"{silo}.clock")
 
-    @contextmanager
-    def membership_locked(self) -> Iterator[None]:
-        """Blocks every access to the membership table."""
-        command = [self._postgres / "psql", "-h", ADDRESSES[DATABASE], "-U", "oml", "-qtAX", "-v", "ON_ERROR_STOP=1"]
-        with subprocess.Popen([*command, "postgres"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as psql:
-            assert psql.stdin and psql.stdout
-            psql.stdin.write("SET lock_timeout = '20s'; BEGIN; LOCK TABLE OrleansMembershipTable; SELECT 'locked';\n")
-            psql.stdin.flush()
-            if psql.stdout.readline().strip() != "locked":
-                raise SetupError("Could not lock the membership table.")
-            yield
-
     def _launch(self, silo: str) -> None:
         settings = {
             "Silo:ClusterId": "soak",
             "Silo:AdvertisedAddress": ADDRESSES[silo],
-            "Silo:SiloPort": 11111,
+            "Silo:SiloPort": SILO_PORT,
             "Silo:TrustedNetwork": "true",
             "Security:ApiKeys": f"root:{hashlib.sha256(self.key.encode()).hexdigest()}",
             "Storage:Database:Provider": "PostgreSql",
-            "Storage:Database:ConnectionString": f"Host={ADDRESSES[DATABASE]};Database=postgres;Username=oml",
+            "Storage:Database:ConnectionString": CONNECTION,
             "Storage:Artifacts:Kind": "PostgreSql",
             "OrleansMl:Reports:Automatic": "false",
             "OrleansMl:Flows:NotifyUrls:0": f"http://{CLIENT_ADDRESS}:{WEBHOOK_PORT}/",
         }
-        command = [*inside(silo), "dotnet", str(self._program), "--name", silo, "--data", str(self._folder / silo)]
+        command = [*inside(silo), "dotnet", str(self._program), "--name", silo, "--data", str(self.data_of(silo))]
         command += ["--url", f"http://{ADDRESSES[silo]}:8080"]
         command += [text for name, value in settings.items() for text in (f"--{name}", str(value))]
 
@@ -131,24 +127,3 @@ class Cluster:
     def _stop(self, supervisor: threading.Thread) -> None:
         self._stopping.set()
         supervisor.join()
-
-    def _start_database(self, cleanup: ExitStack) -> None:
-        # PostgreSQL does not run as root, and its user may have no access to the checkout.
-        data = Path(tempfile.mkdtemp(prefix="oml-soak-"))
-        cleanup.callback(shutil.rmtree, data)
-        shutil.chown(data, "postgres")
-        user = [*inside(DATABASE), "setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups"]
-        run(*user, self._postgres / "initdb", "-D", data, "-U", "oml", "-E", "UTF8", "--no-sync", cwd=data)
-        (data / "pg_hba.conf").write_text("host all oml samenet trust\n")
-
-        control = [*user, self._postgres / "pg_ctl", "-D", data]
-        options = f"-h {ADDRESSES[DATABASE]} -k '' -c max_connections=300 -c fsync=off"
-        run(*control, "-l", data / "server.log", "-o", options, "start", cwd=data)
-        cleanup.callback(shutil.copy, data / "server.log", self._folder / "database.log")
-        cleanup.callback(run, *control, "-m", "immediate", "stop", cwd=data)
-
-
-def _find(package: str, folder: str, pattern: str) -> Path:
-    if not (found := sorted(Path(folder).glob(pattern))):
-        raise SetupError(f"{folder}/{pattern} does not exist. Install the package {package}.")
-    return found[-1]

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from . import network
 from .cluster import Cluster
+from .files import Files
 from .history import Request, clock, now
 from .schedule import Fault
 
@@ -32,9 +33,9 @@ def stale_since(request: Request, disturbances: list[Disturbance]) -> float:
 
 
 class Faults:
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self, cluster: Cluster, files: Files) -> None:
         self.disturbances: list[Disturbance] = []
-        self._cluster = cluster
+        self._cluster, self._files = cluster, files
         self._active: dict[Fault, Disturbance] = {}
 
     def follow(self, schedule: list[Fault]) -> None:
@@ -47,8 +48,8 @@ class Faults:
     def begin(self, fault: Fault) -> None:
         print(f"{clock(now())} {fault}")
         self._active[fault] = disturbance = Disturbance(fault.kind, fault.silos, now())
-        # Neither a wrong clock nor a crash leaves a second activation behind.
-        if fault.kind not in ("skew", "kill"):
+        # These faults leave no second activation behind.
+        if fault.kind not in ("skew", "kill", "store", "flip"):
             self.disturbances.append(disturbance)
 
         self._update_links(fault)
@@ -56,6 +57,12 @@ class Faults:
             self._cluster.set_clock(fault.silos[0], fault.skew_seconds)
         elif fault.kind in ("pause", "kill"):
             self._cluster.signal(fault.silos[0], signal.SIGSTOP if fault.kind == "pause" else signal.SIGKILL)
+        elif fault.kind == "failover":
+            self._fail_over(fault.gap_seconds)
+        elif fault.kind == "store":
+            self._files.fail_store(fault.variant)
+        elif fault.kind == "flip":
+            self._files.flip(fault)
 
     def end(self, fault: Fault) -> None:
         disturbance = self._active.pop(fault)
@@ -64,9 +71,11 @@ class Faults:
             self._cluster.set_clock(fault.silos[0], 0)
         elif fault.kind == "pause":
             self._cluster.signal(fault.silos[0], signal.SIGCONT)
+        elif fault.kind == "store":
+            self._files.fail_store(None)
 
         disturbance.end = now()
-        if fault.kind != "kill":
+        if fault.kind not in ("kill", "flip"):
             print(f"{clock(now())} end of {fault}")
 
     def with_evictions(self) -> list[Disturbance]:
@@ -76,6 +85,13 @@ class Faults:
             for silo, exited, code in self._cluster.exits
             if code != -signal.SIGKILL
         ]
+
+    def _fail_over(self, gap_seconds: float) -> None:
+        database = self._cluster.database
+        database.crash()
+        time.sleep(gap_seconds)
+        database.promote()
+        database.add_replica()
 
     def _update_links(self, changed: Fault) -> None:
         links = {link for fault in self._active for link in fault.links}

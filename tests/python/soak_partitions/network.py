@@ -5,24 +5,33 @@ import os
 import subprocess
 from collections.abc import Iterable
 from contextlib import ExitStack
+from pathlib import Path
 from typing import Any
 
 from .history import SetupError
 
-SILOS = ["silo-1", "silo-2", "silo-3"]
+ALL_SILOS = [f"silo-{number}" for number in range(1, 9)]
+SILOS = ALL_SILOS[:3]
 DATABASE = "database"
 CLIENT_ADDRESS = "10.59.0.1"
-ADDRESSES = {host: f"10.59.0.{10 + index}" for index, host in enumerate([DATABASE, *SILOS])}
+ADDRESSES = {host: f"10.59.0.{10 + index}" for index, host in enumerate([DATABASE, *ALL_SILOS])}
 _CLONE_NEWNET = 0x40000000
 
 # A sender and a receiver.
 Link = tuple[str, str]
 
 
-def run(*command: object, **options: Any) -> None:
+def run(*command: object, **options: Any) -> str:
     result = subprocess.run(list(map(str, command)), check=False, capture_output=True, text=True, **options)
     if result.returncode:
         raise SetupError(f"{' '.join(map(str, command))}: {result.stderr.strip()}")
+    return result.stdout.strip()
+
+
+def find_installed(package: str, folder: str, pattern: str) -> Path:
+    if not (found := sorted(Path(folder).glob(pattern))):
+        raise SetupError(f"{folder}/{pattern} does not exist. Install the package {package}.")
+    return found[-1]
 
 
 def between(host: str, peers: Iterable[str]) -> frozenset[Link]:

@@ -125,7 +125,7 @@ class Registry:
     def read_keys(self, silo: str, is_current: bool = False) -> bool:
         request = self._api.send(silo, "GET", "keys")
         if request.succeeded:
-            found = {key["name"]: _key_of(key) for key in request.body}
+            found = {key["name"]: _key_of(key) for key in request.body if key["name"] in self._keys}
             for name in list(self._histories["keys"]):
                 self._record("keys", name, Entry(request, seen=found.get(name, "missing"), is_current=is_current))
         return request.succeeded

@@ -5,7 +5,10 @@ from dataclasses import dataclass
 
 from .network import DATABASE, SILOS, Link, between
 
-KINDS = ["database", "peers", "island", "one-way", "all-database", "flapping", "staggered", "pause", "kill"]
+KINDS = [
+    *("database", "peers", "island", "one-way", "all-database", "flapping", "staggered", "pause", "kill"),
+    *("failover", "store", "flip"),
+]
 
 
 @dataclass(frozen=True)
@@ -18,16 +21,32 @@ class Fault:
     end: float
     links: frozenset[Link] = frozenset()
     skew_seconds: int = 0
+    # How long a failover has no primary.
+    gap_seconds: float = 0
+    # The store's error, or the copy that gets a flipped bit.
+    variant: str = ""
 
     def __str__(self) -> str:
         if self.kind == "skew":
             return f"skew of {self.silos[0]} by {self.skew_seconds:+} s"
+        if self.kind == "failover":
+            return f"failover after {self.gap_seconds:.1f} s"
+        if self.variant:
+            return f"{self.kind}: {self.variant}"
         cuts = [
             f"{sender}{'<>' if (receiver, sender) in self.links else '>'}{receiver}"
             for sender, receiver in sorted(self.links)
             if sender < receiver or (receiver, sender) not in self.links
         ]
         return f"{self.kind} {' '.join(cuts or self.silos)}"
+
+
+@dataclass(frozen=True)
+class Rollback:
+    kind: str
+    lost_seconds: float
+    # Begins just before the rollback.
+    fault: Fault | None
 
 
 def plan(seed: int, seconds: float) -> list[Fault]:
@@ -49,6 +68,13 @@ def plan(seed: int, seconds: float) -> list[Fault]:
         offset = generator.choice([-1, 1]) * generator.randint(3, 40)
         faults.append(Fault("skew", (silo,), begin, begin + seconds / 4, skew_seconds=offset))
     return sorted(faults, key=lambda fault: fault.start)
+
+
+def plan_rollback(seed: int) -> Rollback:
+    generator = random.Random(f"{seed}/rollback")
+    kind = generator.choice([None, "pause", "database", "peers"])
+    faults = _expand(kind, 0, generator.uniform(3, 15), generator) if kind else []
+    return Rollback(generator.choice(["promotion", "restore"]), generator.uniform(3, 10), next(iter(faults), None))
 
 
 def _expand(kind: str, start: float, end: float, generator: random.Random) -> list[Fault]:
@@ -73,6 +99,12 @@ def _expand(kind: str, start: float, end: float, generator: random.Random) -> li
             return flaps
         case "kill":
             return [Fault(kind, (silo,), start, start)]
+        case "failover":
+            return [Fault(kind, tuple(SILOS), start, start, gap_seconds=generator.uniform(1, 8))]
+        case "store":
+            return [Fault(kind, (), start, end, variant=generator.choice(["disk_full", "io_error"]))]
+        case "flip":
+            return [Fault(kind, (silo,), start, start, variant=copy) for copy in ("cache", "store")]
         case _:
             links = {"database": database, "peers": peers, "island": database | peers, "pause": frozenset()}[kind]
             return [Fault(kind, (silo,), start, end, links)]

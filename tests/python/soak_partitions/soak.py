@@ -12,21 +12,22 @@ from pathlib import Path
 
 from . import schedule
 from .budgets import Budgets
-from .cluster import Cluster
+from .cluster import START_SECONDS, Cluster
 from .faults import MEMBERSHIP_SECONDS, Faults, stale_since
 from .federated import DEVICES, Federation
+from .files import Files
 from .flows import Flows
-from .history import Api, SetupError, Verdict, clock, now, wait_until
+from .history import Api, SetupError, Verdict, now, wait_until
 from .network import ADDRESSES, SILOS
 from .registry import VERSIONS, Registry
 from .responses import check_responses
+from .rollback import Rollback
 from .zombie import Zombie
 
 MODELS = [f"model-{index}" for index in range(4)]
 KEYS = [f"key-{index}" for index in range(4)]
 PROJECTS = ["project-0", "project-1"]
 ROWS = "x,y\n" + "".join(f"{index / 250},{index % 3 == 0}\n" for index in range(250))
-START_SECONDS = 300
 RECOVERY_SECONDS = 150
 # The parts of the run's duration that have no scheduled faults: the zombie phase, and calm periods after it and at the end.
 ZOMBIE_SECONDS = 15
@@ -39,8 +40,9 @@ class Soak:
         self._schedule = schedule.plan(seed, self._seconds - ZOMBIE_SECONDS - 2 * CALM_SECONDS)
         skewed = {fault.silos[0] for fault in self._schedule if fault.kind == "skew"}
         self._cluster = Cluster(checkout, folder, silo_arguments, skewed)
-        self._faults = Faults(self._cluster)
         self.api = api = Api({silo: ADDRESSES[silo] for silo in SILOS}, self._cluster.key)
+        self._files = Files(api, self._cluster)
+        self._faults = Faults(self._cluster, self._files)
         self._registry, self._budgets, self._flows = Registry(api), Budgets(api), Flows(api)
         self._federation = Federation(api)
         self._zombie = Zombie(SILOS[seed % len(SILOS)], self._cluster, self._faults, self._registry)
@@ -58,22 +60,26 @@ class Soak:
             verdicts += self._registry.check(partial(stale_since, disturbances=disturbances))
             verdicts.append(check_responses([each for each in self.api.requests if each.start > began], disturbances))
             verdicts.append(self._flows.check())
+            rollback = Rollback(schedule.plan_rollback(self._seed), self._cluster, self._faults, self.api)
             for name, check in (
                 ("federated updates", self._federation.check),
                 ("privacy budgets", self._budgets.check),
+                ("model files", self._files.check),
+                ("rollback", partial(rollback.run, self._use_registry)),
             ):
                 try:
                     verdicts.append(check())
                 except SetupError as error:
-                    verdicts.append(Verdict(name, inconclusive=[f"the final read failed: {error}"]))
+                    verdicts.append(Verdict(name, inconclusive=[f"a request that the check needs failed: {error}"]))
             return verdicts
 
     def _set_up(self, cleanup: ExitStack) -> None:
         victim = self._zombie.victim
         self._cluster.open(cleanup)
-        self._start([victim], cleanup)
+        self._cluster.database.add_replica()
+        self._cluster.start([victim], self.api, cleanup)
         self._zombie.create()
-        self._start([silo for silo in SILOS if silo != victim], cleanup)
+        self._cluster.start([silo for silo in SILOS if silo != victim], self.api, cleanup)
 
         with ThreadPoolExecutor(1) as pool:
             federation = pool.submit(self._federation.create, ROWS)
@@ -86,15 +92,9 @@ class Soak:
             self._budgets.create(ROWS)
             self._flows.create(cleanup)
             federation.result()
+        self._files.create(self._schedule)
         if not self._federation.finishes_a_round(START_SECONDS):
             raise SetupError(f"The federated job did not finish a round. The last request: {self.api.requests[-1]}")
-
-    def _start(self, silos: list[str], cleanup: ExitStack) -> None:
-        for silo in silos:
-            self._cluster.start(silo, cleanup)
-        if not wait_until(lambda: all(map(self.api.is_ready, silos)), START_SECONDS):
-            raise SetupError(f"{' and '.join(silos)} did not start in {START_SECONDS} s.")
-        print(f"{clock(now())} ready: {' '.join(silos)}")
 
     def _apply_faults(self) -> Verdict:
         began, clients, numbers = now(), list[Future[None]](), itertools.count()
@@ -114,7 +114,9 @@ class Soak:
 
             # Keys and quotas share one grain, and a write to it through a successor would have fenced the zombie.
             for silo in SILOS * 2:
-                repeat(0.8, [silo], partial(self._registry.act, models=MODELS, keys=KEYS, projects=PROJECTS))
+                repeat(0.8, [silo], self._use_registry)
+            for silo in SILOS:
+                repeat(2, [silo], self._files.act)
             time.sleep(CALM_SECONDS)
             self._faults.follow(self._schedule)
             time.sleep(MEMBERSHIP_SECONDS)
@@ -122,6 +124,9 @@ class Soak:
         for client in clients:
             client.result()
         return verdict
+
+    def _use_registry(self, silo: str, generator: random.Random) -> None:
+        self._registry.act(silo, generator, MODELS, KEYS, PROJECTS)
 
     def _repeat(
         self, seconds: float, silos: list[str], action: Callable[[str, random.Random], object], generator: random.Random

@@ -62,7 +62,7 @@ class Zombie:
             futures += [pool.submit(write) for write in writes[1::2]]
 
             # The victim would learn of its death from its peers or from the table. Delaying both widens the race.
-            with self._cluster.membership_locked():
+            with self._cluster.database.membership_locked():
                 time.sleep(0.3)
                 self._faults.end(pause)
                 wait(futures, RACE_SECONDS)
