@@ -19,6 +19,7 @@ public sealed class OutageDeadline
     private readonly TimeProvider _time;
     private readonly long _started;
     private volatile bool _hasExpired;
+    private volatile Task<string>? _earlierOutage;
 
     private OutageDeadline(ClusterLinks links, TimeProvider time) =>
         (_links, _time, _started) = (links, time, time.GetTimestamp());
@@ -57,8 +58,13 @@ public sealed class OutageDeadline
     private async Task WaitAsync(Task operation)
     {
         var began = _time.GetTimestamp();
-        var outage = _links.Outage;
+
+        // A request that has lost time to one fault must not wait for a second one to be detected.
+        var isYoung = _time.GetElapsedTime(_started) < RequestLimit + WaitLimit;
+        var outage = (isYoung ? _earlierOutage : null) ?? _links.Outage;
         await Task.WhenAny(operation, outage);
+        if (outage.IsCompleted)
+            _earlierOutage = outage;
 
         // The deadline holds even if the link recovers, because TCP may not retransmit for many more seconds.
         if (!operation.IsCompleted && TimeLeft(began) is { Ticks: > 0 } left)

@@ -41,6 +41,31 @@ public sealed class OutageDeadlineTests
         Assert.Equal(1, calls);
     }
 
+    [Theory]
+    [InlineData(7, true)]
+    [InlineData(60, false)]
+    public async Task A_request_that_met_an_outage_keeps_its_deadline_unless_it_is_a_long_one(
+        int seconds,
+        bool expires
+    )
+    {
+        _links.Update(Outage);
+        OutageDeadline.Begin(_links, _time);
+        var first = new TaskCompletionSource();
+        var served = OutageDeadline.LimitAsync(first.Task);
+        first.SetResult();
+        await served;
+        _links.Update(new());
+        _time.Advance(TimeSpan.FromSeconds(seconds));
+
+        var second = OutageDeadline.LimitAsync(_operation.Task);
+        _time.Advance(TimeSpan.FromSeconds(3));
+        if (!expires)
+            _operation.SetResult();
+
+        Assert.Equal(expires, await Record.ExceptionAsync(() => second) is UnavailableException);
+    }
+
     [Fact]
     public async Task A_request_during_an_outage_gets_seven_seconds_even_if_the_link_recovers()
     {
