@@ -11,22 +11,18 @@ namespace OrleansMl.Storage.Artifacts;
 internal abstract class ObjectArtifactStore(string prefix, LocalArtifactStore staging)
     : IArtifactStore,
         IArtifactExpiry,
+        IArtifactStoreHealth,
         IStagedArtifactStore
 {
-    private static readonly TimeSpan FailureMemory = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(8);
 
     // The store is reached over a real network, also where a silo's clock is simulated.
     private static readonly TimeProvider Clock = TimeProvider.System;
 
     private readonly ArtifactLocks _turns = new();
-    private volatile Failure? _failure;
+    private readonly RecentFailure _failure = new();
 
-    /// <inheritdoc cref="IArtifactStoreHealth.Problem"/>
-    public string? Problem =>
-        _failure is { } failure && Clock.GetElapsedTime(failure.At) < FailureMemory
-            ? failure.Message
-            : null;
+    public string? Problem => _failure.Message;
 
     /// <summary>The bucket or container, for messages.</summary>
     protected abstract string Place { get; }
@@ -53,7 +49,7 @@ internal abstract class ObjectArtifactStore(string prefix, LocalArtifactStore st
             },
             cancellationToken
         );
-        _failure = null;
+        _failure.Clear();
         return await FindAsync(staged.Id, cancellationToken)
             ?? throw new IOException(
                 $"Artifact {staged.Id} was not found in {Place} right after it was uploaded. Check that no other process deletes objects from it."
@@ -234,12 +230,8 @@ internal abstract class ObjectArtifactStore(string prefix, LocalArtifactStore st
 
     private ArtifactStoreException Failed(string what, Exception error)
     {
-        var failure = _failure = new Failure(
-            $"Could not {what} in {Place}: {Explain(error)}",
-            Clock.GetTimestamp()
-        );
-        return new(failure.Message, error);
+        var message = $"Could not {what} in {Place}: {Explain(error)}";
+        _failure.Record(message);
+        return new(message, error);
     }
-
-    private sealed record Failure(string Message, long At);
 }

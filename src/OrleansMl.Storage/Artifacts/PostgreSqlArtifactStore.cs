@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Storage.Operations;
@@ -15,6 +16,7 @@ namespace OrleansMl.Storage.Artifacts;
 internal sealed class PostgreSqlArtifactStore(Database database, TimeProvider time)
     : IArtifactStore,
         IArtifactExpiry,
+        IArtifactStoreHealth,
         IDisposable
 {
     private const int ChunkBytes = 1 << 20;
@@ -22,6 +24,9 @@ internal sealed class PostgreSqlArtifactStore(Database database, TimeProvider ti
 
     // An upload holds its connection until its last chunk is written, so uploads get only half of the pool.
     private readonly SemaphoreSlim _uploads = new(Math.Max(1, database.PoolSize / 2));
+    private readonly RecentFailure _failure = new();
+
+    public string? Problem => _failure.Message;
 
     public Task<ArtifactInfo> PutAsync(Stream content, CancellationToken cancellationToken) =>
         database.LimitAsync(token => QueueUploadAsync(content, token), cancellationToken);
@@ -116,7 +121,15 @@ internal sealed class PostgreSqlArtifactStore(Database database, TimeProvider ti
         await _uploads.WaitAsync(cancellationToken);
         try
         {
-            return await UploadAsync(content, cancellationToken);
+            var stored = await UploadAsync(content, cancellationToken);
+            _failure.Clear();
+            return stored;
+        }
+        // The database's own health check reports outages, but its queries still work while the disk rejects writes.
+        catch (UnavailableException error) when (!error.IsOutage)
+        {
+            _failure.Record(error.Message);
+            throw;
         }
         finally
         {

@@ -239,6 +239,10 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
             await transaction.CommitAsync(cancellationToken);
             return result;
         }
+        catch (DbException e) when (DatabaseRetry.IsDiskFault(e))
+        {
+            throw DatabaseRetry.DescribeDiskFault(what, Location, e);
+        }
         catch (DbException e) when (DatabaseRetry.IsTransient(e))
         {
             throw new UnavailableException(

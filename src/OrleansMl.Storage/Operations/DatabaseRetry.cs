@@ -55,13 +55,34 @@ internal sealed partial class DatabaseRetry(
         exception is NpgsqlException
         && exception.Message.StartsWith("No suitable host", StringComparison.Ordinal);
 
+    /// <summary>Whether the database's disk is full or has failed.</summary>
+    public static bool IsDiskFault(Exception? exception) =>
+        IsDiskFull(exception)
+        || exception is PostgresException { SqlState: PostgresErrorCodes.IoError };
+
+    /// <summary>Explains an error for which <see cref="IsDiskFault"/> holds.</summary>
+    public static UnavailableException DescribeDiskFault(
+        string what,
+        string location,
+        DbException error
+    ) =>
+        IsDiskFull(error)
+            ? new(
+                $"The database {location} could not {what}: its disk is full. Free up disk space and try again; nothing was written.",
+                DiskSpace.Full(error)
+            )
+            : new(
+                $"The database {location} could not {what}: its disk failed. {error.Message}",
+                error
+            );
+
     /// <summary>Checks for retryable errors: an unavailable or restarting server, a busy lock or a deadlock.</summary>
     public static bool IsTransient(Exception? exception) =>
         exception switch
         {
             SqliteException { SqliteErrorCode: SqliteBusy or SqliteLocked } => true,
             // Fail fast; callers do their own retries.
-            _ when IsDiskFull(exception) => false,
+            _ when IsDiskFault(exception) => false,
             // The server rolled back a transaction that was idle for too long.
             PostgresException { SqlState: IdleInTransaction } => true,
             // A failover has demoted the server, or a managed server protects its disk.
@@ -114,12 +135,9 @@ internal sealed partial class DatabaseRetry(
                 IsOutage = true,
             };
         }
-        catch (DbException e) when (IsDiskFull(e))
+        catch (DbException e) when (IsDiskFault(e))
         {
-            throw new UnavailableException(
-                $"The database {location} could not {what}: its disk is full. Free up disk space and try again; nothing was written.",
-                DiskSpace.Full(e)
-            );
+            throw DescribeDiskFault(what, location, e);
         }
         catch (DbException e) when (IsTransient(e))
         {

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Storage.Artifacts;
@@ -27,6 +28,34 @@ public sealed class PostgreSqlArtifactStoreTests(PostgresServer postgres) : Arti
 
         Assert.Equal(0, seen);
         Assert.Equal(4, CountChunks());
+    }
+
+    [Theory]
+    [InlineData("disk_full", "its disk is full")]
+    [InlineData("io_error", "its disk failed")]
+    public async Task A_failing_disk_is_named_and_reported_until_a_write_succeeds(
+        string condition,
+        string cause
+    )
+    {
+        var health = Assert.IsType<IArtifactStoreHealth>(Store, exactMatch: false);
+        await RunAsync(
+            $"""
+            CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'injected' USING ERRCODE = '{condition}'; END $$;
+            CREATE TRIGGER fail BEFORE INSERT ON oml_artifact_chunk EXECUTE FUNCTION fail()
+            """
+        );
+
+        var error = await Assert.ThrowsAsync<UnavailableException>(() => PutAsync(Content(10)));
+
+        Assert.Contains(cause, error.Message, StringComparison.Ordinal);
+        Assert.Equal(error.Message, health.Problem);
+        await Assert.ThrowsAsync<UnavailableException>(() =>
+            Store.PutAsync(new TricklingStream(Content(10), 10), Token)
+        );
+        await RunAsync("DROP FUNCTION fail CASCADE");
+        await PutAsync(Content(10));
+        Assert.Null(health.Problem);
     }
 
     [Fact]

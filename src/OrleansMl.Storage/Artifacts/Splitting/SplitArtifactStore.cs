@@ -26,7 +26,7 @@ internal sealed class SplitArtifactStore(
     public IArtifactStore Inner => inner;
 
     public string? Problem =>
-        ((inner as CachedArtifactStore)?.Remote as ObjectArtifactStore)?.Problem;
+        ((inner as CachedArtifactStore)?.Remote as IArtifactStoreHealth)?.Problem;
 
     public Task<ArtifactInfo> PutAsync(Stream content, CancellationToken cancellationToken) =>
         inner.PutAsync(content, cancellationToken);
