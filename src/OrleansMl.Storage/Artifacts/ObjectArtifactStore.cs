@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Artifacts;
 

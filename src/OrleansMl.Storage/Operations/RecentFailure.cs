@@ -1,6 +1,6 @@
-namespace OrleansMl.Storage.Artifacts;
+namespace OrleansMl.Storage.Operations;
 
-/// <summary>A store's last failure, for <see cref="IArtifactStoreHealth"/>. Thread-safe.</summary>
+/// <summary>Remembers a store's last failure for a minute, for its health check. Thread-safe.</summary>
 internal sealed class RecentFailure
 {
     private static readonly TimeSpan Memory = TimeSpan.FromMinutes(1);
