@@ -16,7 +16,7 @@ public static class WorkError
     private const string NotFound = "not_found";
     private const string Conflict = "conflict";
     private const string Forbidden = "forbidden";
-    private const string Unavailable = "unavailable";
+    internal const string Unavailable = "unavailable";
     private const string StorageFull = "storage_full";
 
     /// <summary>An error's code, as docs/reference/http-api.md has them.</summary>

@@ -11,6 +11,7 @@ using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
+using OrleansMl.Services.Operations;
 using Polly.Timeout;
 
 namespace OrleansMl.Gateway.Operations;
@@ -200,6 +201,7 @@ internal sealed record ErrorResult(
                         or EnumerationAbortedException
                         or ConnectionFailedException
                         or ClientNotAvailableException
+                || SiloFailures.IsExpiredPlacement(e)
                 // Orleans has no exception type for a grain that no live silo can host.
                 || (e.GetType() == typeof(OrleansException) && e.InnerException is null)
                 || (

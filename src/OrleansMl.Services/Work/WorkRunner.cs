@@ -239,9 +239,10 @@ internal sealed partial class WorkRunner(
                 // attempts.
                 var isAbsent =
                     error
-                    is OrleansMessageRejectionException
-                        or ConnectionFailedException
-                        or AttemptLostException;
+                        is OrleansMessageRejectionException
+                            or ConnectionFailedException
+                            or AttemptLostException
+                    || SiloFailures.IsExpiredPlacement(error);
                 if (isAbsent)
                     await Task.Delay(PauseForAbsent, time, running.Stop.Token)
                         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -255,7 +256,7 @@ internal sealed partial class WorkRunner(
                             error is DeviceFailureException
                                 ? DeviceErrors.Describe(error.Message)
                                 : error.Message,
-                        Code = WorkError.CodeOf(error),
+                        Code = isAbsent ? WorkError.Unavailable : WorkError.CodeOf(error),
                     }
                 );
             }

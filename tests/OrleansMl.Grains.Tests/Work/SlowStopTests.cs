@@ -16,8 +16,10 @@ public sealed class SlowStopTests
     [InlineData(600, true)]
     public async Task A_cancelled_attempt_has_one_lease_period_to_stop(int seconds, bool isLost)
     {
+        var stopping = new Stopping();
         await using var world = await WorkWorld.StartAsync(services =>
         {
+            services.AddSingleton(stopping);
             services.AddWork<SlowWork>("slow", options => options.Slots = _ => 1);
             services.Configure<TrainingPoolOptions>(options =>
             {
@@ -32,9 +34,11 @@ public sealed class SlowStopTests
         var task = await world.Work("w").CancelAsync(GrainCluster.Cancel);
 
         // DriveAsync would stop the clock until the pool's call has returned, and that call waits for the attempt's end.
+        // The clock runs only while the attempt waits for it, so that a slow machine cannot use up the lease period.
         while (task.Phase is not WorkPhase.Cancelled)
         {
-            world.Cluster.Time.Advance(TimeSpan.FromSeconds(1));
+            if (stopping.Wait is { IsCompleted: false })
+                world.Cluster.Time.Advance(TimeSpan.FromSeconds(1));
             await Task.Delay(
                 TimeSpan.FromMilliseconds(5),
                 TimeProvider.System,
@@ -52,17 +56,23 @@ public sealed class SlowStopTests
         public required int Seconds { get; init; }
     }
 
-    internal sealed class SlowWork(TimeProvider time) : IWork<Delay, Delay>
+    internal sealed class Stopping
+    {
+        public Task? Wait { get; set; }
+    }
+
+    internal sealed class SlowWork(TimeProvider time, Stopping stopping) : IWork<Delay, Delay>
     {
         public async Task<Delay> RunAsync(WorkContext<Delay, Delay> work, CancellationToken stop)
         {
             await Task.Delay(Timeout.InfiniteTimeSpan, time, stop)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await Task.Delay(
+            stopping.Wait = Task.Delay(
                 TimeSpan.FromSeconds(work.Document.Seconds),
                 time,
                 CancellationToken.None
             );
+            await stopping.Wait;
             throw new OperationCanceledException(stop);
         }
     }
