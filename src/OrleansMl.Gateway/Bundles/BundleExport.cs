@@ -72,7 +72,7 @@ internal sealed class BundleExport(
         spool.RequireSpace(bytes);
 
         using var parts = new BundleParts(artifacts);
-        if (!await upgrade.IsOpenAsync(Aborted))
+        if (!await upgrade.IsOpenToRelease040Async(Aborted))
             manifest = await parts.SplitAsync(manifest, Aborted);
 
         var path = folder.NextFile();

@@ -128,7 +128,7 @@ internal sealed class SimulationEndpoint(
             projects.OwnerOf(name),
             context
         );
-        if (upgrade is not null && await upgrade.IsOpenAsync(context.RequestAborted))
+        if (upgrade is not null && await upgrade.IsOpenToRelease040Async(context.RequestAborted))
             throw new ConflictException(
                 "Silos of the previous release cannot simulate devices. Finish the rolling upgrade, or run the simulation locally."
             );

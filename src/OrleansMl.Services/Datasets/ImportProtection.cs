@@ -112,7 +112,7 @@ public sealed class ImportProtection(
 
     /// <summary>Returns whether a silo of the previous release may still read what an import writes.</summary>
     internal async Task<bool> IsUpgradeOpenAsync(CancellationToken cancellationToken) =>
-        upgrade is not null && await upgrade.IsOpenAsync(cancellationToken);
+        upgrade is not null && await upgrade.IsOpenToRelease040Async(cancellationToken);
 
     private async Task<PersonalDataPlan> ResolveAsync(
         ImportSpec import,

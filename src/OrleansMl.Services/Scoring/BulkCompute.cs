@@ -22,7 +22,7 @@ public sealed class BulkCompute(
     /// <exception cref="ConflictException">A rolling upgrade is not finished.</exception>
     public async Task RequireUpgradedAsync(CancellationToken cancellationToken)
     {
-        if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
+        if (upgrade is not null && await upgrade.IsOpenToRelease040Async(cancellationToken))
             throw new ConflictException(
                 "compute: silos of the previous release do not support this key here. Finish the rolling upgrade, or remove the key."
             );

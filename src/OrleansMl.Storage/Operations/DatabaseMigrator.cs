@@ -25,13 +25,16 @@ internal sealed partial class DatabaseMigrator(
     /// <summary>A migration that came with <see cref="PreviousRelease"/>. Once its number is positive, no older silo can start.</summary>
     private const int PreviousReleaseMigration = 66;
 
+    /// <summary>The last migration of release 0.5.0.</summary>
+    private const int Release050Migration = 95;
+
     private static readonly TimeSpan DefaultHeartbeatTimeout = TimeSpan.FromSeconds(15);
 
     private readonly IReadOnlyList<SqlMigration> _migrations =
         migrations ?? SqlResources.Migrations(database.SqlFolder);
 
     // Cached, because a finished upgrade is permanent.
-    private volatile bool _isFinished;
+    private volatile int _finishedThrough;
 
     /// <summary>The last migration that this build knows.</summary>
     private int Schema => _migrations[^1].Version;
@@ -42,9 +45,18 @@ internal sealed partial class DatabaseMigrator(
     public Task<int> MigrateAsync(TimeSpan heartbeatTimeout, CancellationToken cancellationToken) =>
         MigrateAsync(finish: false, heartbeatTimeout, cancellationToken);
 
-    public async Task<bool> IsOpenAsync(CancellationToken cancellationToken)
+    public Task<bool> IsOpenAsync(CancellationToken cancellationToken) =>
+        IsUnfinishedAsync(Schema, cancellationToken);
+
+    public Task<bool> IsOpenToRelease040Async(CancellationToken cancellationToken) =>
+        IsUnfinishedAsync(Release050Migration, cancellationToken);
+
+    public Task FinishAsync(CancellationToken cancellationToken) =>
+        MigrateAsync(finish: true, DefaultHeartbeatTimeout, cancellationToken);
+
+    private async Task<bool> IsUnfinishedAsync(int through, CancellationToken cancellationToken)
     {
-        if (_isFinished)
+        if (_finishedThrough >= through)
             return false;
 
         var recorded = await database.QueryAsync(
@@ -53,15 +65,12 @@ internal sealed partial class DatabaseMigrator(
             row => row.GetInt32(0),
             cancellationToken
         );
-        if (_migrations.Any(migration => !recorded.Contains(migration.Version)))
+        if (_migrations.Any(each => each.Version <= through && !recorded.Contains(each.Version)))
             return true;
 
-        _isFinished = true;
+        _finishedThrough = through;
         return false;
     }
-
-    public Task FinishAsync(CancellationToken cancellationToken) =>
-        MigrateAsync(finish: true, DefaultHeartbeatTimeout, cancellationToken);
 
     private Task<int> MigrateAsync(
         bool finish,

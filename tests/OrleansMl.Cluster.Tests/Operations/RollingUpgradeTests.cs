@@ -12,7 +12,6 @@ namespace OrleansMl.Cluster.Tests.Operations;
 [Trait("category", "cluster")]
 public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelper output)
 {
-    private const string PreviousVersion = "0.4.0";
     private const string SearchId = "search";
     private const string SearchModel = "moons-found";
 
@@ -82,6 +81,7 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
     private async Task UpgradeAsync(string previous, CancellationToken cancellationToken)
     {
         var client = cluster.Client;
+        var previousVersion = (await client.StatusAsync(cancellationToken)).Silos[0].Version;
         await using var predictions = CallStream.Predict(client, cluster.UndisturbedVersion);
         foreach (var name in Schedules)
             await client.Schedules.SetAsync(name, Schedule, cancellationToken: cancellationToken);
@@ -106,12 +106,7 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
         var rolledBack = ClusterFixture.SiloOf(await client.Runs.GetAsync(run, cancellationToken));
         await ReplaceAsync(rolledBack, previous, cancellationToken);
         var mixed = await client.StatusAsync(cancellationToken);
-        Assert.Contains(
-            mixed.Silos,
-            silo =>
-                silo.Status == "Active"
-                && silo.Version?.StartsWith(PreviousVersion, StringComparison.Ordinal) is true
-        );
+        Assert.Single(mixed.Silos, silo => silo.Status == "Active" && silo.Version == previousVersion);
         var lateRun = await cluster.SubmitAsync("after-rollback");
         await ReplaceAsync(rolledBack, ClusterScript.Root, cancellationToken);
 

@@ -35,7 +35,7 @@ internal sealed class SplitArtifactStore(
     {
         // Release 0.4.0 can neither read a split file nor keep its parts.
         if (
-            !await upgrade.IsOpenAsync(cancellationToken)
+            !await upgrade.IsOpenToRelease040Async(cancellationToken)
             && await ArtifactLayout.SplitAsync(file, PutPartAsync, cancellationToken) is { } layout
         )
             return await layouts.PutAsync(layout, cancellationToken);
