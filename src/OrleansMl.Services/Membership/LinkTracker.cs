@@ -23,6 +23,7 @@ internal sealed class LinkTracker(
     private static readonly TimeSpan ReconnectionTime = TimeSpan.FromSeconds(20);
 
     private readonly LinkHistory _database = new(time);
+    private readonly FlappingDatabase _flapping = new(ReconnectionTime, time);
     private readonly Dictionary<SiloAddress, Peer> _peers = [];
     private readonly Dictionary<string, (BrokenLink Link, long At)> _evictions = [];
     private IReadOnlyDictionary<SiloAddress, string> _names = new Dictionary<SiloAddress, string>();
@@ -189,10 +190,13 @@ internal sealed class LinkTracker(
         var blocking = view.Broken.Where(fault =>
             fault.Peer is not null || fault.Silo.Equals(self) || !suspended.Contains(fault.Silo)
         );
+        var flapping = _flapping.Update(
+            reports.Where(report => !suspended.Contains(report.Key)).ToDictionary()
+        );
         return new LinkStatus
         {
             Broken = [.. view.Broken.Select(fault => Describe(fault))],
-            Outage = ExplainOutage([.. blocking.Select(fault => Describe(fault))]),
+            Outage = ExplainOutage([.. blocking.Select(fault => Describe(fault))], flapping),
             Suspended = suspended,
             IsSuspended = Suspensions.IsSuspended,
             Evictions = [.. _evictions.Values.Select(eviction => eviction.Link)],
@@ -241,10 +245,12 @@ internal sealed class LinkTracker(
     private bool IsRecent(long? timestamp) =>
         timestamp is { } at && time.GetElapsedTime(at) < LinkHistory.Validity;
 
-    private string? ExplainOutage(List<BrokenLink> broken)
+    private string? ExplainOutage(List<BrokenLink> broken, SiloAddress? flapping)
     {
         if (broken.Count > 0)
             return string.Join(' ', broken.Select(link => link.Description));
+        if (flapping is not null)
+            return $"Silo {_names[flapping]} keeps losing the database.";
 
         return _databaseBrokenAt is { } at && time.GetElapsedTime(at) < ReconnectionTime
             ? $"Silo {_names[self]} is still reconnecting to the database."

@@ -98,6 +98,28 @@ public sealed class LinkTrackerTests
     }
 
     [Fact]
+    public void A_database_link_that_breaks_twice_is_an_outage_for_all_silos_until_it_settles()
+    {
+        Flap();
+        Assert.Null(_links.StatusOf("b").Outage);
+
+        Flap();
+        Assert.Equal("Silo a keeps losing the database.", _links.StatusOf("b").Outage);
+
+        _links.Run(25);
+        Assert.Null(_links.StatusOf("b").Outage);
+        Assert.Empty(_links.Evicted);
+
+        void Flap()
+        {
+            _links.Cut("a", Database);
+            _links.Run(5);
+            _links.Heal("a", Database);
+            _links.Run(3);
+        }
+    }
+
+    [Fact]
     public void A_majority_without_the_database_gets_three_times_as_long()
     {
         _links.Cut(Database, "a", "b");
