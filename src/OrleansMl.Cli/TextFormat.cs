@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Cli;
 
@@ -57,9 +58,8 @@ internal static class TextFormat
     private static int Rank(string metric) =>
         metric switch
         {
-            "entity_f1" or "perplexity" => -1,
-            "accuracy" or "mean_iou" or "ndcg_at_10" => 0,
-            "roc_auc" or "pixel_accuracy" or "mrr_at_10" => 1,
+            "poisson_deviance" or "tweedie_deviance" or "accuracy" => 0,
+            "roc_auc" => 1,
             "pr_auc" => 2,
             "log_loss" => 3,
             "rmse" => 4,
@@ -70,6 +70,7 @@ internal static class TextFormat
             "macro_f1" => 9,
             "mae" => 10,
             "loss" => 11,
-            _ => 12,
+            _ when TaskRegistry.Headlines.Contains(metric) => -1,
+            _ => TaskRegistry.OwnMetrics.Any(own => own.Name == metric) ? 1 : 12,
         };
 }

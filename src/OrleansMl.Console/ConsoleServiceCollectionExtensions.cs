@@ -15,6 +15,7 @@ using OrleansMl.Console.Home;
 using OrleansMl.Console.Home.Attention;
 using OrleansMl.Console.Layout;
 using OrleansMl.Console.Models;
+using OrleansMl.Console.Models.Forecasts;
 using OrleansMl.Console.Notebooks;
 using OrleansMl.Console.Operations;
 using OrleansMl.Console.Security;
@@ -57,6 +58,7 @@ public static class ConsoleServiceCollectionExtensions
         AddOverview(services);
         services.AddSingleton<RunReader>();
         services.AddSingleton<ModelReader>();
+        services.AddSingleton<SeriesPlotReader>();
         services.AddSingleton<ModelListReader>();
         services.AddSingleton<Models.Playground.FormPredictions>();
         services.AddSingleton<ActivityReader>();

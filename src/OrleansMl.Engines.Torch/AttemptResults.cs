@@ -73,11 +73,12 @@ internal sealed class AttemptResults(
             Progress = trainer.Progress,
             TrainingSeconds = trainer.Seconds,
             Warnings = leakage is null
-                ? null
+                ? trainer.Warnings
                 :
                 [
                     .. leakage.Complete(evaluations).Select(tables.Copies.Revise),
                     .. ThresholdTuning.Warnings(trainer.Model),
+                    .. CoverageCheck.Warnings(trainer.Model, evaluations),
                 ],
             Notes =
             [

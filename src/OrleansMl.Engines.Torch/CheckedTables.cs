@@ -21,6 +21,7 @@ using OrleansMl.Engines.Torch.Online;
 using OrleansMl.Engines.Torch.Privacy;
 using OrleansMl.Engines.Torch.Solvers;
 using OrleansMl.Engines.Torch.Solvers.KernelRidge;
+using OrleansMl.Engines.Torch.Tasks.Rankings;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Engines.Torch.Training.Recording;
 using OrleansMl.Engines.Torch.Training.Steps;
@@ -97,7 +98,12 @@ internal sealed class CheckedTables(
             )
         );
         CheckGraph(tables);
-        _rowNotes = [.. tables.Notes, .. FalseNegatives.Notes(plan, tables.Train)];
+        _rowNotes =
+        [
+            .. tables.Notes,
+            .. FalseNegatives.Notes(plan, tables.Train),
+            .. QueryRows.Notes(plan, tables),
+        ];
 
         var quiet = new QuietObserver(observer, () => NetworkTrainer.InitialProgress);
         diagnosis?.Inspect(
@@ -107,6 +113,16 @@ internal sealed class CheckedTables(
         );
         return tables;
     }
+
+    /// <summary>Loads every row that has a model's targets, in the dataset's order and without checks.</summary>
+    public TrainingTables LoadAll(ModelPlan model) =>
+        loader.Load(model, context.Job.Dataset, context.Job.ShardPaths, context.Observer.Stop);
+
+    /// <summary>Streams the raw values of some columns.</summary>
+    public IEnumerable<DatasetBatch> Read(IReadOnlyList<string> columns) =>
+        context.Job.ShardPaths.SelectMany(path =>
+            loader.Reader.ReadShard(path, context.Job.Dataset.Schema, columns)
+        );
 
     // One check per run is enough, so resumed attempts and followers skip it, unless its warning would be lost.
     private void CheckGraph(TrainingTables tables)

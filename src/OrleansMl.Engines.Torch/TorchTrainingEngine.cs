@@ -187,9 +187,11 @@ public sealed class TorchTrainingEngine
             };
         }
 
-        // Online training learns from events, not from the dataset's rows.
+        // Online training learns from events, and a task with its own trainer does not learn a target row by row.
         using var leakage =
-            job.IsTrial || plan.Online is not null
+            job.IsTrial
+            || plan.Online is not null
+            || plan.Model.Heads[0].Task?.IsBoostedTrees() is false
                 ? null
                 : new LeakageScan(_reader, job, choice.Plan, placement, budget, observer);
         if (!trainer.Run())

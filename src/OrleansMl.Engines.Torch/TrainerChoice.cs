@@ -9,6 +9,7 @@ using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Online;
+using OrleansMl.Core.Training.Tasks.Forecasts;
 using OrleansMl.Engines.Torch.Checks;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Datasets.Embeddings;
@@ -21,6 +22,7 @@ using OrleansMl.Engines.Torch.Online;
 using OrleansMl.Engines.Torch.Privacy;
 using OrleansMl.Engines.Torch.Solvers;
 using OrleansMl.Engines.Torch.Solvers.KernelRidge;
+using OrleansMl.Engines.Torch.Tasks.Forecasts;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Engines.Torch.Training.Recording;
 using OrleansMl.Engines.Torch.Training.Steps;
@@ -55,6 +57,16 @@ internal sealed class TrainerChoice(
         {
             var none = TableLoader.None(Plan.Model);
             return new OnlineTrainer(job, Plan, none, LossRecorder, time, batcher.Value, events!);
+        }
+
+        switch (Plan.Model.Heads[0].Task)
+        {
+            case ForecastPlan:
+                return new ForecastTrainer(context, Plan, tables);
+            case { } task when !task.IsBoostedTrees():
+                throw new NotSupportedException(
+                    $"No trainer is registered for {task.GetType().Name}."
+                );
         }
 
         if (IsFitted(Plan))
@@ -98,6 +110,7 @@ internal sealed class TrainerChoice(
             plan.Model.Trees is not null
             || plan.Members.Count > 0
             || plan.CrossValidation is not null
+            || plan.Model.Heads.Any(head => head.VariancePower is not null)
         );
 
     private TrainingTables LoadOnce(TrainingPlan part) =>

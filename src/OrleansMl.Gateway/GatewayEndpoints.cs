@@ -33,6 +33,7 @@ using OrleansMl.Gateway.Serving.Grpc;
 using OrleansMl.Gateway.Serving.Invocations;
 using OrleansMl.Gateway.Serving.Pipelines;
 using OrleansMl.Gateway.Serving.Repository;
+using OrleansMl.Gateway.Serving.Tasks;
 using OrleansMl.Gateway.Training;
 using OrleansMl.Gateway.Work;
 using Scalar.AspNetCore;
@@ -78,6 +79,8 @@ public static class GatewayEndpoints
         WatchEndpoints.Map(app);
         PredictEndpoints.Map(app);
         ShapEndpoints.Map(app);
+        ForecastEndpoints.Map(app);
+        RankEndpoints.Map(app);
         InvocationEndpoints.Map(app);
         EmbeddingEndpoints.Map(app);
         TopicEndpoints.Map(app);

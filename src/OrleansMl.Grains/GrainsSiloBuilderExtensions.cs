@@ -60,6 +60,7 @@ using OrleansMl.Services.Serving.Batching;
 using OrleansMl.Services.Serving.Caching;
 using OrleansMl.Services.Serving.Devices;
 using OrleansMl.Services.Serving.Explanations;
+using OrleansMl.Services.Serving.Forecasts;
 using OrleansMl.Services.Serving.Pipelines;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Residency;
@@ -281,6 +282,11 @@ public static class GrainsSiloBuilderExtensions
         services.AddCheckedOptions<ExplanationOptions>(ExplanationOptions.Section);
         services.AddSingleton<WatchProfiles>();
         services.AddSingleton<IExplanationReferences>(p => p.GetRequiredService<WatchProfiles>());
+        services.AddSingleton<SeriesHistories>();
+        services.AddSingleton(p => new Lazy<SeriesHistories>(
+            p.GetRequiredService<SeriesHistories>
+        ));
+        services.AddSingleton<Forecaster>();
         services.AddSingleton<TreeExplainer>();
         services.AddSingleton<InputSplitters>();
         services.AddSingleton<ModelExplainer>();

@@ -24,6 +24,7 @@ internal static class AutoCommand
         ).Examples(
             "oml auto customers.csv --target churned --budget 5m",
             "oml auto sales.csv --target units --time day --except revenue",
+            "oml auto sales.csv --target units --time day --series store --horizon 14",
             "oml auto photos/",
             "oml auto churn --target churned --save churn.yaml"
         );
@@ -50,7 +51,7 @@ internal static class AutoCommand
         );
         var metric = command.Option<string[]>(
             "--optimize METRIC",
-            "The metric to optimize, such as roc_auc, pr_auc or mae. Default: log_loss, or rmse for regression."
+            "The metric to optimize, such as roc_auc, pr_auc or mae. poisson_deviance and tweedie_deviance also select that loss. Default: log_loss, or rmse for regression."
         );
         var seed = command.Option(
             "--seed",
@@ -80,6 +81,12 @@ internal static class AutoCommand
             "--positive-class LABEL",
             "The positive class of a binary target. The decision threshold, precision, recall and pr_auc all refer to this class. Default: the class named 'true', 'yes' or '1'. If there is no such class, the rarer class is used."
         );
+        var forecast = new AutoForecast(
+            command,
+            time,
+            targets,
+            [encoders, metric, group, except, features, excluded, threshold, positive]
+        );
         var table = TableFlags.AddTo(command);
         command.Validates(result =>
         {
@@ -103,6 +110,15 @@ internal static class AutoCommand
             var dataset = await import.ResolveAsync(session.Get(source));
             if (predicted.Length == 0)
                 predicted = [DefaultTarget(dataset)];
+            if (forecast.Read(session, dataset, predicted[0], session.Get(time)) is { } template)
+                return await AutoForecast.TrainAsync(
+                    session,
+                    (template with { Model = session.Get(model), Seed = session.Get(seed) }).Write(
+                        dataset.Id
+                    ),
+                    session.Get(save)
+                );
+
             var unused = ColumnsOf(session.Get(except) ?? [], dataset);
             var chosen = await new AutoEncoders(session).ChooseAsync(
                 session.Get(encoders) ?? [],
@@ -207,7 +223,7 @@ internal static class AutoCommand
         );
 
     /// <summary>Splits comma-separated lists, unless a column has that very name.</summary>
-    private static string[] ColumnsOf(string[] values, DatasetManifest dataset) =>
+    public static string[] ColumnsOf(string[] values, DatasetManifest dataset) =>
         [
             .. values.SelectMany(value =>
                 dataset.Schema.Any(column => column.Name == value) ? [value] : SplitList(value)

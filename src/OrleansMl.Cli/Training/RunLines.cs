@@ -125,8 +125,8 @@ internal sealed class RunLines(TimeProvider timeProvider)
 
     // A fold takes one step for each member of an ensemble.
     private static string NameFold(TrainingRunSpec spec, MetricPoint point) =>
-        TrainingConfigParser.TryParse(spec.Config, out var config, out _)
-        && config.CrossValidation is { } folds
+        !TrainingConfigParser.TryParse(spec.Config, out var config, out _) ? "fold"
+        : config.CrossValidation is { } folds
             ? $"fold {point.Step / Math.Max(1, config.Members.Count)} of {folds.Tried ?? folds.Folds}"
-            : "fold";
+        : "backtest";
 }

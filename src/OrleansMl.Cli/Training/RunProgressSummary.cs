@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Cli.Training;
 
@@ -7,14 +8,11 @@ internal sealed class RunProgressSummary
 {
     private static readonly string[] Headlines =
     [
-        "entity_f1",
-        "perplexity",
+        .. TaskRegistry.Headlines,
         "accuracy",
-        "ndcg_at_10",
         "roc_auc",
         "rmse",
         "matched",
-        "mean_iou",
     ];
 
     private TrainingProgress? _progress;

@@ -146,7 +146,8 @@ internal static class TrainCommand
         });
     }
 
-    private static Task<int> FollowAsync(CliSession session, TrainingRunSnapshot run)
+    /// <summary>Names a submitted run, and follows it until it ends.</summary>
+    public static Task<int> FollowAsync(CliSession session, TrainingRunSnapshot run)
     {
         if (!session.Json)
         {

@@ -2,6 +2,8 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Contracts.Serving.Forecasts;
+using OrleansMl.Contracts.Serving.Rankings;
 
 namespace OrleansMl.Client.Serving;
 
@@ -47,6 +49,20 @@ public interface IModelClient
         ShapOptions? options = null,
         CancellationToken cancellationToken = default
     );
+
+    /// <inheritdoc cref="ModelClient.ForecastAsync"/>
+    Task<SeriesForecast> ForecastAsync(
+        ForecastRequest request,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support forecasts.");
+
+    /// <inheritdoc cref="ModelClient.RankAsync"/>
+    Task<RankResponse> RankAsync(
+        IReadOnlyDictionary<string, object?> context,
+        IReadOnlyList<IReadOnlyDictionary<string, object?>> candidates,
+        int? top = null,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support rankings.");
 
     /// <inheritdoc cref="ModelClient.WithTarget"/>
     IModelClient WithTarget(string column);

@@ -6,6 +6,8 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Contracts.Serving.Forecasts;
+using OrleansMl.Contracts.Serving.Rankings;
 
 namespace OrleansMl.Client.Serving;
 
@@ -232,6 +234,44 @@ public sealed partial class ModelClient : IModelClient
                 cancellationToken
             );
     }
+
+    /// <summary>Forecasts the next steps of a series.</summary>
+    /// <param name="request">The series and the steps.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="OrleansMlException">The model is not a forecast, or the request does not fit it (<c>invalid_input</c>).</exception>
+    public Task<SeriesForecast> ForecastAsync(
+        ForecastRequest request,
+        CancellationToken cancellationToken = default
+    ) =>
+        Path("api/v1/models")
+            .Add("forecast")
+            .PostAsync<SeriesForecast>(GatewayContent.Json(request), cancellationToken);
+
+    /// <summary>Orders candidates by the model's scores. Features are looked up by the keys in the context and the candidates.</summary>
+    /// <param name="context">The values that all candidates share.</param>
+    /// <param name="candidates">Each candidate's own values.</param>
+    /// <param name="top">The number of best candidates to return; null for all.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="OrleansMlException">A candidate is invalid (<c>invalid_input</c>).</exception>
+    public Task<RankResponse> RankAsync(
+        IReadOnlyDictionary<string, object?> context,
+        IReadOnlyList<IReadOnlyDictionary<string, object?>> candidates,
+        int? top = null,
+        CancellationToken cancellationToken = default
+    ) =>
+        Path("api/v1/models")
+            .Add("rank")
+            .PostAsync<RankResponse>(
+                GatewayContent.Json(
+                    new
+                    {
+                        context,
+                        candidates,
+                        top,
+                    }
+                ),
+                cancellationToken
+            );
 
     /// <summary>
     /// Scores the rows of a file in any format that dataset imports support. The file and the predictions are streamed, not loaded into

@@ -61,6 +61,11 @@ public sealed record ModelSignature
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Objective { get; init; }
 
+    /// <summary>How many steps after a series' last observation the version can forecast; null if it is not a forecast.</summary>
+    [Id(22)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Horizon { get; init; }
+
     /// <summary>Returns the class label that corresponds to a value of the output <see cref="LabelOutput"/>.</summary>
     public string LabelOf(string value)
     {

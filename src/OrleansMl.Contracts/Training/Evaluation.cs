@@ -117,4 +117,8 @@ public sealed record Evaluation
     /// </summary>
     [Id(15)]
     public string? TimeColumn { get; init; }
+
+    /// <summary>A forecast's scores at each step of its horizon; null for other models.</summary>
+    [Id(16)]
+    public IReadOnlyList<StepScore>? Steps { get; init; }
 }

@@ -27,6 +27,9 @@ public static class TrainingWarningCodes
     /// <summary>The model was trained on rows of a blocked dataset version.</summary>
     public const string BlockedData = "blocked_data";
 
+    /// <summary>A quantile or a forecast's interval covers a fraction of the held-out values that is far from its nominal one.</summary>
+    public const string Coverage = "coverage";
+
     /// <summary>All warning codes. A promotion rule can refer only to the codes in this list.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
@@ -37,5 +40,6 @@ public static class TrainingWarningCodes
         GroupLeakage,
         DecisionThreshold,
         BlockedData,
+        Coverage,
     ];
 }

@@ -12,6 +12,7 @@ using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Comparisons;
@@ -32,6 +33,9 @@ internal sealed record ComparedOutput(
     /// <summary>The constant prediction of the version's baseline; null when it stores none.</summary>
     private PredictedValue? Baseline { get; init; }
 
+    /// <summary>The task whose own metrics score the output, or null.</summary>
+    private TableTask? Task { get; init; }
+
     private bool IsVector => Truth.Kind is ColumnKind.Vector or ColumnKind.Tensor;
 
     /// <summary>Matches a version's outputs to dataset columns by name. Empty if none match.</summary>
@@ -50,6 +54,11 @@ internal sealed record ComparedOutput(
         if (requested.FirstOrDefault(output => output.Type is FeatureType.Tags) is { } tags)
             throw new InvalidInputException(
                 $"{version.Id} has the multi-label output '{tags.Name}', which cannot be compared row by row. To promote this version without a comparison, set 'if: any' in the flow's promotion step. The promotion step's condition can still check the training metrics."
+            );
+
+        if (requested is [{ Query: { } query }] && schema.All(column => column.Name != query))
+            throw new InvalidInputException(
+                $"{version.Id} ranks the rows of each '{query}', but the dataset has no such column."
             );
 
         // A fine-tuned graph's original output may have the name of an unrelated column.
@@ -80,6 +89,7 @@ internal sealed record ComparedOutput(
                         : signature
                 )
                 {
+                    Task = TaskRegistry.Of(signature) as TableTask,
                     PositiveClass = PositiveClasses.FindRecorded(version, pair.Output.Name),
                 }.WithBaseline(TrainedOutputs.Find(version, pair.Output.Name))
             ),
@@ -99,7 +109,7 @@ internal sealed record ComparedOutput(
 
     /// <summary>Checks whether both outputs predict the same target.</summary>
     public bool IsLike(ComparedOutput other) =>
-        Truth.Name == other.Truth.Name && Share == other.Share;
+        Truth.Name == other.Truth.Name && Share == other.Share && Task == other.Task;
 
     /// <summary>Extracts this output's predictions from a batch response.</summary>
     public IReadOnlyList<PredictedValue> Read(IReadOnlyList<InferenceTensor> outputs) =>
@@ -113,6 +123,8 @@ internal sealed record ComparedOutput(
     /// <summary>Scores a prediction against the ground truth. Returns null if the ground truth is missing or the prediction is not finite.</summary>
     public ScoredPrediction? Score(PredictedValue prediction, ColumnBatch truths, int row)
     {
+        if (Task is not null)
+            return ScoreTask(Task, prediction, truths, row);
         if (IsVector)
             return VectorScores.Score(
                 this,
@@ -150,6 +162,30 @@ internal sealed record ComparedOutput(
         if (values.Numbers is { } numbers)
             return double.IsNaN(numbers[row]) ? null : numbers[row];
         return values.Missing?[row] == true ? null : values.Integers?[row];
+    }
+
+    private ScoredPrediction? ScoreTask(
+        TableTask task,
+        PredictedValue prediction,
+        ColumnBatch truths,
+        int row
+    )
+    {
+        if (Truth.Kind is not (ColumnKind.Number or ColumnKind.Integer or ColumnKind.Boolean))
+            throw new InvalidInputException(
+                $"Expected numbers or booleans in the ground-truth column '{Truth.Name}', got {DatasetSchemas.Describe(Truth)}."
+            );
+
+        var target =
+            truths.Booleans is { } flags && truths.Missing?[row] is not true
+                ? Convert.ToDouble(flags[row])
+                : NumberOf(truths, row);
+        return (prediction.Number, target) is ({ } score, { } known)
+            ? new ScoredPrediction(QualityCounters.Empty)
+            {
+                Task = new(task, (float)score, (float)known),
+            }
+            : null;
     }
 
     private ScoredPrediction ScoreClass(PredictedValue prediction, string groundTruth) =>

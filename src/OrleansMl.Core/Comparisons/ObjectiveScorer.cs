@@ -11,6 +11,8 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.FineTuning.Inputs;
 using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks.LanguageModels;
+using OrleansMl.Core.Training.Tasks.Segmentation;
 using OrleansMl.Updates.Tasks;
 
 namespace OrleansMl.Core.Comparisons;

@@ -5,7 +5,6 @@ using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.FineTuning;
-using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Updates.Tasks;
 
 namespace OrleansMl.Core.Comparisons;

@@ -17,7 +17,9 @@ internal readonly record struct RowKey(string? Group, double? Time)
     )
     {
         var training = version.Evaluations.ElementAtOrDefault(0);
-        var groups = columns.GetValueOrDefault(dataset.Splits.Group ?? training?.GroupColumn ?? "");
+        // A ranking's queries are those of its training, however this dataset is split.
+        var group = version.Signature.Objective is null ? dataset.Splits.Group : null;
+        var groups = columns.GetValueOrDefault(group ?? training?.GroupColumn ?? "");
         var times = columns.GetValueOrDefault(dataset.Splits.Time ?? training?.TimeColumn ?? "");
         if (groups is null && times is null)
             return null;

@@ -14,6 +14,9 @@ internal readonly record struct ScoredPrediction(QualityCounters Tally, double? 
     /// <summary>The probabilities of a classifier; otherwise null.</summary>
     public ClassOutcome? Outcome { get; init; }
 
+    /// <summary>The score for a task's own metrics, which replace the counters; otherwise null.</summary>
+    public TaskScore? Task { get; init; }
+
     /// <summary>The true label if it matches no class of the model; otherwise null.</summary>
     public string? UnknownLabel { get; init; }
 

@@ -11,9 +11,16 @@ internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1
     private readonly VersionMetricsAccumulator _other = new(maxScores);
     private readonly PairedLossDifferences _gains = new();
     private string? _loss;
+    private TaskComparison? _task;
 
     public void Add(ScoredPrediction model, ScoredPrediction? other)
     {
+        if (model.Task is { } score)
+        {
+            (_task ??= new(score.Task)).Add(score, other?.Task, model.Key?.Group);
+            return;
+        }
+
         _model.Add(model);
         if (other is not { } compared)
             return;
@@ -25,6 +32,9 @@ internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1
 
     public SliceScore ToScore()
     {
+        if (_task is not null)
+            return _task.ToScore(name);
+
         var (noise, pValue) = _gains.Test();
         return new()
         {

@@ -2,7 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Preprocessing;
-using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks.LanguageModels;
 using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 
 namespace OrleansMl.Core.ModelImport;

@@ -1,5 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Platform;
 
 namespace OrleansMl.Core.Search;
@@ -70,11 +72,13 @@ internal static class DefaultSpaces
         ];
 
         List<NamedSpace> SpacesOf(TextFeatures text) =>
-            new ModelFamilies(keys.Write(omitsTime, text), keys.CostOf(text)).CheapestFirst(
-                budget,
-                keys.Folds.Tried ?? keys.Folds.Folds,
-                keys.ComparesTextFeatures
-            );
+            new ModelFamilies(keys.Write(omitsTime, text), keys.CostOf(text))
+                .CheapestFirst(
+                    budget,
+                    keys.Folds.Tried ?? keys.Folds.Folds,
+                    keys.ComparesTextFeatures
+                )
+                .FindAll(space => !keys.HasLogLink || SupportsLogLink(space));
 
         NamedSpace Linear(TextFeatures text, string features) =>
             SpacesOf(text).First(space => space.Family is ModelFamilies.Linear) with
@@ -84,6 +88,11 @@ internal static class DefaultSpaces
                 IsLeading = true,
             };
     }
+
+    private static bool SupportsLogLink(NamedSpace space) =>
+        SearchSubject.ConfigOf(space.Space)
+            is { ModelType: ModelKind.Trees }
+                or { Trainer.Optimizer.Kind: OptimizerKind.Newton, HasKernel: false };
 
     private static List<NamedSpace> WithoutExcluded(
         List<NamedSpace> spaces,

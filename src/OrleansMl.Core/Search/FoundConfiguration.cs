@@ -2,6 +2,7 @@ using System.Globalization;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Search;
 
@@ -21,6 +22,7 @@ internal static class FoundConfiguration
             )
             && SearchSubject.ConfigOf(space.Space) is { StartFrom: null } config
             // The mean of several quantile predictions is not a quantile.
+            && config.Task is not TableTask
             && !config.Outputs.Any(output => output.Loss.Kind is LossKind.Quantile)
         );
 

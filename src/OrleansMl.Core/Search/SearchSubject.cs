@@ -7,6 +7,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Search;
@@ -96,6 +97,8 @@ public static class SearchSubject
                     : [.. document.EncoderFiles.Select(file => file.Encoder)],
             Metrics =
                 document.Optimize.Count > 0 ? document.Optimize
+                : config.Task is TableTask task ? [task.Score]
+                : config.Outputs is [{ Loss.VariancePower: { } power }] ? [Deviance.NameOf(power)]
                 : config.HasObjective || config.Outputs is not [{ Type: not FeatureType.Tags }]
                     ? [MetricNames.Loss]
                 : config.Outputs[0].Loss.Kind is LossKind.Quantile ? [MetricNames.Loss]

@@ -65,6 +65,9 @@ internal sealed class SharedKeys
 
     public CrossValidationConfig Folds { get; }
 
+    /// <summary>Whether an output has a Poisson or Tweedie loss, which only trees and solved linear models support.</summary>
+    public bool HasLogLink => Outputs.Any(output => LossKeyOf(output.Name).Length > 0);
+
     /// <summary>Whether the time column is an input, but not the only one.</summary>
     public bool CanOmitTime => _inputs.Count > 1 && _inputs.Exists(input => input.Column == _time);
 
@@ -148,6 +151,7 @@ internal sealed class SharedKeys
         bool HasRegressionMetric(string name) =>
             MetricNames
                 .Of(FeatureType.Number)
+                .Concat([MetricNames.PoissonDeviance, MetricNames.TweedieDeviance])
                 .Any(metric =>
                     document.Optimize.Contains(MetricNames.Prefix(name, outputs.Count) + metric)
                 );
@@ -212,7 +216,18 @@ internal sealed class SharedKeys
             output.Column == output.Name ? "" : $", column: {SearchFolds.Quote(output.Column)}";
         // A name such as null or true is not text unless it is quoted.
         var name = DocumentWriter.Flow(new ScalarNode(1, 1, output.Name, Quoted: true));
-        return $"{{ name: {name}{column}, type: {$"{output.Type}".ToLowerInvariant()}{SearchThreshold.KeysFor(_document, output.Type)} }}";
+        return $"{{ name: {name}{column}, type: {$"{output.Type}".ToLowerInvariant()}{SearchThreshold.KeysFor(_document, output.Type)}{LossKeyOf(output.Name)} }}";
+    }
+
+    /// <summary>A search that optimizes a deviance trains with its loss.</summary>
+    private string LossKeyOf(string output)
+    {
+        var prefix = MetricNames.Prefix(output, Outputs.Count);
+        return _document.Optimize.Contains(prefix + MetricNames.PoissonDeviance)
+                ? ", loss: { type: poisson }"
+            : _document.Optimize.Contains(prefix + MetricNames.TweedieDeviance)
+                ? ", loss: { type: tweedie }"
+            : "";
     }
 
     private static string Write(IEnumerable<string> columns) =>

@@ -40,7 +40,11 @@ internal static class RowSources
         return format switch
         {
             "idx" => new IdxSource(request, options),
-            "csv" or "xlsx" or "json" or "conll" => new TextSource(request, options, isWhole),
+            "csv" or "xlsx" or "json" or "conll" or "svmlight" => new TextSource(
+                request,
+                options,
+                isWhole
+            ),
             "parquet" => new ParquetSource(request, options, isWhole) { Images = images },
             ExportedCsvSource.Format => new ExportedCsvSource(request, options),
             _ => throw new InvalidInputException(

@@ -1,5 +1,5 @@
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks.Embeddings;
 using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Checks;

@@ -10,7 +10,6 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.FineTuning;
-using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Export;

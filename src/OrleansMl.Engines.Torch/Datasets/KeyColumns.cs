@@ -13,6 +13,8 @@ internal sealed record KeyColumns(string? Time, string? Group)
     public static KeyColumns Of(TrainingPlan plan, DatasetManifest dataset) =>
         new(
             plan.CrossValidation?.Time ?? dataset.Splits.Time,
-            plan.CrossValidation?.Group ?? dataset.Splits.Group
+            plan.Model.Heads[0].Task?.GroupColumn()
+                ?? plan.CrossValidation?.Group
+                ?? dataset.Splits.Group
         );
 }

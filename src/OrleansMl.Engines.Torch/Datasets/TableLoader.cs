@@ -27,6 +27,8 @@ internal sealed class TableLoader(
 
     private static readonly string[] Splits = ["train", "validation", "test"];
 
+    public IDatasetReader Reader => reader;
+
     /// <summary>Whether a dataset without usable training rows is loaded instead of rejected.</summary>
     public bool AllowsEmpty { get; init; }
 

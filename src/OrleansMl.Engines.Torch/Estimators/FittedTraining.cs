@@ -143,7 +143,8 @@ internal sealed class FittedTraining : ITrainingAttempt
             : 0;
 
     /// <summary>Whether this is a single tree model, which can resume mid-training.</summary>
-    private bool IsSingleTreeModel => _folds is null && _members.Count == 1;
+    private bool IsSingleTreeModel =>
+        _folds is null && _members.Count == 1 && Model.Trees is not null;
 
     /// <inheritdoc/>
     public bool Run()

@@ -31,6 +31,20 @@ internal static class PredictionScorer
             return;
         }
 
+        if (heads[0].Task is not null)
+        {
+            foreach (var metrics in into)
+            foreach (var (row, score) in predictions[0].Values.Index())
+                metrics
+                    .Task()
+                    .Add(
+                        score,
+                        table.Targets[0].Read(first + row),
+                        table.Groups?[first + row][0] ?? 0
+                    );
+            return;
+        }
+
         var (loss, rows) = (0.0, 0);
         for (var i = 0; i < heads.Count; i++)
         {
@@ -98,6 +112,10 @@ internal static class PredictionScorer
                 TargetColumn.Binary binary => binary.Flags[first + row][0] > 0.5f
                     ? Of(prediction.Values[row], 1)
                     : Of(1 - prediction.Values[row], 0),
+                _ when head.VariancePower is { } power => (
+                    Deviance.Of(prediction.Values[row], target.Read(first + row), power),
+                    1.0
+                ),
                 _ => (
                     OfError(
                         head,

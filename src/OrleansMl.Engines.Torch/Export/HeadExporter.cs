@@ -55,28 +55,8 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
         {
             FeatureType.Category => graph.Node("Softmax", [x], [Integer("axis", -1)]),
             FeatureType.Binary => Sigmoid(Column(x)),
-            _ => graph.Node(
-                "Add",
-                [
-                    graph.Node(
-                        "Mul",
-                        [
-                            graph.Node(
-                                "Reshape",
-                                [
-                                    x,
-                                    graph.Integers([
-                                        -1,
-                                        .. head.Shape.Select(length => (long)length),
-                                    ]),
-                                ]
-                            ),
-                            graph.Floats([], head.TargetScale),
-                        ]
-                    ),
-                    graph.Floats([], head.TargetShift),
-                ]
-            ),
+            _ when head.VariancePower is not null => graph.Node("Exp", [Unscaled(head, x)]),
+            _ => Unscaled(head, x),
         };
 
     /// <summary>Writes the outputs of <paramref name="head"/> from the mean of <see cref="WriteEnsembleValue"/>.</summary>
@@ -96,6 +76,16 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
                 WriteNumber(head, mean);
                 break;
         }
+    }
+
+    private string Unscaled(HeadPlan head, string x)
+    {
+        var values = graph.Node(
+            "Reshape",
+            [x, graph.Integers([-1, .. head.Shape.Select(length => (long)length)])]
+        );
+        var scaled = graph.Node("Mul", [values, graph.Floats([], head.TargetScale)]);
+        return graph.Node("Add", [scaled, graph.Floats([], head.TargetShift)]);
     }
 
     /// <summary>Writes a regression output. Quantiles of one column wait for the last of them, and are then sorted in each row.</summary>

@@ -130,10 +130,18 @@ internal static class OnnxExporter
 
         var signature = PlanSignature.Of(plan);
         WriteInputs(model, plan);
+        // A task may take inputs that are not features.
+        model.Graph.Input.AddRange(
+            signature
+                .Inputs.ExceptBy(plan.Inputs.Select(input => input.Name), input => input.Name)
+                .Select(input => ValueInfo(input))
+        );
         model.Graph.Output.AddRange(signature.Outputs.Select(tensor => ValueInfo(tensor)));
         var graph = new GraphWriter(model.Graph);
         var heads = new HeadExporter(graph, plan.Heads);
-        if (models.Count == 1)
+        if (models[0].WriteTask is { } writeTask)
+            writeTask(graph);
+        else if (models.Count == 1)
             WriteNodes(models[0], "", graph, heads.Write, withDropout);
         else
             WriteMean(models, graph, heads);

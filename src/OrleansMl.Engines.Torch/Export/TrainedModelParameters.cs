@@ -18,6 +18,9 @@ internal sealed record TrainedModelParameters(
     /// <summary>The imported graph that the arrays belong to; null for a configured model.</summary>
     public TrainableGraph? Graph { get; init; }
 
+    /// <summary>Writes the nodes of a task that has its own trainer, from the inputs to the outputs; otherwise null.</summary>
+    public Action<GraphWriter>? WriteTask { get; init; }
+
     /// <summary>The model's weight in an ensemble.</summary>
     public double Weight { get; init; } = 1;
 

@@ -95,7 +95,9 @@ internal sealed class SolvedHead
     private RowLoss LossOf(HeadPlan head, TargetColumn target)
     {
         if (target is TargetColumn.Number number)
-            return new SquaredLoss(head, number);
+            return head.VariancePower is null
+                ? new SquaredLoss(head, number)
+                : new TweedieLoss(head, number);
 
         var classes = target is TargetColumn.Binary ? [0, 1] : _present;
         var shares = TargetDistributions(head, classes);

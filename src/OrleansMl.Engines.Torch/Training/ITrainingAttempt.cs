@@ -16,6 +16,9 @@ internal interface ITrainingAttempt : IDisposable
     /// <summary>Notes for the user about how training went.</summary>
     IReadOnlyList<string> Notes { get; }
 
+    /// <summary>The warnings of a task that has its own checks; otherwise null.</summary>
+    IReadOnlyList<TrainingWarning>? Warnings => null;
+
     /// <summary>The model's plan. After <see cref="Evaluate"/> its decision thresholds are tuned.</summary>
     ModelPlan Model { get; }
 

@@ -37,7 +37,8 @@ internal sealed class ModelImports(
     )
     {
         var isUpgradeOpen =
-            upload.Configuration is not null && await upgrade.IsOpenToRelease040Async(cancellationToken);
+            upload.Configuration is not null
+            && await upgrade.IsOpenToRelease040Async(cancellationToken);
 
         // Parsing, optimizing and running a graph is CPU work of seconds: never on the pool (invariant 4).
         var (read, registration) = await Task.Factory.StartNew(

@@ -7,6 +7,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Scoring;
 
@@ -66,7 +67,7 @@ public sealed class ComparedVersions(
         var rows = await UnseenRows.ChooseAsync(grains, named, models, document, cancellationToken);
         UnseenRows.RequireHoldOut(models, rows, document);
         found[^1] = LineageNodeIds.Of(rows.Id);
-        if (models[0].Signature.Objective is not null)
+        if (TaskRegistry.Of(models[0].Signature) is GraphTask)
         {
             ObjectiveComparer.Check(models, document);
             return found;
@@ -108,7 +109,7 @@ public sealed class ComparedVersions(
     )
     {
         var (models, rows) = await LoadAsync(found, cancellationToken);
-        if (models[0].Signature.Objective is not null)
+        if (TaskRegistry.Of(models[0].Signature) is GraphTask)
             return await new ObjectiveComparer(artifacts, evaluator, File).CompareAsync(
                 models,
                 rows,

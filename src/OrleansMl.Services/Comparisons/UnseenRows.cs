@@ -69,10 +69,20 @@ internal static class UnseenRows
             );
     }
 
-    /// <summary>Returns a warning if a version was imported with these rows as its training data; otherwise null.</summary>
-    public static string? Warn(ModelVersionSnapshot model, DatasetManifest rows) =>
-        model.Lineage is { Run: null, Config: null, Dataset: { } trained }
-        && trained.Name == rows.Id.Name
+    /// <summary>Returns a warning if a version may have been trained on all of these rows; otherwise null.</summary>
+    public static string? Warn(ModelVersionSnapshot model, DatasetManifest rows)
+    {
+        if (model.Lineage.Dataset is not { } trained || trained.Name != rows.Id.Name)
+            return null;
+
+        if (
+            model.Signature.Horizon is not null
+            && !model.Evaluations.Any(each => each.Split == "test")
+        )
+            return $"{model.Id} forecasts, and was trained on all rows of {trained}, so its scores on those rows are too optimistic. Compare the versions' backtests with a promotion rule, or import the dataset with --time and a test split.";
+
+        return model.Lineage is { Run: null, Config: null }
             ? $"{model.Id} was trained outside the cluster on {trained}, so the evaluated rows of {rows.Id} may be training rows. The scores may therefore be too optimistic. Use a separate hold-out dataset: set 'dataset' to its name and 'split' to 'all'."
             : null;
+    }
 }

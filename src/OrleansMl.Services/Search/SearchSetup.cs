@@ -56,7 +56,8 @@ public sealed class SearchSetup(
         var pinned = await PinEncodersAsync(document, madeOf, cancellationToken);
         document = document.WithEncoders(pinned) with
         {
-            UsesTextVocabulary = upgrade is null || !await upgrade.IsOpenToRelease040Async(cancellationToken),
+            UsesTextVocabulary =
+                upgrade is null || !await upgrade.IsOpenToRelease040Async(cancellationToken),
         };
         var config = SearchSubject.ConfigOf(document, source);
         var data = await resolver.ResolveTrainingAsync(config, cancellationToken);

@@ -311,7 +311,8 @@ public sealed class RunSubmission(
     ) =>
         config with
         {
-            UsesTextVocabulary = upgrade is null || !await upgrade.IsOpenToRelease040Async(cancellationToken),
+            UsesTextVocabulary =
+                upgrade is null || !await upgrade.IsOpenToRelease040Async(cancellationToken),
         };
 
     private TrainingConfig Parse(string yaml, Action<string> requireModel)

@@ -33,11 +33,11 @@ internal sealed record TrainedPeriod(DatasetManifest Dataset, SplitBoundary Unti
         )
             return null;
 
-        // After a cross-validation, the final model is trained on the validation rows too.
+        // After a cross-validation or a backtest, the final model is trained on the validation rows too.
         var usedValidation =
             version.Lineage.Config is { } yaml
             && TrainingConfigParser.TryParse(yaml, out var config, out _)
-            && config.CrossValidation is not null;
+            && (config.CrossValidation is not null || version.Signature.Horizon is not null);
         return new TrainedPeriod(dataset, usedValidation ? validation : train);
     }
 }

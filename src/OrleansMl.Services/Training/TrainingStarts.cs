@@ -11,7 +11,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.FineTuning;
-using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Operations;
@@ -39,15 +39,24 @@ public sealed class TrainingStarts(
         CancellationToken cancellationToken
     )
     {
-        if (
-            upgrade is null
-            || !outputs.Any(type => type is FeatureType.Vector || Objective.Covers(type))
-        )
+        if (upgrade is null)
             return;
 
-        if (await upgrade.IsOpenAsync(cancellationToken))
+        var types = outputs.ToList();
+        if (
+            types.Exists(type => type is FeatureType.Vector || TaskRegistry.Find(type) is GraphTask)
+            && await upgrade.IsOpenToRelease040Async(cancellationToken)
+        )
             throw new ConflictException(
                 "Silos of the previous release cannot train own losses, named tasks or vector targets. Finish the rolling upgrade first: oml upgrade finish"
+            );
+
+        if (
+            types.Select(TaskRegistry.Find).OfType<TableTask>().FirstOrDefault() is { } task
+            && await upgrade.IsOpenAsync(cancellationToken)
+        )
+            throw new ConflictException(
+                $"Silos of the previous release cannot train or serve 'type: {task.Key}'. Finish the rolling upgrade first: oml upgrade finish"
             );
     }
 

@@ -36,6 +36,9 @@ public enum RandomPurpose
     /// <summary>Where an epoch starts to read a table that is streamed.</summary>
     Blocks = 10,
 
+    /// <summary>Sampling of the origins that a forecast's trees are trained on.</summary>
+    Origins = 11,
+
     /// <summary>The random start or the proposals of an attack.</summary>
     Attack = 50,
 

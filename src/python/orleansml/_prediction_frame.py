@@ -19,6 +19,7 @@ class PredictionFrame:
 
     def __init__(self, signature: Json | None, training_data: Json | None) -> None:
         self._outputs: dict[str, Json] = {output["name"]: output for output in (signature or {}).get("outputs", [])}
+        self._hidden = {name for name in self._outputs if _is_hidden(name, signature or {})}
         self._kinds = {column["name"]: column["kind"] for column in (training_data or {}).get("schema", [])}
         self._values: dict[str, list[Any]] = defaultdict(list)
         self._probabilities: dict[str, list[float]] = defaultdict(list)
@@ -26,7 +27,7 @@ class PredictionFrame:
 
     def add(self, prediction: Json) -> None:
         for name, value in prediction["outputs"].items():
-            if self._outputs.get(name, {}).get("auxiliary"):
+            if name in self._hidden:
                 continue
             is_sequence = self._outputs.get(name, {}).get("shape", [])[1:2] == [-1]
             is_single = isinstance(value, list) and len(value) == 1 and not is_sequence
@@ -88,6 +89,14 @@ class PredictionFrame:
         except (KeyError, ValueError, TypeError):
             return labels
         return [decoded[label] for label in labels]
+
+
+def _is_hidden(name: str, signature: Json) -> bool:
+    """Auxiliary outputs are left out, except those that describe a task's prediction, such as a forecast's interval."""
+    outputs = {output["name"]: output for output in signature["outputs"]}
+    is_task = signature.get("objective") or signature.get("horizon")
+    describes = is_task and name.startswith(f"{next(iter(outputs))}_")
+    return bool(outputs[name].get("auxiliary")) and not (describes and outputs[name]["shape"] == [-1])
 
 
 def _without_rounding_error(by_class: list[list[float]]) -> list[Any]:

@@ -78,7 +78,7 @@ def predict(
     call = _Call(transport, name, reference, headers, ids)
     version = _find_version(transport, name, reference)
 
-    if images := _image_rows.find(rows, version, _columns_read_by(version) if version else None):
+    if images := _image_rows.find(rows, version, columns_read_by(version) if version else None):
         scored = _score_images(call, images)
     elif not isinstance(rows, pd.DataFrame):
         scored = _score_arrays(call, _instances.arrays_of(rows))
@@ -139,7 +139,7 @@ def _plain_arrays(frame: pd.DataFrame, inputs: list[Json]) -> _instances.Arrays:
     """Returns the model's columns, which must need no conversion."""
     columns = _frames.columns_of(frame)
     arrays = {}
-    for tensor in inputs:
+    for tensor in (tensor for tensor in inputs if not tensor.get("optional")):
         for name in tensor.get("columns") or [tensor.get("column") or tensor["name"]]:
             if name not in columns:
                 raise InvalidInputError(f"The DataFrame has no column {name!r}.")
@@ -174,7 +174,7 @@ def _training_data(transport: Transport, version: Json | None) -> Json | None:
         return None
 
 
-def _columns_read_by(version: Json) -> set[str]:
+def columns_read_by(version: Json) -> set[str]:
     inputs = version["signature"]["inputs"]
     wanted = {tensor.get("column") or tensor["name"] for tensor in inputs}
     wanted |= {key for tensor in inputs for key in (tensor.get("feature") or {}).get("keys", [])}
@@ -185,7 +185,7 @@ def _columns_read_by(version: Json) -> set[str]:
 
 def _arrays_with_vectors(frame: pd.DataFrame, version: Json) -> _instances.Arrays | None:
     """Returns the model's columns if one of them holds vectors or tensors, which are sent as JSON."""
-    wanted = _columns_read_by(version)
+    wanted = columns_read_by(version)
     columns = {
         name: values.to_numpy(object) for name, values in _frames.columns_of(frame[:1]).items() if name in wanted
     }

@@ -1,8 +1,11 @@
 """A version of a model."""
 
+from collections.abc import Mapping
+from typing import Any
+
 import pandas as pd
 
-from . import _metrics, _predictions, _shap
+from . import _metrics, _predictions, _shap, _tasks
 from ._display import Displayed
 from ._transport import Json, Transport, api
 from .trainability import Trainability
@@ -52,6 +55,27 @@ class ModelVersion(Displayed):
     def predict(self, rows: _predictions.Rows, *, errors: _predictions.OnError = "raise") -> pd.DataFrame:
         """Returns this version's predictions: see `Client.predict`."""
         return _predictions.predict(self._transport, self.name, str(self.version), rows, errors)
+
+    def forecast(
+        self,
+        series: Mapping[str, object] | None = None,
+        steps: int | None = None,
+        *,
+        known: pd.DataFrame | None = None,
+        history: "pd.Series[Any] | None" = None,
+    ) -> pd.DataFrame:
+        """Returns the `value`, `lower` and `upper` of a series' next steps, indexed by time.
+
+        `known` has one row per step with the columns that are known ahead. `history`, indexed by time, replaces the
+        series' observations in the model's dataset.
+        """
+        return _tasks.forecast(self._transport, self.raw, series, steps, known, history)
+
+    def rank(
+        self, candidates: pd.DataFrame, context: Mapping[str, object] | None = None, *, top: int | None = None
+    ) -> pd.DataFrame:
+        """Returns the candidates with their `score`, the best first. `context` holds the values that they share."""
+        return _tasks.rank(self._transport, self.raw, candidates, context, top)
 
     def shap_values(
         self,

@@ -65,13 +65,26 @@ public sealed class ExplainedTrees(ModelPlan plan, IReadOnlyDictionary<string, H
         double[][] contributions = [new double[players]];
         for (var i = place; i < fitted.Trees.Count; i += score.Length)
             shapley.Add(fitted.Trees[i], scale, rows, contributions);
-        return (
-            new AttributionResult(
-                (score[place] * scale) + shift,
-                (begin[place] * scale) + shift,
-                contributions[0]
-            ),
-            element
+        var result = new AttributionResult(
+            (score[place] * scale) + shift,
+            (begin[place] * scale) + shift,
+            contributions[0]
+        );
+        return (head.VariancePower is null ? result : Exponentiate(result), element);
+    }
+
+    /// <summary>Converts contributions to a logarithm into the target's unit, keeping their proportions.</summary>
+    private static AttributionResult Exponentiate(AttributionResult logarithms)
+    {
+        var (value, baseline, contributions) = logarithms;
+        var slope =
+            Math.Abs(value - baseline) < 1e-9
+                ? Math.Exp(value)
+                : (Math.Exp(value) - Math.Exp(baseline)) / (value - baseline);
+        return new(
+            Math.Exp(value),
+            Math.Exp(baseline),
+            [.. contributions.Select(each => each * slope)]
         );
     }
 

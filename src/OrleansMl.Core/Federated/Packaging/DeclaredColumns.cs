@@ -6,7 +6,7 @@ using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.FineTuning;
-using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Federated.Packaging;
@@ -300,7 +300,7 @@ internal sealed class DeclaredColumns
     private void AddOutput(DeclaredOutput output, string path)
     {
         var (type, name) = (output.Type, output.Column ?? output.Name);
-        if (Objective.Covers(type))
+        if (TaskRegistry.Find(type) is GraphTask)
         {
             AddObjective(output, name);
             return;
@@ -376,13 +376,7 @@ internal sealed class DeclaredColumns
 
     private void AddObjective(DeclaredOutput output, string column)
     {
-        var kind = output.Type switch
-        {
-            FeatureType.SemanticSegmentation => ColumnKind.ImageFile,
-            FeatureType.Reranking => ColumnKind.Number,
-            _ => ColumnKind.Text,
-        };
-        if (output.Type is not FeatureType.Loss)
+        if (TaskRegistry.Get(output.Type) is GraphTask { TargetKind: { } kind })
             _columns.TryAdd(column, (new DatasetColumn { Name = column, Kind = kind }, []));
 
         Outputs.Add(

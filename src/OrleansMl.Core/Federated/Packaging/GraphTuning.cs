@@ -2,7 +2,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.FineTuning;
-using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks.OwnLosses;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Federated.Packaging;

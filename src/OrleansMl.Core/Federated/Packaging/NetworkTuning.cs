@@ -1,5 +1,6 @@
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.FineTuning;
@@ -35,6 +36,8 @@ internal static class NetworkTuning
         {
             { Trees: not null } =>
                 "it is a boosted tree model, which has no gradients. Start from a neural network or a linear model",
+            _ when LogLinks.AreIn(model) =>
+                "it has a Poisson or Tweedie loss, which devices cannot train",
             _ when model.IsKernel() =>
                 "it is a kernel model, whose weights contain training rows. Start from a neural network or a linear model",
             _ when model.Heads.Any(head => head.Type is FeatureType.Representation) =>

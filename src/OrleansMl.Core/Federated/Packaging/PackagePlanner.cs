@@ -8,6 +8,7 @@ using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Training.Pretrained;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Updates.Safetensors;
 
@@ -37,7 +38,7 @@ public static class PackagePlanner
             start,
             tuning.Outputs.Count == 0
                 ? start.Plan.Graph?.Objective is not null
-                : tuning.Outputs.Any(output => Objective.Covers(output.Type))
+                : tuning.Outputs.Any(output => TaskRegistry.Find(output.Type) is GraphTask)
         );
         var config = new TrainingConfig
         {
@@ -122,7 +123,7 @@ public static class PackagePlanner
             );
 
         if (
-            tuning.Outputs.Any(output => Objective.Covers(output.Type))
+            tuning.Outputs.Any(output => TaskRegistry.Find(output.Type) is GraphTask)
             && tuning
                 is not {
                     Outputs.Count: 1,

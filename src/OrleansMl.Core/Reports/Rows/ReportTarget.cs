@@ -30,6 +30,9 @@ internal sealed record ReportTarget(
         if (version.Signature.Objective is { } objective)
             return $"the model was trained with 'type: {objective}', so it predicts no single label per row. Its run and 'oml model compare' report its metrics";
 
+        if (version.Signature.Horizon is not null)
+            return "a forecast is evaluated by backtests, which its run and its page in the console show";
+
         var outputs = ConfigOf(version)?.Outputs ?? [];
         if (outputs.Any(output => output.Type is FeatureType.Tags))
             return "reports do not support multi-label outputs";

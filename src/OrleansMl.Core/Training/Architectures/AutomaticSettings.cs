@@ -124,8 +124,11 @@ internal static class AutomaticSettings
         || (
             IsLinear(config)
             && !StepKeys.Any(config.HasKey)
-            && WorkOf(config, dataset)
-                <= (TextDefaults.HasVocabulary(config) ? MaxVocabularyWork : MaxSolvedWork)
+            && (
+                config.Outputs.Any(output => output.Loss.VariancePower is not null)
+                || WorkOf(config, dataset)
+                    <= (TextDefaults.HasVocabulary(config) ? MaxVocabularyWork : MaxSolvedWork)
+            )
         );
 
     /// <summary>Checks whether the model is linear in its inputs and Newton's method supports its losses.</summary>
@@ -146,6 +149,8 @@ internal static class AutomaticSettings
                 is LossKind.CrossEntropy
                     or LossKind.BinaryCrossEntropy
                     or LossKind.MeanSquared
+                    or LossKind.Poisson
+                    or LossKind.Tweedie
         );
 
     private static (TrainingConfig, IReadOnlyList<ChosenKey>) Solve(

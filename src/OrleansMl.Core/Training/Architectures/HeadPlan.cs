@@ -5,6 +5,7 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -44,6 +45,9 @@ public sealed record HeadPlan
     /// <summary>The loss inside an imported graph, whose statistics are the head's output; null for a head that predicts.</summary>
     public Objective? Objective { get; init; }
 
+    /// <summary>The plan of a task on tables; otherwise null.</summary>
+    public TaskPlan? Task { get; init; }
+
     /// <summary>Number: the dimensions of a target with several values per row, whose loss and metrics are means over all of them; otherwise empty.</summary>
     public IReadOnlyList<int> Shape { get; init; } = [];
 
@@ -67,6 +71,9 @@ public sealed record HeadPlan
 
     /// <summary>The target quantile of the quantile loss; null for other losses.</summary>
     public float? Share { get; init; }
+
+    /// <summary>The variance power of the Poisson loss (1) or the Tweedie loss, whose score is the logarithm of the prediction; otherwise null.</summary>
+    public double? VariancePower { get; init; }
 
     /// <summary>The divisor of similarities in the contrastive loss; null for other losses.</summary>
     public float? Temperature { get; init; }
@@ -96,7 +103,25 @@ public sealed record HeadPlan
     public ThresholdConfig? ThresholdGoal { get; init; }
 
     /// <summary>Returns whether the head predicts one value of its column per row, which training compares with the true one.</summary>
-    public bool HasTarget() => Type is not FeatureType.Representation && Objective is null;
+    public bool HasTarget() =>
+        Type is not FeatureType.Representation
+        && Objective is null
+        && Task?.HasTarget() is not false;
+
+    /// <summary>Converts a number's score to its prediction, less <see cref="TargetOffset"/>.</summary>
+    public float NumberOf(double score)
+    {
+        var linear = ((float)score * TargetScale) + TargetShift;
+        return VariancePower is null ? linear : MathF.Exp(linear);
+    }
+
+    /// <summary>Returns the head of a tree model. It has no layers, and LightGBM applies a log link to the unscaled target.</summary>
+    internal HeadPlan ForTrees() =>
+        this with
+        {
+            Layers = [],
+            TargetShift = VariancePower is null ? TargetShift : 0,
+        };
 
     /// <summary>Returns the number of target values per row.</summary>
     public int TargetWidth() => Shape.Aggregate(1, (product, length) => product * length);

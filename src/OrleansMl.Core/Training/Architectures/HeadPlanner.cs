@@ -51,6 +51,7 @@ internal static class HeadPlanner
             LabelSmoothing = (float)output.Loss.LabelSmoothing,
             HuberDelta = (float)output.Loss.HuberDelta,
             Share = output.Loss.Kind is LossKind.Quantile ? (float)output.Loss.Share : null,
+            VariancePower = output.Loss.VariancePower,
             Weight = (float)output.Weight,
         };
         var planned = head.Type switch
@@ -64,7 +65,9 @@ internal static class HeadPlanner
             ),
             FeatureType.Binary => Binary(head, output, column),
             FeatureType.Vector => Vector(head, output, column, width, then),
-            _ => Number(head, output, column, then),
+            FeatureType.Number when head.VariancePower is not null => LogLinks.Plan(head, column),
+            FeatureType.Number => Number(head, output, column, then),
+            _ => throw new NotSupportedException($"An output of type {head.Type} has no plan."),
         };
         return planned is null ? null : ThresholdPlanner.Plan(planned, output, column, then);
     }

@@ -33,6 +33,9 @@ public static class PlanSignature
                 }
             );
 
+        if (plan.Heads is [{ Task: { } task } only])
+            return task.Describe(only, [.. plan.Inputs.Select(Served)]);
+
         var classes = plan.Heads.FirstOrDefault(h => h.Type == FeatureType.Category)?.Classes ?? [];
         return new ModelSignature
         {
@@ -96,6 +99,17 @@ public static class PlanSignature
                 var other => other is TextTransform or TagsTransform,
             },
         };
+
+    /// <summary>Returns a name that two tensors of a model would share, or null.</summary>
+    internal static string? FindRepeatedName(ModelPlan plan)
+    {
+        var signature = Of(plan);
+        return signature
+            .Inputs.Concat(signature.Outputs)
+            .CountBy(tensor => tensor.Name)
+            .FirstOrDefault(name => name.Value > 1)
+            .Key;
+    }
 
     /// <summary>Returns whether a signature has room for a complete vocabulary.</summary>
     internal static bool CanList(IReadOnlyList<string> values) =>

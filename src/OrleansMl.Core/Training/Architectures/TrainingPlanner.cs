@@ -14,6 +14,7 @@ using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.Privacy;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Architectures;
@@ -65,7 +66,7 @@ public static class TrainingPlanner
         var reading = new PlanReading(limits ?? TrainingConfigLimits.Default, config.Places);
         var withRealStatistics = dataset;
         dataset = DeclaredStatistics.Apply(config, dataset, reading);
-        ObjectiveRules.Check(config, dataset, start, reading);
+        config.Task?.Check(config, dataset, start, reading);
         start = start is null ? null : ObjectivePlanner.Prepare(start, config.HasObjective);
 
         if (reading.Failed)
@@ -80,6 +81,7 @@ public static class TrainingPlanner
         var (listed, inputs, leftOut) =
             !hasRows ? (config, [], [])
             : start?.Graph is { } imported ? GraphColumns.List(config, dataset, imported)
+            : config.Task is TableTask task ? task.ListInputs(config, dataset, reading)
             : AllInputs.List(config, dataset, reading, start?.InputNames(), start?.InputTypes());
         if (start is { Graph: null })
             start = FeatureMatching.Align(start, listed);
@@ -163,6 +165,8 @@ public static class TrainingPlanner
                     .. start is null ? [] : StartNotes.OfOtherDataset(plan, start, dataset),
                 ],
             };
+        if (plan is not null && config.Task is TableTask own)
+            plan = own.Complete(plan, config);
         return plan is not null;
     }
 
@@ -216,32 +220,9 @@ public static class TrainingPlanner
                 "a vector target needs an imported model (start_from); for other models, give each value its own column and output."
             );
 
-        var heads = config
-            .Outputs.SelectMany(
-                (output, i) =>
-                    output.Type is FeatureType.Tags
-                        ? TagHeads.Plan(
-                            output,
-                            $"output_features[{i}]",
-                            combiner.Width,
-                            columns,
-                            names,
-                            start?.Plan.Heads ?? []
-                        )
-                        : (IReadOnlyList<HeadPlan?>)
-                            [
-                                HeadPlanner.Plan(
-                                    output,
-                                    $"output_features[{i}]",
-                                    combiner.Width,
-                                    columns,
-                                    config.StartFrom?.Take is StartPart.All
-                                        ? start?.Head(output.Name)
-                                        : null
-                                ),
-                            ]
-            )
-            .ToList();
+        var heads = config.Task is TableTask task
+            ? [task.Plan(config, columns)]
+            : config.Outputs.SelectMany(PlanHeads).ToList();
         CheckTrainer(config, columns, reading);
         if (trees is not null)
             TreeRules.Check(config, trees, columns.TrainRows, reading);
@@ -252,9 +233,7 @@ public static class TrainingPlanner
             [.. inputs.Select(i => i!)],
             combiner.Layers,
             combiner.Width,
-            TargetPrecision.ShareOffsets([
-                .. heads.Select(h => trees is null ? h! : h! with { Layers = [] }),
-            ])
+            TargetPrecision.ShareOffsets([.. heads.Select(h => trees is null ? h! : h!.ForTrees())])
         )
         {
             Trees = trees,
@@ -267,6 +246,23 @@ public static class TrainingPlanner
                 reading
             );
         return Complete(config, model, columns, reading, start);
+
+        IReadOnlyList<HeadPlan?> PlanHeads(OutputFeatureConfig output, int index)
+        {
+            var path = $"output_features[{index}]";
+            if (output.Type is FeatureType.Tags)
+                return TagHeads.Plan(
+                    output,
+                    path,
+                    combiner.Width,
+                    columns,
+                    names,
+                    start?.Plan.Heads ?? []
+                );
+
+            var then = config.StartFrom?.Take is StartPart.All ? start?.Head(output.Name) : null;
+            return [HeadPlanner.Plan(output, path, combiner.Width, columns, then)];
+        }
     }
 
     private static TrainingPlan? PlanGraph(
@@ -293,6 +289,7 @@ public static class TrainingPlanner
     )
     {
         CheckModel(model, config, reading);
+        LogLinks.Check(config, model, start, reading);
         PreprocessedInputs.CheckSettings(config, model, reading);
         ThresholdPlanner.Check(config, model, columns, reading);
         return new TrainingPlan(config.Name, model, config.Trainer)
@@ -348,7 +345,7 @@ public static class TrainingPlanner
                 reading.ReportKey(
                     "trainer.optimizer",
                     "type",
-                    "the newton optimizer supports only linear and logistic models; use adam. A supported model has passthrough or one_hot inputs, no hidden layers, and a mean_squared or cross-entropy loss."
+                    "the newton optimizer supports only linear and logistic models; use adam. A supported model has passthrough or one_hot inputs, no hidden layers, and a mean_squared, poisson, tweedie or cross-entropy loss."
                 );
             return;
         }
@@ -392,6 +389,13 @@ public static class TrainingPlanner
                 $"the network has {parameters:N0} parameters, but at most {reading.Network.MaxParameters:N0} are allowed; make its layers narrower."
             );
         }
+        if (config.Task is TableTask && PlanSignature.FindRepeatedName(model) is { } repeated)
+            reading.ReportKey(
+                "output_features[0]",
+                "name",
+                $"the model would have an input and an output named '{repeated}'; choose another name for one of them."
+            );
+
         if (config.Trainer.BatchSize == 1 && LayersOf(model).Any(IsBatchNorm))
         {
             reading.ReportKey(

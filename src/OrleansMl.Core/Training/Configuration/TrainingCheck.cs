@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Training.Configuration;
 
@@ -41,7 +42,12 @@ public static class TrainingCheck
             Outputs =
             [
                 .. plan.Model.Heads.Select(head =>
-                    Feature(head.Name, head.Column, head.Type, WidthOf(head))
+                    Feature(
+                        head.Name,
+                        head.Column,
+                        head.Task?.Descriptor.Type ?? head.Type,
+                        WidthOf(head)
+                    )
                 ),
             ],
             Parameters = ParameterCount.Of(plan.Model),
@@ -68,12 +74,11 @@ public static class TrainingCheck
                 Name = name,
                 Column = column,
                 Type = JsonNamingPolicy.SnakeCaseLower.ConvertName($"{type}"),
-                Values = type switch
-                {
-                    FeatureType.Representation => "trained without labels",
-                    FeatureType.Loss => "computed by the graph",
-                    _ => Summarize(column),
-                },
+                Values =
+                    type is FeatureType.Representation
+                        ? "trained without labels"
+                        : TaskRegistry.Find(type)?.DescribeMissingTarget(column, dataset)
+                            ?? Summarize(column),
                 Width = width,
             };
     }

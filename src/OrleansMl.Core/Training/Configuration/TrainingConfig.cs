@@ -10,8 +10,8 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.FineTuning;
-using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Training.Pretrained;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Work;
 
 namespace OrleansMl.Core.Training.Configuration;
@@ -223,7 +223,13 @@ public sealed record TrainingConfig : IUsesResources
     ["trainer.precision", "trainer.frozen_weights", "trainer.gradient_checkpointing"];
 
     /// <summary>Whether the loss is computed inside an imported graph.</summary>
-    internal bool HasObjective => Outputs.Any(output => Objective.Covers(output.Type));
+    internal bool HasObjective => Task is GraphTask;
+
+    /// <summary>The named task of the outputs; null if they have none.</summary>
+    internal TaskDescriptor? Task =>
+        Outputs
+            .Select(output => TaskRegistry.Find(output.Type))
+            .FirstOrDefault(task => task is not null);
 
     /// <summary>Whether training is self-supervised.</summary>
     internal bool LearnsRepresentation =>

@@ -1,6 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Training.Configuration;
 
@@ -25,6 +27,9 @@ public static class TrainingConfigParser
             limits ?? TrainingConfigLimits.Default,
             (TrainingConfig read, DocumentParseContext reading) =>
             {
+                if (read.Task is TableTask && !reading.Places.ContainsKey("model_type"))
+                    read = read with { ModelType = ModelKind.Trees };
+
                 TrainingConfigRules.Check(read, reading);
                 return read with { Source = yaml, Places = reading.Places };
             },

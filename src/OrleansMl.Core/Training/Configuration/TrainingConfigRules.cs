@@ -4,7 +4,7 @@ using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Metrics;
-using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Training.Configuration;
 
@@ -19,7 +19,7 @@ internal static class TrainingConfigRules
         CheckTrainer(config, reading);
         CheckStart(config, reading);
         RepresentationRules.Check(config, reading);
-        ObjectiveRules.Check(config, reading);
+        config.Task?.Check(config, reading);
         Privacy.PrivacyRules.Check(config, reading);
         ModelKindRules.Check(config with { Places = reading.Places }, reading);
         if (config.Promotion is { } promotion)
@@ -38,7 +38,7 @@ internal static class TrainingConfigRules
             var path = $"output_features[{i}]";
 
             // An objective names no served tensor, and a language model may predict its own input.
-            if (Objective.Covers(output.Type))
+            if (TaskRegistry.Find(output.Type) is GraphTask)
                 continue;
 
             CheckName(output.Name, path);

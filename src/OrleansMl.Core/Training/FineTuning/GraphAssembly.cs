@@ -1,6 +1,7 @@
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks.OwnLosses;
 
 namespace OrleansMl.Core.Training.FineTuning;
 

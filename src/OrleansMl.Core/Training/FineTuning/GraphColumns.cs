@@ -2,9 +2,9 @@ using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Training.FineTuning;
 
@@ -22,23 +22,27 @@ internal static class GraphColumns
             return (config, [], []);
 
         var targets = config
-            .Outputs.Where(output => output.Type is not FeatureType.Loss)
+            .Outputs.Where(output =>
+                TaskRegistry.Find(output.Type) is not GraphTask { TargetKind: null }
+            )
             .Select(output => output.Column)
             .ToList();
         var available = dataset
             .Schema.Where(column => !except.Contains(column.Name) && !targets.Contains(column.Name))
             .ToList();
-        var used = config.Outputs switch
-        {
-            [{ Type: FeatureType.CausalLm } text] => ChoosePrompt(available, dataset, text),
-            [{ Type: FeatureType.Reranking }] => ChoosePair(available, start.Signature),
-            _ => Choose(
+        var used =
+            (config.Task as GraphTask)?.ChooseInputs(
+                available,
+                dataset,
+                config.Outputs[0],
+                start.Signature
+            )
+            ?? Choose(
                 available.FindAll(column =>
                     TypeOf(column) is not null && IsReadable(column, start.Signature)
                 ),
                 start.Signature
-            ),
-        };
+            );
 
         var names = new FeatureNames(config.Outputs.Select(output => output.Name)).Of([
             .. used.Select(column => column.Name),
@@ -71,48 +75,6 @@ internal static class GraphColumns
     /// <summary>Returns whether a name of the graph or its signature refers to a column or feature.</summary>
     public static bool Matches(string expected, string name) =>
         expected == name || ColumnNames.Normalize(expected) == ColumnNames.Normalize(name);
-
-    // Any other text column is more likely an ID or a source than a prompt.
-    private static List<DatasetColumn> ChoosePrompt(
-        List<DatasetColumn> available,
-        DatasetManifest dataset,
-        OutputFeatureConfig text
-    ) =>
-        [
-            .. available
-                .Where(column => column.Name == "prompt")
-                .Concat(dataset.Schema.Where(column => column.Name == text.Column))
-                .Where(column => column.Kind is ColumnKind.Text)
-                .Take(1),
-        ];
-
-    // A cross-encoder keeps its columns and their order. Otherwise, the names or the dataset's order say which text is the query.
-    private static List<DatasetColumn> ChoosePair(
-        List<DatasetColumn> available,
-        ModelSignature signature
-    )
-    {
-        var texts = available.FindAll(column => column.Kind is ColumnKind.Text);
-        IEnumerable<string>[] pairs =
-        [
-            signature.Inputs.Select(input => input.Column ?? input.Name),
-            [TextInput.Query, TextInput.Passage],
-        ];
-
-        return pairs
-                .Select(names =>
-                    names
-                        .SelectMany(name => texts.Where(column => Matches(name, column.Name)))
-                        .ToList()
-                )
-                .FirstOrDefault(named => named.Count == 2)
-            ??
-            [
-                .. texts.OrderBy(column =>
-                    !Matches(TextInput.Query, column.Name) && !Matches("question", column.Name)
-                ),
-            ];
-    }
 
     private static List<DatasetColumn> Choose(List<DatasetColumn> columns, ModelSignature signature)
     {

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks.Segmentation;
 
 namespace OrleansMl.Core.Training.FineTuning;
 

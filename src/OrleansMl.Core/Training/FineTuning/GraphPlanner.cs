@@ -4,6 +4,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks.Rerankers;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.FineTuning;

@@ -5,7 +5,7 @@ using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks.LanguageModels;
 
 namespace OrleansMl.Core.Training.FineTuning;
 

@@ -5,6 +5,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Training.Metrics;
 
@@ -51,6 +52,8 @@ public static class BaselineNotes
             return [];
         if (model.Heads is [{ Objective: not null } task])
             return [.. ObjectiveNotes(task, judge, steps)];
+        if (model.Heads is [{ Task.Descriptor: { } descriptor }])
+            return [.. TaskNotes(descriptor, judge)];
 
         var train = evaluations.FirstOrDefault(e => e.Split == "train") ?? judge;
         var statistics = dataset.Statistics.FirstOrDefault(s => s.Split == "train")?.Columns ?? [];
@@ -98,7 +101,8 @@ public static class BaselineNotes
     /// <summary>The baseline of an objective is the model before training. A falling loss does not imply a better score.</summary>
     private static IEnumerable<string> ObjectiveNotes(HeadPlan head, Evaluation judge, long steps)
     {
-        var metric = MetricNames.ScoreOf(head.Type);
+        var task = TaskRegistry.Get(head.Type);
+        var metric = task.Score;
         if (
             !judge.Metrics.TryGetValue(metric, out var score)
             || !judge.Baseline.TryGetValue(metric, out var baseline)
@@ -106,7 +110,17 @@ public static class BaselineNotes
         )
             yield break;
 
-        yield return $"After {Plurals.Count(steps, "step")}, the model is no better than before training on the {Count(judge.Examples)} {judge.Split} rows ({metric} {score:0.####}, before training {baseline:0.####}). If the training loss was still decreasing, increase the epochs; otherwise, change the learning rate or add rows.";
+        yield return $"After {Plurals.Count(steps, "step")}, the model is no better than {task.Baseline} on the {Count(judge.Examples)} {judge.Split} rows ({metric} {score:0.####}, before training {baseline:0.####}). If the training loss was still decreasing, increase the epochs; otherwise, change the learning rate or add rows.";
+    }
+
+    private static IEnumerable<string> TaskNotes(TaskDescriptor task, Evaluation judge)
+    {
+        if (
+            judge.BeatsBaseline.Values.Contains(false)
+            && judge.Metrics.TryGetValue(task.Score, out var score)
+            && judge.Baseline.TryGetValue(task.Score, out var baseline)
+        )
+            yield return $"The model is not significantly better than {task.Baseline} on the {Count(judge.Examples)} {judge.Split} rows ({task.Score} {score:0.####}, baseline {baseline:0.####}).";
     }
 
     private static IEnumerable<string> ClassNotes(HeadPlan head, Evaluation judge, int heads)
@@ -196,6 +210,7 @@ public static class BaselineNotes
             + head switch
             {
                 { Share: not null } => MetricNames.Pinball,
+                { VariancePower: { } power } => Deviance.NameOf(power),
                 { Type: FeatureType.Number } => MetricNames.RootMeanSquaredError,
                 _ when IsRanked => MetricNames.RocAuc,
                 { ClassWeights.Count: > 0, Type: FeatureType.Category } => MetricNames.MacroRecall,

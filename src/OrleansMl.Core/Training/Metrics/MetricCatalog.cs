@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Training.Metrics;
 
@@ -8,46 +9,13 @@ public static partial class MetricCatalog
     // A segmentation has this metric for each class, followed by the class's name.
     private const string ClassIou = "iou_";
 
-    private static readonly (double Min, double Max) Fraction = (0, 1);
-    private static readonly (double Min, double Max) NotNegative = (0, double.PositiveInfinity);
-    private static readonly (double Min, double Max) Any = (
-        double.NegativeInfinity,
-        double.PositiveInfinity
-    );
-
-    // The most informative metrics come first. The words are those for the middle of a sentence.
-    private static readonly (string Name, string Words, (double Min, double Max) Range)[] Metrics =
+    // The most informative metrics come first.
+    private static readonly MetricInfo[] Metrics =
     [
-        (MetricNames.MicroF1, "micro F1", Fraction),
-        (MetricNames.MicroPrecision, "micro precision", Fraction),
-        (MetricNames.MicroRecall, "micro recall", Fraction),
-        (MetricNames.Matched, "matched views", Fraction),
-        (MetricNames.Perplexity, "perplexity", (1, double.PositiveInfinity)),
-        (MetricNames.EntityF1, "entity F1", Fraction),
-        (MetricNames.EntityPrecision, "entity precision", Fraction),
-        (MetricNames.EntityRecall, "entity recall", Fraction),
-        (MetricNames.MeanIou, "mean IoU", Fraction),
-        (MetricNames.PixelAccuracy, "pixel accuracy", Fraction),
-        ("ndcg", "NDCG", Fraction),
-        ("mrr", "MRR", Fraction),
-        (MetricNames.Pinball, "pinball loss", NotNegative),
-        (MetricNames.Covered, "quantile coverage", Fraction),
-        (MetricNames.RocAuc, "ROC AUC", Fraction),
-        (MetricNames.Accuracy, "accuracy", Fraction),
-        (MetricNames.F1, "F1", Fraction),
-        (MetricNames.MacroF1, "macro F1", Fraction),
-        (MetricNames.LogLoss, "log loss", NotNegative),
-        (MetricNames.PrAuc, "PR AUC", Fraction),
-        (MetricNames.RootMeanSquaredError, "RMSE", NotNegative),
-        (MetricNames.MeanAbsoluteError, "MAE", NotNegative),
-        (MetricNames.R2, "R²", (double.NegativeInfinity, 1)),
-        (MetricNames.Precision, "precision", Fraction),
-        (MetricNames.Recall, "recall", Fraction),
-        (MetricNames.MacroPrecision, "macro precision", Fraction),
-        (MetricNames.MacroRecall, "macro recall", Fraction),
-        (MetricNames.ClassesOff, "mean distance in classes", NotNegative),
-        (MetricNames.Forgetting, "forgetting", Any),
-        (MetricNames.Loss, "loss", Any),
+        .. TaskRegistry
+            .OwnMetrics.Select(metric => metric with { Name = Cutoff().Replace(metric.Name, "") })
+            .DistinctBy(metric => metric.Name),
+        .. CommonMetrics.All,
     ];
 
     /// <summary>Returns a metric's position among the most informative ones. Those of single outputs or tags, and unknown ones, come last.</summary>
@@ -74,9 +42,9 @@ public static partial class MetricCatalog
     public static (double Min, double Max) RangeOf(string metric) =>
         Find(metric) switch
         {
-            _ when IsClassIou(metric) => Fraction,
-            { Index: var index } => Metrics[index].Range,
-            null => Any,
+            _ when IsClassIou(metric) => (0, 1),
+            { Index: var index } => (Metrics[index].Min, Metrics[index].Max),
+            null => (double.NegativeInfinity, double.PositiveInfinity),
         };
 
     private static bool IsClassIou(string metric) =>

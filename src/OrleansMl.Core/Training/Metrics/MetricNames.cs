@@ -1,5 +1,6 @@
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Training.Metrics;
 
@@ -65,6 +66,12 @@ public static class MetricNames
 
     /// <summary>Quantile: the pinball loss in the target's unit, weighting underprediction by q and overprediction by 1 − q. Lower is better.</summary>
     public const string Pinball = "pinball";
+
+    /// <summary>Poisson loss: twice the mean gap in log-likelihood to a perfect model. Lower is better.</summary>
+    public const string PoissonDeviance = "poisson_deviance";
+
+    /// <summary>Tweedie loss: the same for the loss's variance power. Lower is better.</summary>
+    public const string TweedieDeviance = "tweedie_deviance";
 
     /// <summary>Coefficient of determination: 1 is perfect, 0 as good as the mean; left out where the target never varies.</summary>
     public const string R2 = "r2";
@@ -136,14 +143,10 @@ public static class MetricNames
 
     private static readonly string[] LowerIsBetter =
     [
-        Loss,
-        LogLoss,
-        MeanAbsoluteError,
-        RootMeanSquaredError,
-        Pinball,
-        ClassesOff,
-        Perplexity,
-        Forgetting,
+        .. CommonMetrics
+            .All.Concat(TaskRegistry.OwnMetrics)
+            .Where(metric => metric.IsLowerBetter)
+            .Select(metric => metric.Name),
     ];
 
     /// <summary>Returns the unprefixed metric names for an output type.</summary>
@@ -155,13 +158,8 @@ public static class MetricNames
             FeatureType.Tags => Tags,
             FeatureType.Binary => Binary,
             FeatureType.Representation => Representation,
-            FeatureType.Loss => [],
-            FeatureType.CausalLm => [Perplexity],
-            FeatureType.TokenClassification => [EntityF1, EntityPrecision, EntityRecall],
-            FeatureType.SemanticSegmentation => [MeanIou, PixelAccuracy],
-            FeatureType.Reranking => [NdcgAt10, MrrAt10, RocAuc],
-            FeatureType.TextEmbedding => [NdcgAt10, MrrAt10],
-            _ => Number,
+            FeatureType.Number or FeatureType.Vector => Number,
+            _ => [.. TaskRegistry.Get(output).Metrics.Select(metric => metric.Name)],
         };
 
     /// <summary>Returns an output's metric prefix; empty for a single-output model.</summary>
@@ -173,11 +171,9 @@ public static class MetricNames
         {
             FeatureType.Number or FeatureType.Vector => R2,
             FeatureType.Representation => Matched,
-            FeatureType.Loss or FeatureType.CausalLm => Loss,
-            FeatureType.TokenClassification => EntityF1,
-            FeatureType.SemanticSegmentation => MeanIou,
-            FeatureType.Reranking or FeatureType.TextEmbedding => NdcgAt10,
-            _ => Accuracy,
+            FeatureType.Category or FeatureType.Ordinal or FeatureType.Binary or FeatureType.Tags =>
+                Accuracy,
+            _ => TaskRegistry.Get(output).Score,
         };
 
     /// <summary>Lists all metric names of a model with these outputs.</summary>
@@ -198,6 +194,12 @@ public static class MetricNames
         [
             .. For([.. config.Outputs.Select(output => (output.Name, output.Type))]),
             .. ForQuantiles(config, Pinball),
+            .. config
+                .Outputs.Where(output => output.Loss.VariancePower is not null)
+                .Select(output =>
+                    Prefix(output.Name, config.Outputs.Count)
+                    + Deviance.NameOf(output.Loss.VariancePower!.Value)
+                ),
         ];
 
     /// <summary>A metric's name for each of a configuration's quantile outputs.</summary>

@@ -4,6 +4,7 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics.Intervals;
 using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Training.Metrics;
 
@@ -31,6 +32,7 @@ public sealed class ModelMetrics
                 (h, i) =>
                     h.Type switch
                     {
+                        _ when h.Task?.Descriptor.CreateMetrics() is { } task => task,
                         FeatureType.Category => (object)
                             new CategoryMetrics(h.Classes.Count, h.IsOrdered)
                             {
@@ -41,7 +43,10 @@ public sealed class ModelMetrics
                             _baselines.ElementAtOrDefault(i),
                             h.Share,
                             h.TargetWidth()
-                        ),
+                        )
+                        {
+                            VariancePower = h.VariancePower,
+                        },
                         FeatureType.Representation => new MatchMetrics(),
                         _ when h.Objective is { } objective => new ObjectiveMetrics(objective),
                         _ => throw new ArgumentException(
@@ -60,6 +65,7 @@ public sealed class ModelMetrics
             ClassMetrics classes => classes.Confusion.Total,
             MatchMetrics match => match.Total,
             ObjectiveMetrics objective => objective.Total,
+            TaskMetrics task => task.Total,
             var number => ((NumberMetrics)number).Total,
         };
 
@@ -77,6 +83,9 @@ public sealed class ModelMetrics
 
     /// <summary>The accumulator of a model's objective, which is its only head.</summary>
     public ObjectiveMetrics Objective() => (ObjectiveMetrics)_metrics[0];
+
+    /// <summary>The accumulator of a task on tables, which is the model's only head.</summary>
+    public TaskMetrics Task() => (TaskMetrics)_metrics[0];
 
     /// <summary>Applies the decision thresholds of the same heads after tuning, also to the rows that were already added.</summary>
     public void UseThresholds(IReadOnlyList<HeadPlan> heads)
@@ -107,6 +116,8 @@ public sealed class ModelMetrics
     {
         if (_metrics[0] is ObjectiveMetrics objective)
             return objective.Compute();
+        if (_metrics[0] is TaskMetrics task)
+            return task.Compute();
 
         var all = new Dictionary<string, double>();
         if (_losses.Count > 0)
@@ -122,19 +133,19 @@ public sealed class ModelMetrics
 
     /// <summary>The baseline's metrics on the same rows. Empty without baselines.</summary>
     public IReadOnlyDictionary<string, double> ComputeBaseline() =>
-        _baselines.Count == 0
-            ? []
-            : Named(
-                [],
-                i =>
-                    _metrics[i] is ClassMetrics classes
-                        ? classes.Compute(_baselines[i])
-                        : Number(i).ComputeBaseline(),
-                i =>
-                    (_metrics[i] as BinaryMetrics)?.Confusion.ForConstantPrediction(
-                        _baselines[i].MostFrequent
-                    )
-            );
+        _metrics[0] is TaskMetrics task ? task.ComputeBaseline()
+        : _baselines.Count == 0 ? []
+        : Named(
+            [],
+            i =>
+                _metrics[i] is ClassMetrics classes
+                    ? classes.Compute(_baselines[i])
+                    : Number(i).ComputeBaseline(),
+            i =>
+                (_metrics[i] as BinaryMetrics)?.Confusion.ForConstantPrediction(
+                    _baselines[i].MostFrequent
+                )
+        );
 
     private Dictionary<string, double> Named(
         Dictionary<string, double> all,
@@ -166,6 +177,9 @@ public sealed class ModelMetrics
     /// <summary>The scores as a record, without confidence intervals. The confusion matrix is the first category or binary head's.</summary>
     public Evaluation ToEvaluation(string split)
     {
+        if (_metrics[0] is TaskMetrics task)
+            return task.ToEvaluation(split, _heads[0].Name);
+
         var metrics = Compute();
         var first = Array.FindIndex(_metrics, output => output is ClassMetrics);
         var withBaseline = Enumerable.Range(0, _baselines.Count == 0 ? 0 : _heads.Count).ToList();
@@ -193,6 +207,10 @@ public sealed class ModelMetrics
     public Evaluation WithIntervals(Evaluation evaluation, RowDependence dependence)
     {
         ArgumentNullException.ThrowIfNull(evaluation);
+        // A task's evaluation has its intervals already.
+        if (_metrics[0] is TaskMetrics)
+            return evaluation;
+
         var estimator = new MetricIntervals(dependence);
         var intervals = Enumerable
             .Range(0, _heads.Count)

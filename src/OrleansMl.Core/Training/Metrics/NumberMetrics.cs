@@ -22,6 +22,8 @@ public sealed class NumberMetrics(
     private double _spread;
     private double _constantAbsolute;
     private double _constantSquared;
+    private double _deviance;
+    private double _constantDeviance;
     private double _gain;
     private double _gainSpread;
 
@@ -30,6 +32,9 @@ public sealed class NumberMetrics(
 
     /// <summary>The number of rows.</summary>
     public long Total => _values / width;
+
+    /// <summary>The variance power of the deviance to report; null reports none.</summary>
+    public double? VariancePower { get; init; }
 
     internal NumberPredictions Predictions { get; } = new(share);
 
@@ -59,6 +64,9 @@ public sealed class NumberMetrics(
             _pinballLoss += PinballLoss(error, part);
             _covered += error >= 0 ? 1 : 0;
         }
+        var deviance = DevianceOf(predicted, target);
+        _deviance += deviance;
+
         // Welford's update: the spread around the mean without the cancellation of Σy² − n·mean².
         var position = (int)(_values++ % width);
         var before = target - _mean;
@@ -71,6 +79,11 @@ public sealed class NumberMetrics(
         _constantAbsolute += Math.Abs(constant);
         _constantSquared += constant * constant;
         var gain = (constant * constant) - (error * error);
+        if (VariancePower is not null)
+        {
+            gain = DevianceOf(baseline.Mean, target) - deviance;
+            _constantDeviance += gain + deviance;
+        }
         if (share is { } below)
         {
             gain = PinballLoss(constant, below) - PinballLoss(error, below);
@@ -92,20 +105,26 @@ public sealed class NumberMetrics(
     public static double PinballLoss(double error, float share) =>
         error < 0 ? -error * share : error * (1 - share);
 
-    /// <summary>Whether the squared or pinball loss is significantly lower than the baseline's.</summary>
+    /// <summary>Whether the squared error, pinball loss or deviance is significantly lower than the baseline's.</summary>
     internal bool IsBetterThanBaseline =>
         Total > 1
         && _gain > BaselineInterval.CriticalZ * Math.Sqrt(_gainSpread / (Total - 1) / Total);
 
     /// <inheritdoc/>
     public override IReadOnlyDictionary<string, double> Compute() =>
-        Named(_absolute, _squared, _pinballLoss, _covered);
+        Named(_absolute, _squared, _pinballLoss, _covered, _deviance);
 
     /// <summary>Computes the baseline's metrics on the same rows; empty if there is no baseline.</summary>
     public IReadOnlyDictionary<string, double> ComputeBaseline() =>
         baseline is null
             ? new Dictionary<string, double>()
-            : Named(_constantAbsolute, _constantSquared, _constantPinballLoss, _constantCovered);
+            : Named(
+                _constantAbsolute,
+                _constantSquared,
+                _constantPinballLoss,
+                _constantCovered,
+                _constantDeviance
+            );
 
     /// <summary>Computes the metrics of always predicting the mean of these rows, for a model without a stored baseline.</summary>
     public IReadOnlyDictionary<string, double> ComputeConstant()
@@ -116,11 +135,15 @@ public sealed class NumberMetrics(
         return constant.Compute();
     }
 
+    private double DevianceOf(double predicted, double target) =>
+        VariancePower is { } power ? Deviance.Of(predicted, target, power) : 0;
+
     private Dictionary<string, double> Named(
         double absolute,
         double squared,
         double missed,
-        long covered
+        long covered,
+        double deviance
     )
     {
         if (Total == 0)
@@ -135,6 +158,8 @@ public sealed class NumberMetrics(
             metrics[MetricNames.Pinball] = missed / _values;
             metrics[MetricNames.Covered] = (double)covered / _values;
         }
+        if (VariancePower is { } power)
+            metrics[Deviance.NameOf(power)] = deviance / _values;
         if (_spread > 0)
             metrics[MetricNames.R2] = 1 - (squared / _spread);
         return metrics;

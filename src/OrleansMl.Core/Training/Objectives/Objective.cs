@@ -2,7 +2,12 @@ using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Preprocessing;
-using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Tasks.Embeddings;
+using OrleansMl.Core.Training.Tasks.Entities;
+using OrleansMl.Core.Training.Tasks.LanguageModels;
+using OrleansMl.Core.Training.Tasks.OwnLosses;
+using OrleansMl.Core.Training.Tasks.Rerankers;
+using OrleansMl.Core.Training.Tasks.Segmentation;
 
 namespace OrleansMl.Core.Training.Objectives;
 
@@ -32,16 +37,6 @@ public abstract record Objective(string Tensor)
 
     /// <summary>The step that turns one of the graph's outputs into the served prediction; null if there is none.</summary>
     internal virtual OutputPostprocessing? Postprocessing => null;
-
-    /// <summary>Returns whether an output type is trained through an objective.</summary>
-    public static bool Covers(FeatureType type) =>
-        type
-            is FeatureType.Loss
-                or FeatureType.CausalLm
-                or FeatureType.TokenClassification
-                or FeatureType.SemanticSegmentation
-                or FeatureType.Reranking
-                or FeatureType.TextEmbedding;
 
     /// <summary>Returns whether a batch's loss is the mean of its parts' losses, weighted by their rows.</summary>
     public bool IsMeanOverRows() => !IsBatchLevel && !WeightsRows;

@@ -1,9 +1,14 @@
-using System.Text.Json;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.Tasks;
+using OrleansMl.Core.Training.Tasks.Embeddings;
+using OrleansMl.Core.Training.Tasks.Entities;
+using OrleansMl.Core.Training.Tasks.OwnLosses;
+using OrleansMl.Core.Training.Tasks.Rerankers;
+using OrleansMl.Core.Training.Tasks.Segmentation;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Objectives;
@@ -29,16 +34,8 @@ internal static class ObjectivePlanner
     /// <summary>Returns the head, and marks the inputs that only its loss reads; null when errors were reported.</summary>
     public static PlannedHead? Plan(TrainingConfig config, ObjectiveRequest request)
     {
-        var planned = request.Output.Type switch
-        {
-            FeatureType.CausalLm => CausalLanguageModeling.Plan(request),
-            FeatureType.TokenClassification => TokenClassificationPlanner.Plan(request),
-            FeatureType.SemanticSegmentation => SegmentationPlanner.Plan(request),
-            FeatureType.Reranking => RerankingPlanner.Plan(config, request),
-            FeatureType.TextEmbedding => TextEmbeddingPlanner.Plan(config, request),
-            _ => OwnLoss.Plan(request),
-        };
-        if (planned is null)
+        var task = (GraphTask)TaskRegistry.Get(request.Output.Type);
+        if (task.Plan(config, request) is not { } planned)
             return null;
 
         var (objective, signature) = (planned.Objective, request.Graph.Signature);
@@ -51,7 +48,7 @@ internal static class ObjectivePlanner
                     output.Datatype == "FP16" ? output with { Datatype = "FP32" } : output
                 ),
             ],
-            Objective = JsonNamingPolicy.SnakeCaseLower.ConvertName($"{request.Output.Type}"),
+            Objective = task.Key,
         };
         var head = new HeadPlan
         {

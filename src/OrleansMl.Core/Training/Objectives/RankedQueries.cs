@@ -16,6 +16,10 @@ internal sealed class RankedQueries
     private readonly List<double> _gains = [];
     private readonly List<double> _reciprocalRanks = [];
 
+    public static MetricInfo Ndcg { get; } = new(MetricNames.NdcgAt10, "NDCG");
+
+    public static MetricInfo Mrr { get; } = new(MetricNames.MrrAt10, "MRR");
+
     /// <summary>Adds a query's passages. Equal scores rank the less relevant first, so that a constant model earns nothing from the rows' order.</summary>
     public void Add(IReadOnlyList<(float Score, float Relevance)> passages)
     {

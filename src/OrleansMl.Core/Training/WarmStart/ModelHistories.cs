@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Training.WarmStart;
 
@@ -16,10 +17,7 @@ public static class ModelHistories
         MetricNames.Accuracy,
         MetricNames.R2,
         MetricNames.Matched,
-        MetricNames.Perplexity,
-        MetricNames.EntityF1,
-        MetricNames.MeanIou,
-        MetricNames.NdcgAt10,
+        .. TaskRegistry.Headlines,
     ];
 
     /// <param name="versions">Newest first.</param>
@@ -32,11 +30,8 @@ public static class ModelHistories
                 .OfType<Evaluation>()
                 .SelectMany(evaluation => evaluation.Metrics.Keys)
                 .FirstOrDefault(IsScore)
-            ?? (
-                versions is [{ Signature.Objective: not null }, ..]
-                    ? MetricNames.Loss
-                    : MetricNames.Accuracy
-            );
+            ?? (versions is [var latest, ..] ? TaskRegistry.Of(latest.Signature)?.Score : null)
+            ?? MetricNames.Accuracy;
         var forgetting =
             metric[..^Scores.FirstOrDefault(score => IsScoreOf(metric, score), metric).Length]
             + MetricNames.Forgetting;

@@ -46,6 +46,12 @@ internal static class StartRules
                 "start_from",
                 $"{start.Version} is a kernel model, which cannot be fine-tuned; remove start_from to train it again on all rows."
             );
+        else if (start.Plan.Heads is [{ Task: { } task }])
+            reading.ReportKey(
+                "",
+                "start_from",
+                $"{start.Version} has the type {task.Descriptor.Key}, which cannot be fine-tuned; remove start_from."
+            );
         else if (config.ModelType is ModelKind.Trees != start.Plan.Trees is not null)
             reading.ReportKey(
                 "",

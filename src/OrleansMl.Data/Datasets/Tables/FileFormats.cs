@@ -5,6 +5,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Data.Datasets.Conll;
 using OrleansMl.Data.Datasets.Json;
 using OrleansMl.Data.Datasets.Parquet;
+using OrleansMl.Data.Datasets.SvmLight;
 using OrleansMl.Data.Datasets.Workbooks;
 
 namespace OrleansMl.Data.Datasets.Tables;
@@ -15,7 +16,7 @@ internal static class FileFormats
     /// <summary>The number of bytes needed for detection.</summary>
     private const int DetectionBytes = 512;
 
-    /// <summary><c>idx</c>, <c>parquet</c>, <c>xlsx</c>, <c>json</c>, <c>conll</c>, else <c>csv</c>.</summary>
+    /// <summary><c>idx</c>, <c>parquet</c>, <c>xlsx</c>, <c>json</c>, <c>conll</c>, <c>svmlight</c>, else <c>csv</c>.</summary>
     /// <exception cref="InvalidInputException">The file has a known but unsupported format; the message names it and a remedy.</exception>
     public static string Of(DatasetSourceFile file)
     {
@@ -28,6 +29,8 @@ internal static class FileFormats
             return "xlsx";
         if (IsConll(file))
             return "conll";
+        if (IsSvmLight(file))
+            return "svmlight";
         if (OtherFormats.IsJson(first))
             return "json";
         var other = OfficeFiles.Find(file, first) ?? OtherFormats.Find(first);
@@ -56,6 +59,8 @@ internal static class FileFormats
             return new ParquetTable(file, limits);
         if (IsConll(file))
             return new ConllTable(file, options, limits);
+        if (IsSvmLight(file))
+            return new SvmLightTable(file, options, limits);
         return OtherFormats.IsJson(first) ? new JsonTable(file, options, limits) : null;
     }
 
@@ -64,6 +69,9 @@ internal static class FileFormats
 
     private static bool IsConll(DatasetSourceFile file) =>
         ConllLayout.IsConll(file.Name, Begin(file, ConllLayout.DetectionBytes));
+
+    private static bool IsSvmLight(DatasetSourceFile file) =>
+        SvmLightTable.IsSvmLight(Begin(file, SvmLightTable.DetectionBytes));
 
     private static byte[] Begin(DatasetSourceFile file, int bytes = DetectionBytes)
     {

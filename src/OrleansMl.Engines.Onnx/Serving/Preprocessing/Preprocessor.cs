@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Tensors;
-using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks.LanguageModels;
 using OrleansMl.Engines.Onnx.Serving.Postprocessing;
 
 namespace OrleansMl.Engines.Onnx.Serving.Preprocessing;

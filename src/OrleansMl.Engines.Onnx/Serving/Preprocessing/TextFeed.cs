@@ -8,7 +8,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Serving.Devices;
 using OrleansMl.Core.Tensors;
-using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks.LanguageModels;
 using OrleansMl.Engines.Onnx.Serving.Sharing;
 using OrleansMl.Updates.Tasks;
 using OrleansMl.Updates.Tokenizers;

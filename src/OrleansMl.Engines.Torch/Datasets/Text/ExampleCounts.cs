@@ -1,6 +1,7 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
-using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks.Entities;
+using OrleansMl.Core.Training.Tasks.LanguageModels;
 using OrleansMl.Updates.Tasks;
 
 namespace OrleansMl.Engines.Torch.Datasets.Text;

@@ -114,14 +114,7 @@ internal sealed class FittedTrees(
             case FeatureType.Binary:
                 return new HeadPrediction([.. scores.Select(Logistic)], []);
             default:
-                return new HeadPrediction(
-                    [
-                        .. scores.Select(score =>
-                            ((float)score * head.TargetScale) + head.TargetShift
-                        ),
-                    ],
-                    []
-                );
+                return new HeadPrediction([.. scores.Select(head.NumberOf)], []);
         }
     }
 

@@ -13,6 +13,9 @@ internal static unsafe partial class LightGbm
     /// <summary>C_API_DTYPE_FLOAT64.</summary>
     public const int Double = 1;
 
+    /// <summary>C_API_DTYPE_INT32.</summary>
+    public const int Integer = 2;
+
     /// <summary>C_API_PREDICT_RAW_SCORE.</summary>
     public const int RawScore = 1;
 

@@ -77,6 +77,12 @@ internal static class TreeParameters
                 CultureInfo.InvariantCulture,
                 $"objective=quantile metric=quantile alpha={head.Share}"
             ),
+            LossKind.Poisson => "objective=poisson metric=poisson",
+            LossKind.Tweedie => string.Create(
+                CultureInfo.InvariantCulture,
+                $"objective=tweedie metric=tweedie tweedie_variance_power={head.VariancePower}"
+            ),
+            LossKind.LambdaRank => "objective=lambdarank metric=ndcg eval_at=10",
             _ => throw new NotSupportedException(
                 $"Boosted trees do not support the loss {head.Loss}."
             ),

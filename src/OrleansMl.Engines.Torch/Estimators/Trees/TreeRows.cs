@@ -64,6 +64,21 @@ internal sealed unsafe class TreeRows : IDisposable
             Set("weight", weights);
     }
 
+    /// <summary>Sets the number of consecutive rows of each query.</summary>
+    public void SetQueries(ReadOnlySpan<int> sizes)
+    {
+        fixed (int* data = sizes)
+            LightGbm.Check(
+                LightGbm.LGBM_DatasetSetField(
+                    _handle,
+                    "group",
+                    data,
+                    sizes.Length,
+                    LightGbm.Integer
+                )
+            );
+    }
+
     /// <summary>Sets the initial scores, ordered by class, then row.</summary>
     public void SetInitialScores(ReadOnlySpan<double> scores)
     {

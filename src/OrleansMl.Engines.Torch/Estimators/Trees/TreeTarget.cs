@@ -1,6 +1,7 @@
 using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
@@ -10,8 +11,12 @@ internal sealed class TreeTarget
 {
     private const double MinProbability = 1e-15;
 
+    private readonly HeadPlan _head;
+    private double? _minimum;
+
     public TreeTarget(HeadPlan head, TargetColumn target, int rows)
     {
+        _head = head;
         Values = new float[rows];
         for (var row = 0; row < rows; row++)
             Values[row] = target switch
@@ -28,6 +33,8 @@ internal sealed class TreeTarget
             _ when target.Probabilities is { } labels => SoftShares(head, labels, rows),
             FeatureType.Category when head.Classes.Count > 2 => ClassShares(head.Classes.Count),
             FeatureType.Category or FeatureType.Binary => [LogOdds()],
+            _ when head.Loss is LossKind.LambdaRank => [0],
+            _ when head.VariancePower is not null => [Math.Log(Math.Max(MinProbability, Mean()))],
             _ => [head.Loss is LossKind.MeanSquared ? Mean() : At(head.Share ?? 0.5f)],
         };
     }
@@ -40,6 +47,16 @@ internal sealed class TreeTarget
 
     /// <summary>The initial score per class; a single score for binary classification and regression.</summary>
     public double[] Begin { get; }
+
+    /// <summary>Converts LightGBM's metric on these rows to the loss that runs report.</summary>
+    public double LossOf(double metric) =>
+        _head switch
+        {
+            { Loss: LossKind.LambdaRank } => 1 - metric,
+            { VariancePower: { } power } => 2
+                * (metric - (_minimum ??= Values.Average(value => Deviance.Minimum(value, power)))),
+            _ => metric,
+        };
 
     private static double[] SoftShares(HeadPlan head, RowStore<float> labels, int rows)
     {

@@ -3,6 +3,7 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Trees;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Tasks.Rankings;
 using OrleansMl.Engines.Torch.Training;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
@@ -47,6 +48,9 @@ internal sealed class TreeTrainer(
     )
     {
         LightGbm.Require();
+        if (plan.Model.Heads[0].Loss is LossKind.LambdaRank)
+            rows = QueryRows.Gather(rows);
+
         var parameters = TreeParameters.Of(plan.Model, plan.Trainer, threads);
         var means = CompleteColumns.MeansOf(plan.Model, rows);
         var boosters = new List<Booster>();
@@ -92,6 +96,8 @@ internal sealed class TreeTrainer(
         using var ownBins = UnlessOwnedByFold(binned);
         var target = new TreeTarget(head, rows.Targets[index], rows.Rows);
         binned.SetTargets(target);
+        if (head.Loss is LossKind.LambdaRank)
+            binned.SetQueries(QueryRows.SizesOf(rows));
         var (before, isNew) = (state.Heads.LastOrDefault(), !state.IsUnderWay);
         var started = start?.GetValueOrDefault(head.Name);
         if (isNew || before is null)
@@ -116,21 +122,20 @@ internal sealed class TreeTrainer(
         );
         booster.PredictionThreads = threads;
 
-        // LightGBM scores binned rows several times faster than raw ones, but has no metric for soft labels.
+        // LightGBM scores binned rows several times faster than raw ones, but has no metric for soft labels, and its NDCG ignores ties.
         var validation =
-            soft is null && validationRows is { Rows: > 0, Spill: null }
+            soft is null && head.Task is null && validationRows is { Rows: > 0, Spill: null }
                 ? Bin(validationRows, index, parameters, binned)
                 : null;
         using var ownValidation = UnlessOwnedByFold(validation);
         Func<int, double>? validationLoss = null;
         if (validation is not null)
         {
-            validation.SetTargets(
-                new TreeTarget(head, validationRows!.Targets[index], validationRows.Rows)
-            );
+            var heldOut = new TreeTarget(head, validationRows!.Targets[index], validationRows.Rows);
+            validation.SetTargets(heldOut);
             validation.SetInitialScores(before.PredictByClass(validationRows));
             booster.Validate(validation);
-            validationLoss = _ => booster.ValidationLoss;
+            validationLoss = _ => heldOut.LossOf(booster.ValidationLoss);
         }
         else if (validationRows is not null || Monitored is { Rows: > 0 })
         {
@@ -169,7 +174,7 @@ internal sealed class TreeTrainer(
                     () => Keep(booster, earlier, before, count - first),
                     () =>
                         new RoundLosses(
-                            soft?.Loss ?? booster.Loss,
+                            soft?.Loss ?? target.LossOf(booster.Loss),
                             validationLoss?.Invoke(count - first)
                         )
                 )

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Trees;
 using OrleansMl.Engines.Torch.Datasets;
 
@@ -35,6 +36,14 @@ internal sealed class TreeValidationScorer
         return Loss = Score();
     }
 
-    private double Score() =>
-        PredictionScorer.Loss(_head, FittedTrees.Answer(_head, _scores), _rows.Targets[_index], 0);
+    private double Score()
+    {
+        var prediction = FittedTrees.Answer(_head, _scores);
+        if (_head.Task is null)
+            return PredictionScorer.Loss(_head, prediction, _rows.Targets[_index], 0);
+
+        var metrics = new ModelMetrics([_head]);
+        PredictionScorer.Add([_head], [prediction], _rows, 0, [metrics]);
+        return metrics.Compute()[MetricNames.Loss];
+    }
 }

@@ -4,7 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Training.FineTuning;
-using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks.LanguageModels;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Gateway.Models.Adapters;

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Security;
-using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks.Embeddings;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;

@@ -57,6 +57,11 @@ public sealed class ShapExplainer(
                 $"{version} takes image files or runs a text encoder, which is too slow for SHAP values against background rows. To explain regions and words, predict with 'parameters.explain' (oml predict --explain occlusion)."
             );
 
+        if (signature.Horizon is not null)
+            throw new InvalidInputException(
+                $"{version} is a forecast, which depends on the history of a series and cannot be explained by its inputs."
+            );
+
         var table = new FeatureTable(signature, rows);
         var output = ModelExplainer.Output(version, signature, request.Output, "output");
         if (table.Rows - count > MaxBackground)

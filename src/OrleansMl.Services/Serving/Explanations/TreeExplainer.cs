@@ -29,6 +29,7 @@ public sealed class TreeExplainer(IModelSource source, ILocalArtifacts artifacts
             await source.FindVersionAsync(version, cancellationToken)
                 is not { Weights: { } weights } record
             || await ReadPlanAsync(record, cancellationToken) is not { Trees: not null } plan
+            || plan.Heads[0].Task?.IsBoostedTrees() is false
         )
             throw new InvalidInputException(
                 $"model {version}: exact Shapley values are only available for a single boosted tree model that was trained on the cluster; use the method 'shapley-sampling'. A search may combine several tree models into an ensemble; to get a single model, set 'ensemble: 1' in the search document."

@@ -46,7 +46,7 @@ public sealed class InClusterPredictions(ModelPredictor models, ModelSignatures 
         };
     }
 
-    private ValueTask<InferenceRoute> RouteAsync(
+    internal ValueTask<InferenceRoute> RouteAsync(
         InferenceCall call,
         CancellationToken cancellationToken
     )

@@ -8,6 +8,7 @@ using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Caching;
 using OrleansMl.Services.Serving.Explanations;
+using OrleansMl.Services.Serving.Forecasts;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Serving.Sequences;
 using OrleansMl.Services.Serving.Traffic;
@@ -27,7 +28,8 @@ public sealed class ModelPredictor(
     ISequenceRunner? sequences = null,
     ResponseCache? cache = null,
     ModelSignatures? signatures = null,
-    Lazy<IInputFeatures>? features = null
+    Lazy<IInputFeatures>? features = null,
+    Lazy<SeriesHistories>? histories = null
 )
 {
     private readonly IInferenceObserver[] _observers = [.. observers];
@@ -61,7 +63,7 @@ public sealed class ModelPredictor(
             signatures is null
             || (
                 signatures.HasNoFeatures(route.Version)
-                && !signatures.TakesImageFiles(route.Version)
+                && !signatures.NeedsPreparation(route.Version)
             )
         )
             return PredictCoreAsync(route, request, cancellationToken);
@@ -134,7 +136,8 @@ public sealed class ModelPredictor(
             sequences,
             cache: null,
             signatures,
-            features
+            features,
+            histories
         );
 
     /// <summary>Runs the routed version, bypassing the response cache.</summary>
@@ -166,7 +169,7 @@ public sealed class ModelPredictor(
         }
     }
 
-    /// <summary>Decodes base64 images and looks up the features that the caller omitted, then makes the prediction.</summary>
+    /// <summary>Decodes base64 images, adds the features or the history that the caller omitted, and then makes the prediction.</summary>
     private async ValueTask<InferenceResponse> PrepareAndPredictAsync(
         InferenceRoute route,
         InferenceRequest request,
@@ -178,7 +181,14 @@ public sealed class ModelPredictor(
 
         // Fetching the signature records whether the version has features.
         var signature = await signatures.GetAsync(route.Version, cancellationToken);
-        if (signatures.TakesImageFiles(route.Version))
+        if (signature.Horizon is not null && histories is not null)
+            request = await histories.Value.CompleteAsync(
+                route.Version,
+                signature,
+                request,
+                cancellationToken
+            );
+        else if (signatures.NeedsPreparation(route.Version))
             request = Base64Images.Decode(route.Version, signature, request);
         if (features is null || signatures.HasNoFeatures(route.Version))
             return await PredictCoreAsync(route, request, cancellationToken);

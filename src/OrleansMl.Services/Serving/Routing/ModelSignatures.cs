@@ -15,7 +15,7 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
     private const int MaxCached = 4096;
     private readonly ConcurrentDictionary<ModelVersionId, ModelSignature> _signatures = new();
     private readonly ConcurrentDictionary<ModelVersionId, bool> _featured = new();
-    private readonly ConcurrentDictionary<ModelVersionId, bool> _withImages = new();
+    private readonly ConcurrentDictionary<ModelVersionId, bool> _prepared = new();
 
     /// <exception cref="NotFoundException">No such version.</exception>
     public ValueTask<ModelSignature> GetAsync(
@@ -89,8 +89,8 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
     internal bool HasNoFeatures(ModelVersionId version) =>
         _signatures.ContainsKey(version) && (_featured.IsEmpty || !_featured.ContainsKey(version));
 
-    /// <summary>Whether a version whose signature was fetched takes image files.</summary>
-    internal bool TakesImageFiles(ModelVersionId version) => _withImages.ContainsKey(version);
+    /// <summary>Whether a version whose signature was fetched takes image files or a series' history.</summary>
+    internal bool NeedsPreparation(ModelVersionId version) => _prepared.ContainsKey(version);
 
     private bool UsesFeatures(ModelVersionId version) =>
         features is not null && _featured.ContainsKey(version);
@@ -108,8 +108,11 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
         var signature = TrainedColumns.SignatureOf(record);
         if (signature.Inputs.Any(input => input.Feature is not null))
             _featured[version] = true;
-        if (signature.Inputs.Any(input => input.Kind is ColumnKind.ImageFile))
-            _withImages[version] = true;
+        if (
+            signature.Horizon is not null
+            || signature.Inputs.Any(input => input.Kind is ColumnKind.ImageFile)
+        )
+            _prepared[version] = true;
         return _signatures[version] = signature;
     }
 }

@@ -4,7 +4,7 @@ using OrleansMl.Core.Tests.Training.Architectures;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
-using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Core.Training.Tasks.OwnLosses;
 
 namespace OrleansMl.Core.Tests.Training.Metrics;
 

@@ -142,6 +142,10 @@ internal static class AccessTable
         POST /v2/models/{model}/versions/{version}/infer
         POST /api/v1/models/{model}/predict
         POST /api/v1/models/{model}/versions/{reference}/predict
+        POST /api/v1/models/{model}/forecast
+        POST /api/v1/models/{model}/versions/{reference}/forecast
+        POST /api/v1/models/{model}/rank
+        POST /api/v1/models/{model}/versions/{reference}/rank
         POST /api/v1/models/{model}/shap
         POST /api/v1/models/{model}/versions/{reference}/shap
         POST /v1/embeddings <- {"model":"$","input":"text"}
@@ -152,6 +156,7 @@ internal static class AccessTable
         POST /inference.GRPCInferenceService/ModelInfer
         POST /inference.GRPCInferenceService/ModelStreamInfer
         IModelInferenceGrain.InferAsync
+        IForecastGrain.ForecastAsync
         IPredictorGrain.PredictAsync => $@1
 
         trainer operator admin | shared

@@ -52,4 +52,10 @@ public enum FeatureType
 
     /// <summary>The text whose embedding should be closest to the input's. Outputs only.</summary>
     TextEmbedding,
+
+    /// <summary>The relevance of a row among those of its query. Outputs only.</summary>
+    Ranking,
+
+    /// <summary>The future values of time series. Outputs only.</summary>
+    Forecast,
 }

@@ -20,4 +20,16 @@ public abstract record LossConfig
 
     /// <summary>Contrastive: the positive divisor of similarities.</summary>
     public virtual double Temperature { get; init; } = 1;
+
+    /// <summary>Tweedie: the variance power, between 1 and 2.</summary>
+    public virtual double TweediePower { get; init; } = 1.5;
+
+    /// <summary>The variance power of a loss with a log link; null for other losses.</summary>
+    public double? VariancePower =>
+        Kind switch
+        {
+            LossKind.Poisson => 1,
+            LossKind.Tweedie => TweediePower,
+            _ => null,
+        };
 }

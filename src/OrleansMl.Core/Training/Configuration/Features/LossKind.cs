@@ -25,4 +25,13 @@ public enum LossKind
 
     /// <summary>Computed inside an imported graph, by its own nodes or those of a task.</summary>
     InGraph,
+
+    /// <summary>The Poisson deviance, with a log link (Number).</summary>
+    Poisson,
+
+    /// <summary>The Tweedie deviance, with a log link (Number).</summary>
+    Tweedie,
+
+    /// <summary>LightGBM's LambdaRank (Ranking).</summary>
+    LambdaRank,
 }

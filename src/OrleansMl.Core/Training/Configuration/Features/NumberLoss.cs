@@ -6,8 +6,11 @@ namespace OrleansMl.Core.Training.Configuration.Features;
 public sealed record NumberLoss : LossConfig
 {
     /// <inheritdoc/>
-    [Key("The loss function.", Name = "type")]
-    [Words("mean_squared", "mean_absolute", "huber", "quantile")]
+    [Key(
+        "The loss function. 'poisson' suits counts, and 'tweedie' amounts with many zeros; both predict positive numbers.",
+        Name = "type"
+    )]
+    [Words("mean_squared", "mean_absolute", "huber", "quantile", "poisson", "tweedie")]
     public override LossKind Kind { get; init; } = LossKind.MeanSquared;
 
     /// <inheritdoc/>
@@ -28,4 +31,13 @@ public sealed record NumberLoss : LossConfig
     )]
     [Range(0.001, 0.999)]
     public override double Share { get; init; } = 0.5;
+
+    /// <inheritdoc/>
+    [Key(
+        "The variance grows with this power of the mean. Near 1, the loss resembles Poisson; near 2, gamma.",
+        Name = "variance_power",
+        For = "tweedie"
+    )]
+    [Range(1.01, 1.99)]
+    public override double TweediePower { get; init; } = 1.5;
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.Tasks.Forecasts;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
@@ -10,7 +11,7 @@ public sealed record OutputFeatureConfig
 
     /// <summary>The type of the target, or the task.</summary>
     [Key(
-        "The type of the target. For self-supervised learning on images, use the type 'representation'. 'loss' minimizes the imported graph's output of this name, 'causal_lm' trains a language model on a text column, 'token_classification' learns a column of spans, 'semantic_segmentation' a column of masks, 'reranking' the relevance of a second text to a first, and 'text_embedding' a column of matching texts."
+        "The type of the target. For self-supervised learning on images, use the type 'representation'. 'loss' minimizes the imported graph's output of this name, 'causal_lm' trains a language model on a text column, 'token_classification' learns a column of spans, 'semantic_segmentation' a column of masks, 'reranking' the relevance of a second text to a first, and 'text_embedding' a column of matching texts. 'ranking' orders the rows of each query, and 'forecast' continues time series."
     )]
     [Words(
         "category",
@@ -25,7 +26,9 @@ public sealed record OutputFeatureConfig
         "token_classification",
         "semantic_segmentation",
         "reranking",
-        "text_embedding"
+        "text_embedding",
+        "ranking",
+        "forecast"
     )]
     public required FeatureType Type { get; init; }
 
@@ -131,4 +134,106 @@ public sealed record OutputFeatureConfig
     )]
     [Text("a label", 1_000)]
     public string? PositiveClass { get; init; }
+
+    /// <summary>Ranking: the query column.</summary>
+    [Key(
+        "The column whose rows are ranked against each other, such as a search or session ID.",
+        For = "ranking",
+        Unset = "required"
+    )]
+    [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
+    public string? Query { get; init; }
+
+    /// <summary>Forecast: the time column.</summary>
+    [Key(
+        "The column with each observation's date, or with an integer that counts steps.",
+        For = "forecast",
+        Unset = "required"
+    )]
+    [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
+    public string? Time { get; init; }
+
+    /// <summary>Forecast: the columns that identify a series.</summary>
+    [Key(
+        "The columns that identify a series, such as [store, item].",
+        For = "forecast",
+        Unset = "all rows form one series"
+    )]
+    [Count(0, 8)]
+    [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
+    public IReadOnlyList<string> Series { get; init; } = [];
+
+    /// <summary>Forecast: the number of steps.</summary>
+    [Key(
+        "How many steps after a series' last observation can be forecast.",
+        For = "forecast",
+        Unset = "required"
+    )]
+    [Range(1, 1_000)]
+    public int? Horizon { get; init; }
+
+    /// <summary>Forecast: the covariates.</summary>
+    [Key(
+        "The columns whose future values are known, such as a planned price. No other column can be an input.",
+        For = "forecast",
+        Unset = "none"
+    )]
+    [Count(0, 1_000)]
+    [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
+    public IReadOnlyList<string> Known { get; init; } = [];
+
+    /// <summary>Forecast: the seasonal periods; empty to detect them.</summary>
+    [Key(
+        "The seasonal periods in steps, such as [24, 168]. [1] means no season.",
+        For = "forecast",
+        Unset = "detected"
+    )]
+    [Count(1, 2)]
+    [Range(1, 20_000)]
+    public IReadOnlyList<int> Seasons { get; init; } = [];
+
+    /// <summary>Forecast: the lags of the trees; empty for the default.</summary>
+    [Key(
+        "The lags that the trees read. A lag after the forecast's origin is moved back by whole seasons.",
+        For = "forecast",
+        Unset = "the first 8 to 24 steps, and the first 7 seasons"
+    )]
+    [Count(1, 200)]
+    [Range(1, 100_000)]
+    public IReadOnlyList<int> Lags { get; init; } = [];
+
+    /// <summary>Forecast: the methods to compare; empty for all.</summary>
+    [Key(
+        "The methods to compare and combine: seasonal_naive, exponential_smoothing, theta, trees and trees_on_differences.",
+        For = "forecast",
+        Unset = "all"
+    )]
+    [Count(1, 5)]
+    [Text("a method", 50)]
+    public IReadOnlyList<string> Methods { get; init; } = [];
+
+    /// <summary>Forecast: the number of backtest windows; null for the default.</summary>
+    [Key(
+        "The number of backtest windows of one horizon each, at the end of every series.",
+        For = "forecast",
+        Unset = "3 to 20, within the last 30% of the series"
+    )]
+    [Range(1, 100)]
+    public int? Backtests { get; init; }
+
+    /// <summary>Forecast: the nominal coverage of the interval.</summary>
+    [Key("The fraction of true values that the interval should cover.", For = "forecast")]
+    [Range(0.5, 0.99)]
+    public double Interval { get; init; } = 0.8;
+
+    /// <summary>Forecast: the meaning of a step without a row.</summary>
+    [Key(
+        "The value of a step without a row. Use 'zero' if the table lists only the steps with sales or events.",
+        For = "forecast"
+    )]
+    public GapValue Gaps { get; init; }
+
+    /// <summary>Forecast: how rows of one series and time are merged.</summary>
+    [Key("How to merge several rows of one series and time.", For = "forecast")]
+    public DuplicateRule Duplicates { get; init; }
 }

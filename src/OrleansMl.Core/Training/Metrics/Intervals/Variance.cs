@@ -55,4 +55,14 @@ internal readonly record struct Variance(double Value, double Degrees)
 
     /// <summary>Multiplies the variance.</summary>
     public Variance Times(double factor) => this with { Value = Value * factor };
+
+    /// <summary>Estimates the variance of the mean of independent values; null for fewer than two.</summary>
+    public static Variance? OfMean(IReadOnlyList<double> values)
+    {
+        if (values.Count < 2)
+            return null;
+
+        var mean = values.Average();
+        return OfClusters([.. values.Select(value => (value - mean) / values.Count)]);
+    }
 }

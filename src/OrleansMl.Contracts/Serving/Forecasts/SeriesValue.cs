@@ -1,0 +1,15 @@
+namespace OrleansMl.Contracts.Serving.Forecasts;
+
+/// <summary>An observation of a series.</summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.SeriesValue")]
+public sealed record SeriesValue
+{
+    /// <summary>A date such as <c>2026-03-31</c> or <c>2026-03-31T08:00:00Z</c>, or an integer if the time column counts steps.</summary>
+    [Id(0)]
+    public required string Time { get; init; }
+
+    /// <summary>The observed value.</summary>
+    [Id(1)]
+    public required double Value { get; init; }
+}

@@ -1,0 +1,16 @@
+namespace OrleansMl.Core.Training.Metrics;
+
+/// <summary>Defines a metric.</summary>
+/// <param name="Name">The name in evaluations and promotion rules. A suffix such as <c>_at_10</c> is a cutoff.</param>
+/// <param name="Words">The name for the middle of a sentence, without the cutoff.</param>
+/// <param name="Min">The lowest possible value.</param>
+/// <param name="Max">The highest possible value.</param>
+public sealed record MetricInfo(string Name, string Words, double Min = 0, double Max = 1)
+{
+    /// <summary>Whether a better model has a lower value.</summary>
+    public bool IsLowerBetter { get; private init; }
+
+    /// <summary>Defines a metric that has no upper limit, and whose lower values are better.</summary>
+    public static MetricInfo Error(string name, string words, double min = 0) =>
+        new(name, words, min, double.PositiveInfinity) { IsLowerBetter = true };
+}

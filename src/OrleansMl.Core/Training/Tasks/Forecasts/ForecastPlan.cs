@@ -1,0 +1,118 @@
+using System.IO.Hashing;
+using System.Text;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+
+namespace OrleansMl.Core.Training.Tasks.Forecasts;
+
+/// <summary>A forecast of many series. Training adds the <see cref="Grid"/>, and the seasons and lags that were not configured.</summary>
+/// <param name="Keys">The inputs that name a row: its time, and then its series.</param>
+/// <param name="Target">The column to forecast.</param>
+/// <param name="Horizon">The most steps from an origin to a forecast.</param>
+public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Target, int Horizon)
+    : TaskPlan
+{
+    /// <summary>The nominal coverage of the interval.</summary>
+    public required double Interval { get; init; }
+
+    /// <summary>The methods that are compared.</summary>
+    public required IReadOnlyList<ForecastMethod> Methods { get; init; }
+
+    /// <summary>One or two periods, the shorter first. MASE and the baseline use the first.</summary>
+    public required IReadOnlyList<int> Seasons { get; init; }
+
+    public required IReadOnlyList<int> Lags { get; init; }
+
+    /// <summary>The configured number of backtest windows, or null.</summary>
+    public int? Backtests { get; init; }
+
+    public GapValue Gaps { get; init; }
+
+    public DuplicateRule Duplicates { get; init; }
+
+    public TimeGrid? Grid { get; init; }
+
+    /// <summary>Whether the training rows span two years, so that the trees read the date within the year.</summary>
+    public bool HasYears { get; init; }
+
+    internal override TableTask Descriptor => (TableTask)TaskRegistry.Get(FeatureType.Forecast);
+
+    /// <summary>Returns the names of the interval's ends and of the note, which follow the forecast.</summary>
+    public static (string Lower, string Upper, string Note) OutputsAfter(string output) =>
+        ($"{output}_lower", $"{output}_upper", $"{output}_note");
+
+    /// <summary>
+    /// Returns the name of the input that the cluster computes from each row's history. The name covers all that gives the input its
+    /// meaning, so that a shadow version never reads values that were computed for another.
+    /// </summary>
+    public string HistoryInput()
+    {
+        var meaning = string.Join(
+            '/',
+            Target,
+            Horizon,
+            Grid?.Unit,
+            Grid?.Step,
+            HasYears,
+            Gaps,
+            string.Join(',', Seasons),
+            string.Join(',', Lags)
+        );
+        return $"history_{XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(meaning)):x8}";
+    }
+
+    /// <summary>Completes the plan from the series that it is trained on.</summary>
+    public ForecastPlan Complete(TimeGrid grid, IReadOnlyList<ReadOnlyMemory<double>> series)
+    {
+        var seasons = Seasons.Count > 0 ? Seasons : SeasonDetection.Find(series, grid);
+        var first = Enumerable.Range(1, Math.Clamp(2 * seasons[0], 8, 24));
+        return this with
+        {
+            Grid = grid,
+            Seasons = seasons,
+            Lags =
+                Lags.Count > 0
+                    ? Lags
+                    : [.. first.Union(Enumerable.Range(1, 7).Select(cycle => cycle * seasons[0]))],
+            HasYears =
+                series.Max(values => values.Length) * grid.Length() >= 2 * 365 * TimeGrid.Day,
+        };
+    }
+
+    internal override ModelSignature Describe(HeadPlan head, IReadOnlyList<TensorSignature> inputs)
+    {
+        var history = new TensorSignature
+        {
+            Name = HistoryInput(),
+            Datatype = "FP64",
+            Shape = [-1, Grid is null ? -1 : HistoryFeatures.WidthOf(this)],
+            AllowsMissing = true,
+            Optional = true,
+        };
+        var (lower, upper, note) = OutputsAfter(head.Name);
+        return new()
+        {
+            Inputs = [.. Keys, .. inputs, history],
+            Outputs =
+            [
+                Output(head, "FP64"),
+                Output(lower, "FP64") with
+                {
+                    Auxiliary = true,
+                },
+                Output(upper, "FP64") with
+                {
+                    Auxiliary = true,
+                },
+                Output(note, TensorDatatypes.Bytes) with
+                {
+                    Auxiliary = true,
+                },
+            ],
+            Task = "regression",
+            Horizon = Horizon,
+        };
+    }
+}

@@ -1,0 +1,274 @@
+using System.Globalization;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.WarmStart;
+
+namespace OrleansMl.Core.Training.Tasks.Forecasts;
+
+/// <summary>Forecasts many series with one model, which combines the methods that did best in rolling backtests.</summary>
+internal sealed class ForecastTask : TableTask
+{
+    private const int MaxListed = 10;
+
+    public static MetricInfo Mase { get; } = MetricInfo.Error("mase", "MASE");
+
+    public static MetricInfo Coverage { get; } = new("interval_coverage", "interval coverage");
+
+    public override FeatureType Type => FeatureType.Forecast;
+
+    public override IReadOnlyList<MetricInfo> Metrics { get; } =
+    [Mase, Coverage, CommonMetrics.Mae, CommonMetrics.Rmse];
+
+    public override string Baseline => "repeating the value of one season earlier";
+
+    private protected override IEnumerable<string> Unsupported =>
+        [
+            .. base.Unsupported,
+            "cross_validation",
+            "features",
+            "time",
+            "trees.early_stopping_rounds",
+            "input_features.encoders",
+        ];
+
+    internal override void Check(TrainingConfig config, DocumentParseContext reading)
+    {
+        if (config.Outputs.Count(output => output.Type == Type) > 1)
+        {
+            reading.ReportKey(
+                "output_features",
+                "a forecast has one target. If the table has one column per series, reshape it to one row per series and time, as pandas.melt does, and name the new column under 'series'."
+            );
+            return;
+        }
+
+        base.Check(config, reading);
+        Require("time", "the column with each observation's date", reading);
+        Require("horizon", "the number of steps to forecast", reading);
+
+        var output = config.Outputs[0];
+        string[] keys = [.. ForecastMethods.All.Select(ForecastMethods.KeyOf)];
+        foreach (var method in output.Methods.Except(keys))
+            reading.ReportKey(
+                Path,
+                "methods",
+                $"expected one of {string.Join(", ", keys)}, got '{method}'."
+            );
+        if (output.Seasons is [var first, var second] && first >= second)
+            reading.ReportKey(
+                Path,
+                "seasons",
+                $"expected the shorter period first, got {first} and {second}."
+            );
+
+        foreach (
+            var (column, _) in ColumnsOf(output)
+                .Append(output.Column)
+                .CountBy(column => column)
+                .Where(column => column.Value > 1)
+        )
+            reading.ReportKey(
+                Path,
+                "type",
+                $"'{column}' is named twice; the target, 'time', 'series' and 'known' each need columns of their own."
+            );
+        foreach (
+            var (i, input) in config
+                .Inputs.Index()
+                .Where(input => !output.Known.Contains(input.Item.Column))
+        )
+            reading.ReportKey(
+                $"input_features[{i}]",
+                "name",
+                $"'{input.Column}' is not listed under 'known', so its future values would leak into the backtests. List it there only if they are known in advance."
+            );
+        foreach (
+            var column in config.InputsExcept is null
+                ? output.Known.Except(config.Inputs.Select(input => input.Column))
+                : []
+        )
+            reading.ReportKey(
+                Path,
+                "known",
+                $"'{column}' is not an input; add it to input_features."
+            );
+    }
+
+    internal override void Check(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        ModelStart? start,
+        DocumentParseContext reading
+    )
+    {
+        base.Check(config, dataset, start, reading);
+        var output = config.Outputs[0];
+        CheckColumn(
+            "time",
+            output.Time!,
+            [ColumnKind.Date, ColumnKind.Integer],
+            "dates or integers",
+            "date"
+        );
+        foreach (var column in output.Series)
+            CheckColumn(
+                "series",
+                column,
+                [ColumnKind.Text, ColumnKind.Integer],
+                "text or integers",
+                "text"
+            );
+        foreach (var column in output.Known)
+            CheckColumn(
+                "known",
+                column,
+                [
+                    ColumnKind.Number,
+                    ColumnKind.Integer,
+                    ColumnKind.Boolean,
+                    ColumnKind.Text,
+                    ColumnKind.Date,
+                ],
+                "one value per row",
+                "number"
+            );
+
+        void CheckColumn(string key, string name, ColumnKind[] kinds, string expected, string kind)
+        {
+            if (dataset.Schema.FirstOrDefault(column => column.Name == name) is not { } column)
+                reading.ReportKey(
+                    Path,
+                    key,
+                    $"{dataset.Id} has no column '{name}'{NearestName.Hint(name, [.. dataset.Schema.Select(each => each.Name)])}"
+                );
+            else if (!kinds.Contains(column.Kind))
+                reading.ReportKey(
+                    Path,
+                    key,
+                    $"expected {expected} in '{name}', got {DatasetSchemas.Describe(column)}. Import the dataset with --column {name}={kind}."
+                );
+        }
+    }
+
+    internal override (
+        TrainingConfig Config,
+        IReadOnlyList<ChosenKey> Chosen,
+        IReadOnlyList<string> Notes
+    ) ListInputs(TrainingConfig config, DatasetManifest dataset, DocumentParseContext reading)
+    {
+        var output = config.Outputs[0];
+        var columns = dataset.Schema.Select(column => column.Name).ToList();
+        var (listed, chosen, notes) =
+            output.Known.Count == 0
+                ? (config with { InputFeatures = new() { Except = null } }, [], [])
+                : ListAllBut(columns.Except(output.Known), config, dataset, reading);
+
+        var unused = columns
+            .Except([output.Column, .. ColumnsOf(output), .. config.InputsExcept ?? []])
+            .ToList();
+        var names =
+            string.Join(", ", unused.Take(MaxListed).Select(column => $"'{column}'"))
+            + (unused.Count > MaxListed ? ", …" : "");
+        return unused.Count == 0
+            ? (listed, chosen, notes)
+            : (
+                listed,
+                chosen,
+                [
+                    .. notes,
+                    $"The forecast does not read {names}. If a column's future values are known, list it under 'known' (--known). If each column is a series, reshape the table to one row per series and time.",
+                ]
+            );
+    }
+
+    internal override HeadPlan? Plan(TrainingConfig config, PlannedColumns columns)
+    {
+        var output = config.Outputs[0];
+        if (columns.Find(output.Column, FeatureType.Number, Path) is not { } target)
+            return null;
+
+        string[] keys = [output.Time!, .. output.Series];
+        var names = new FeatureNames([
+            output.Name,
+            .. config.Inputs.Select(input => input.Name),
+        ]).Of(keys);
+        return new HeadPlan
+        {
+            Name = output.Name,
+            Column = target.Name,
+            Source = target.Column,
+            Type = FeatureType.Number,
+            Layers = [],
+            Loss = LossKind.Huber,
+            Task = new ForecastPlan([.. keys.Select(KeyInput)], target.Name, output.Horizon!.Value)
+            {
+                Interval = output.Interval,
+                Methods =
+                [
+                    .. ForecastMethods.All.Where(method =>
+                        output.Methods.Count == 0
+                        || output.Methods.Contains(ForecastMethods.KeyOf(method))
+                    ),
+                ],
+                Seasons = output.Seasons,
+                Lags = output.Lags,
+                Backtests = output.Backtests,
+                Gaps = output.Gaps,
+                Duplicates = output.Duplicates,
+            },
+        };
+
+        TensorSignature KeyInput(string column) =>
+            new()
+            {
+                Name = names[column],
+                Column = names[column] == column ? null : column,
+                Kind = columns.KindOf(column),
+                Datatype =
+                    columns.KindOf(column) is ColumnKind.Text ? TensorDatatypes.Bytes : "INT64",
+                Shape = [-1, 1],
+            };
+    }
+
+    internal override TrainingPlan Complete(TrainingPlan plan, TrainingConfig config)
+    {
+        var trees = config.Trees;
+        List<ChosenKey> chosen = [.. plan.Chosen];
+
+        // Neighboring lags are so alike that fewer features and bins save most of the time, and hardly change the backtests.
+        trees = trees with
+        {
+            NumIterations = Choose("num_iterations", trees.NumIterations, 300),
+            FeatureFraction = Choose("feature_fraction", trees.FeatureFraction, 0.4),
+            MaxBin = Choose("max_bin", trees.MaxBin, 63),
+        };
+        return plan with
+        {
+            Diagnoses = false,
+            Model = plan.Model with { Trees = trees },
+            Chosen = chosen,
+        };
+
+        T Choose<T>(string key, T configured, T usual)
+            where T : IFormattable
+        {
+            if (config.HasKey($"trees.{key}"))
+                return configured;
+
+            chosen.Add(
+                new($"trees.{key}", usual.ToString(format: null, CultureInfo.InvariantCulture))
+            );
+            return usual;
+        }
+    }
+
+    private static IEnumerable<string> ColumnsOf(OutputFeatureConfig output) =>
+        output.Series.Concat(output.Known).Prepend(output.Time).OfType<string>();
+}

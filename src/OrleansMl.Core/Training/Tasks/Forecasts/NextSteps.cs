@@ -1,0 +1,200 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Text;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Forecasts;
+using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Tensors;
+
+namespace OrleansMl.Core.Training.Tasks.Forecasts;
+
+/// <summary>Turns a request for a series' next steps into the rows of a prediction, and the prediction into its response.</summary>
+public sealed class NextSteps
+{
+    /// <summary>The most observations that a caller may send.</summary>
+    private const int MaxHistory = 100_000;
+
+    private readonly ForecastPlan _plan;
+    private readonly ModelSignature _signature;
+    private readonly ForecastRequest _request;
+    private readonly List<TensorSignature> _covariates;
+    private readonly InferenceTensor[] _series;
+    private readonly int _steps;
+    private long[] _times = [];
+
+    /// <summary>Validates a request.</summary>
+    /// <exception cref="InvalidInputException">The request does not fit the model.</exception>
+    public NextSteps(ForecastPlan plan, ModelSignature signature, ForecastRequest request)
+    {
+        (_plan, _signature, _request) = (plan, signature, request);
+        _covariates = [.. signature.Inputs.Skip(plan.Keys.Count).SkipLast(1)];
+        _steps = request.Steps ?? request.Known?.Count ?? plan.Horizon;
+        if (_steps < 1 || _steps > plan.Horizon)
+            throw new InvalidInputException(
+                $"steps: expected 1 to {plan.Horizon}, the model's horizon, got {_steps}."
+            );
+        if (
+            (request.Known?.Count ?? (_covariates.Count > 0 ? 0 : _steps)) != _steps
+            || request.Known?.Contains(null!) is true
+        )
+            throw new InvalidInputException(
+                $"known: expected the values of {NamesOf(_covariates)} for each of the {_steps} steps, got {request.Known?.Count(row => row is not null) ?? 0}."
+            );
+
+        RequireColumns("series", request.Series?.Keys ?? [], [.. plan.Keys.Skip(1)]);
+        RequireColumns("known", request.Known?.SelectMany(row => row.Keys) ?? [], _covariates);
+        _series =
+        [
+            .. plan
+                .Keys.Skip(1)
+                .Select(key =>
+                    ToTensor("series", key, Enumerable.Repeat(SeriesValueOf(key), _steps))
+                ),
+        ];
+        Key = SeriesTable.KeyOf(_series.Select(tensor => SeriesKeys.TextsOf(tensor)[0]));
+    }
+
+    /// <summary>The series' key.</summary>
+    public string Key { get; }
+
+    /// <summary>Returns the history that the caller sent, as a table; null if there is none.</summary>
+    public SeriesTable? ReadHistory()
+    {
+        if (_request.History is not { } history)
+            return null;
+        if (
+            history.Count is 0 or > MaxHistory
+            || history.Any(each => each is null || !double.IsFinite(each.Value))
+        )
+            throw new InvalidInputException(
+                $"history: expected 1 to {MaxHistory:N0} observations, each with a time and a finite value. Leave out unknown values."
+            );
+
+        var times = MemoryMarshal.Cast<byte, long>(
+            ToTensor("history", _plan.Keys[0], history.Select(each => each.Time)).Data.Span
+        );
+        var reader = new SeriesReader(_plan);
+        for (var i = 0; i < times.Length; i++)
+            reader.Add(Key, times[i], history[i].Value);
+        return reader.ToTable(_plan.Grid!);
+    }
+
+    /// <summary>Creates the prediction request, with one row per step.</summary>
+    public InferenceRequest ToRequest(SeriesTable table)
+    {
+        var features = new HistoryFeatures(_plan, table);
+        var last = features.LastOf(Key);
+        _times = [.. Enumerable.Range(1, _steps).Select(step => _plan.Grid!.TimeOf(last + step))];
+        return new InferenceRequest
+        {
+            Inputs =
+            [
+                ToTensor("time", _plan.Keys[0], _times.Select(_plan.Grid!.Format)),
+                .. _series,
+                .. _covariates.Select(input =>
+                    ToTensor(
+                        "known",
+                        input,
+                        _request.Known!.Select(row => row.GetValueOrDefault(ColumnOf(input)))
+                    )
+                ),
+                features.ToTensor([.. _times.Select(time => (Key, time))]),
+            ],
+        };
+    }
+
+    /// <summary>Reads the prediction of <see cref="ToRequest"/>, and releases it.</summary>
+    public SeriesForecast ToForecast(InferenceResponse response, PredictionId prediction)
+    {
+        var outputs = _signature
+            .Outputs.Select(output => response.Outputs.First(tensor => tensor.Name == output.Name))
+            .ToList();
+        var (values, lower, upper) = (
+            TensorValues.Numbers(outputs[0]),
+            TensorValues.Numbers(outputs[1]),
+            TensorValues.Numbers(outputs[2])
+        );
+        var note = SeriesKeys.TextsOf(outputs[3])[0];
+        response.Release();
+
+        return new SeriesForecast
+        {
+            Model = response.Model,
+            Version = response.Version,
+            Interval = _plan.Interval,
+            Points =
+            [
+                .. _times.Select(
+                    (time, i) =>
+                        new ForecastPoint
+                        {
+                            Time = _plan.Grid!.Format(time),
+                            Value = values[i],
+                            Lower = lower[i],
+                            Upper = upper[i],
+                        }
+                ),
+            ],
+            Note = note.Length == 0 ? null : note,
+            PredictionId = prediction.IsNone ? null : prediction.ToString(),
+        };
+    }
+
+    private static string ColumnOf(TensorSignature input) => input.Column ?? input.Name;
+
+    private static string NamesOf(List<TensorSignature> inputs) =>
+        inputs.Count == 0
+            ? "no columns"
+            : string.Join(", ", inputs.Select(input => $"'{ColumnOf(input)}'"));
+
+    private static void RequireColumns(
+        string key,
+        IEnumerable<string> given,
+        List<TensorSignature> inputs
+    )
+    {
+        if (given.Except(inputs.Select(ColumnOf)).FirstOrDefault() is { } unknown)
+            throw new InvalidInputException($"{key}: expected {NamesOf(inputs)}, got '{unknown}'.");
+    }
+
+    // The graph does not read the series' name, and a history needs none.
+    private string? SeriesValueOf(TensorSignature key) =>
+        _request.Series?.GetValueOrDefault(ColumnOf(key))
+        ?? (_request.History is null ? null : "0");
+
+    private static InferenceTensor ToTensor(
+        string key,
+        TensorSignature signature,
+        IEnumerable<string?> values
+    )
+    {
+        var (input, data, rows) = (new ModelInput(signature), new ArrayBufferWriter<byte>(), 0);
+        foreach (var value in values)
+        {
+            var text = Encoding.UTF8.GetBytes(value ?? "");
+            var target = data.GetSpan(ModelInput.ElementBytes + text.Length);
+            if (
+                !(
+                    value is null
+                        ? input.TryWriteMissing(target, out var written)
+                        : input.TryWrite(text, target, out written)
+                )
+            )
+                throw new InvalidInputException(
+                    $"{key}: expected {input.Expected} for '{ColumnOf(signature)}', got {(value is null ? "no value" : $"'{value[..Math.Min(value.Length, 60)]}'")}."
+                );
+
+            data.Advance(written);
+            rows++;
+        }
+        return new InferenceTensor
+        {
+            Name = signature.Name,
+            Datatype = signature.Datatype,
+            Shape = [rows, 1],
+            Data = data.WrittenMemory,
+        };
+    }
+}

@@ -1,0 +1,44 @@
+namespace OrleansMl.Core.Training.Tasks.Forecasts;
+
+/// <summary>Means over values with gaps. Each is NaN if no value defines it.</summary>
+internal static class SeriesMath
+{
+    public static double Mean(ReadOnlySpan<double> values) =>
+        MeanOf(values, center: 0, isDistance: false);
+
+    public static double MeanDistance(ReadOnlySpan<double> values, double center) =>
+        MeanOf(values, center, isDistance: true);
+
+    /// <summary>Returns the mean absolute difference between values that are <paramref name="lag"/> steps apart.</summary>
+    public static double MeanChange(ReadOnlySpan<double> values, int lag)
+    {
+        var (sum, count) = (0.0, 0);
+        for (var i = lag; i < values.Length; i++)
+        {
+            var change = Math.Abs(values[i] - values[i - lag]);
+            if (!double.IsNaN(change))
+                (sum, count) = (sum + change, count + 1);
+        }
+        return sum / count;
+    }
+
+    /// <summary>Returns the position of the last value that is not a gap; -1 if there is none.</summary>
+    public static int LastObserved(ReadOnlySpan<double> values)
+    {
+        var last = values.Length - 1;
+        while (last >= 0 && double.IsNaN(values[last]))
+            last--;
+        return last;
+    }
+
+    private static double MeanOf(ReadOnlySpan<double> values, double center, bool isDistance)
+    {
+        var (sum, count) = (0.0, 0);
+        foreach (var value in values)
+        {
+            if (!double.IsNaN(value))
+                (sum, count) = (sum + (isDistance ? Math.Abs(value - center) : value), count + 1);
+        }
+        return sum / count;
+    }
+}

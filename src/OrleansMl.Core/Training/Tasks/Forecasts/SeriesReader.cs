@@ -1,0 +1,222 @@
+using System.Runtime.InteropServices;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
+
+namespace OrleansMl.Core.Training.Tasks.Forecasts;
+
+/// <summary>Collects a table's rows by series, and places them on a grid. Training and serving share it. Not thread-safe.</summary>
+public sealed class SeriesReader(ForecastPlan plan)
+{
+    private readonly Dictionary<string, List<Observation>> _series = [];
+    private readonly int[] _rows = new int[3];
+    private long _incomplete;
+    private long _merged;
+    private long _repeatedHours;
+    private long _gaps;
+    private long _steps;
+
+    /// <summary>The columns to read: the time, the series columns and the target.</summary>
+    public IReadOnlyList<string> Columns { get; } =
+    [.. plan.Keys.Select(key => key.Column ?? key.Name), plan.Target];
+
+    /// <summary>Adds the rows of <see cref="Columns"/>. A row without a target is no observation.</summary>
+    /// <exception cref="InvalidInputException">There are too many rows.</exception>
+    public void Add(DatasetBatch batch)
+    {
+        var (times, targets) = (batch.Columns[0], batch.Columns[^1]);
+        List<Observation>? series = null;
+        for (var row = 0; row < batch.Rows; row++)
+        {
+            if (row > 0 && !HasKeyOfPreviousRow(batch, row))
+                series = null;
+            if (ComparedOutput.NumberOf(targets, row) is not { } value)
+                continue;
+
+            var place = new RowPlace(batch.Splits[row], ++_rows[batch.Splits[row]]);
+            series ??= FindSeries(batch, row);
+            if (series is null || times.Missing?[row] is true || !double.IsFinite(value))
+                _incomplete++;
+            else
+                series.Add(new(times.Integers![row], value, place));
+        }
+
+        if (_rows.Sum(rows => (long)rows) > SeriesTable.MaxSteps)
+            throw new InvalidInputException(
+                $"A forecast supports at most {SeriesTable.MaxSteps:N0} observations, but the dataset has more. Keep only the recent ones, or divide the series among several datasets."
+            );
+    }
+
+    /// <summary>Adds an observation that a caller sent.</summary>
+    public void Add(string key, long time, double value) =>
+        ListOf(key).Add(new(time, value, default));
+
+    /// <summary>Finds the grid of the rows.</summary>
+    /// <exception cref="InvalidInputException">No series has two times.</exception>
+    public TimeGrid DetectGrid()
+    {
+        Sort();
+        return FrequencyDetection.Find(
+                [.. _series.Values.Select(rows => rows.Select(row => row.Time))],
+                plan.Keys[0].Kind is ColumnKind.Date
+            )
+            ?? throw new InvalidInputException(
+                $"No series has rows at two different times in '{Columns[0]}'. Check that 'series' names only the columns that identify a series."
+            );
+    }
+
+    /// <summary>Places the rows on a grid.</summary>
+    /// <param name="keepsRows">Whether to fill <see cref="TimeSeries.Rows"/>.</param>
+    public SeriesTable ToTable(TimeGrid grid, bool keepsRows = false)
+    {
+        Sort();
+        var end = _series
+            .Values.Where(rows => rows.Count > 0)
+            .Max(rows => grid.IndexOf(rows[^1].Time));
+        Dictionary<string, TimeSeries> placed = [];
+        Dictionary<string, string> problems = [];
+        foreach (var (key, rows) in _series.Where(series => series.Value.Count > 0))
+        {
+            if (FindProblem(rows, grid, end) is { } problem)
+                problems[key] = $"{SeriesTable.Describe(key)} {problem}";
+            else
+                placed[key] = Place(key, rows, grid, end, keepsRows);
+        }
+        return new SeriesTable(placed, problems) { Notes = [.. Describe()] };
+    }
+
+    private static bool HasKeyOfPreviousRow(DatasetBatch batch, int row)
+    {
+        for (var i = 1; i < batch.Columns.Count - 1; i++)
+        {
+            var column = batch.Columns[i];
+            var isSame = column.Texts is { } texts
+                ? texts[row] == texts[row - 1]
+                : column.Integers![row] == column.Integers[row - 1]
+                    && column.Missing?[row] == column.Missing?[row - 1];
+            if (!isSame)
+                return false;
+        }
+        return true;
+    }
+
+    private List<Observation>? FindSeries(DatasetBatch batch, int row)
+    {
+        var parts = new string[batch.Columns.Count - 2];
+        for (var i = 0; i < parts.Length; i++)
+        {
+            if (CategoryText.Of(null, batch.Columns[i + 1], row) is not { } part)
+                return null;
+            parts[i] = part;
+        }
+        return ListOf(SeriesTable.KeyOf(parts));
+    }
+
+    private List<Observation> ListOf(string key) =>
+        CollectionsMarshal.GetValueRefOrAddDefault(_series, key, out _) ??= [];
+
+    // The sort is stable, so that the last of several rows is the last in the dataset.
+    private void Sort()
+    {
+        foreach (
+            var rows in _series.Values.Where(rows =>
+                rows.Zip(rows.Skip(1)).Any(pair => pair.First.Time > pair.Second.Time)
+            )
+        )
+            rows.OrderBy(row => row.Time).ToArray().CopyTo(CollectionsMarshal.AsSpan(rows));
+    }
+
+    private string? FindProblem(List<Observation> rows, TimeGrid grid, long? end)
+    {
+        var (previous, repeats) = ((long?)null, 0);
+        foreach (var (time, _, _) in rows)
+        {
+            if (grid.IndexOf(time) is not { } index)
+                return $"has a row at {grid.Format(time)}, but the other times are {grid.Describe()} apart, such as {grid.Format(grid.Anchor)}. Aggregate the rows to regular times.";
+
+            (previous, repeats) = (index, index == previous ? repeats + 1 : 0);
+            if (
+                repeats > 0
+                && plan.Duplicates is DuplicateRule.Reject
+                && !(repeats == 1 && MayRepeat(time, grid))
+            )
+                return $"has several rows at {grid.Format(time)}. If they belong to different series, name the columns that tell them apart under 'series' (--series). Otherwise, set 'duplicates' to sum, mean or last.";
+        }
+
+        var steps = LastOf(rows, grid, end) - grid.IndexOf(rows[0].Time)!.Value + 1;
+        return _steps + steps > SeriesTable.MaxSteps
+            ? $"spans {steps:N0} steps of {grid.Describe()} from {grid.Format(rows[0].Time)}, but all series together may have at most {SeriesTable.MaxSteps:N0}. Check for a mistyped time."
+            : null;
+    }
+
+    /// <summary>Clocks are set back in the night to a Sunday in autumn, which is in March or April in the southern hemisphere.</summary>
+    private static bool MayRepeat(long time, TimeGrid grid) =>
+        grid is { Unit: TimeUnit.Microsecond, Step: <= TimeGrid.Hour }
+        && TimeGrid.DateOf(time)
+            is { DayOfWeek: DayOfWeek.Sunday, Hour: <= 3, Month: 3 or 4 or 10 or 11 };
+
+    private long LastOf(List<Observation> rows, TimeGrid grid, long? end) =>
+        (plan.Gaps is GapValue.Zero ? end : null) ?? grid.IndexOf(rows[^1].Time)!.Value;
+
+    private TimeSeries Place(
+        string key,
+        List<Observation> rows,
+        TimeGrid grid,
+        long? end,
+        bool keepsRows
+    )
+    {
+        var first = grid.IndexOf(rows[0].Time)!.Value;
+        var values = new double[LastOf(rows, grid, end) - first + 1];
+        var places = new RowPlace[keepsRows ? values.Length : 0];
+        Array.Fill(values, plan.Gaps is GapValue.Zero ? 0 : double.NaN);
+        _steps += values.Length;
+        _gaps += values.Length;
+
+        var (previous, count) = (-1L, 0);
+        foreach (var (time, value, place) in rows)
+        {
+            var step = grid.IndexOf(time)!.Value - first;
+            (previous, count) = (step, step == previous ? count + 1 : 1);
+            values[step] = count == 1 ? value : Merge(values[step], value, count);
+            _gaps -= count == 1 ? 1 : 0;
+            if (keepsRows)
+                places[step] = place;
+        }
+        return new TimeSeries(key, first, values) { Rows = places };
+    }
+
+    private double Merge(double earlier, double value, int count)
+    {
+        if (plan.Duplicates is DuplicateRule.Reject)
+            _repeatedHours++;
+        else
+            _merged++;
+
+        return plan.Duplicates switch
+        {
+            DuplicateRule.Sum => earlier + value,
+            DuplicateRule.Last => value,
+            _ => earlier + ((value - earlier) / count),
+        };
+    }
+
+    private IEnumerable<string> Describe()
+    {
+        if (_incomplete > 0)
+            yield return $"Left out: {Plurals.Count(_incomplete, "row")} without a time or a series.";
+        if (_merged > 0)
+            yield return $"Merged with an earlier row of the same series and time: {Plurals.Count(_merged, "row")}.";
+        if (_repeatedHours > 0)
+            yield return $"Averaged with an earlier row, because the hour repeats when daylight saving time ends: {Plurals.Count(_repeatedHours, "row")}.";
+        if (_gaps > 0)
+            yield return plan.Gaps is GapValue.Zero
+                ? $"{_gaps:N0} of {_steps:N0} steps have no value, and count as 0."
+                : $"{_gaps:N0} of {_steps:N0} steps have no value, and count as unknown. If a missing row means 0, as in a list of sales, set 'gaps: zero'.";
+    }
+
+    [StructLayout(LayoutKind.Auto)]
+    private readonly record struct Observation(long Time, double Value, RowPlace Place);
+}

@@ -1,0 +1,59 @@
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks.Embeddings;
+using OrleansMl.Core.Training.Tasks.Entities;
+using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Core.Training.Tasks.LanguageModels;
+using OrleansMl.Core.Training.Tasks.OwnLosses;
+using OrleansMl.Core.Training.Tasks.Rankings;
+using OrleansMl.Core.Training.Tasks.Rerankers;
+using OrleansMl.Core.Training.Tasks.Segmentation;
+
+namespace OrleansMl.Core.Training.Tasks;
+
+/// <summary>Lists the named tasks.</summary>
+public static class TaskRegistry
+{
+    /// <summary>Every task, once.</summary>
+    public static IReadOnlyList<TaskDescriptor> All { get; } =
+    [
+        new OwnLossTask(),
+        new LanguageModelTask(),
+        new TokenClassificationTask(),
+        new SegmentationTask(),
+        new RerankingTask(),
+        new TextEmbeddingTask(),
+        new RankingTask(),
+        new ForecastTask(),
+    ];
+
+    /// <summary>The metrics that only named tasks have.</summary>
+    public static IReadOnlyList<MetricInfo> OwnMetrics { get; } =
+    [.. All.SelectMany(task => task.Metrics).Except(CommonMetrics.All)];
+
+    /// <summary>The most informative metric of each task, unless other models have it too.</summary>
+    public static IReadOnlyList<string> Headlines { get; } =
+    [
+        .. All.SelectMany(task => task.Metrics.Take(1))
+            .Intersect(OwnMetrics)
+            .Select(metric => metric.Name),
+    ];
+
+    /// <summary>Returns the task of an output type; null for classification, regression and representations.</summary>
+    public static TaskDescriptor? Find(FeatureType type) =>
+        All.FirstOrDefault(task => task.Type == type);
+
+    /// <summary>Returns the task that a signature names, or null.</summary>
+    public static TaskDescriptor? Of(ModelSignature signature) =>
+        All.FirstOrDefault(task => task.Key == signature.Objective);
+
+    /// <summary>Returns the task of an output type that must have one.</summary>
+    public static TaskDescriptor Get(FeatureType type) =>
+        Find(type)
+        ?? throw new ArgumentOutOfRangeException(
+            nameof(type),
+            type,
+            "No task is registered for this type."
+        );
+}

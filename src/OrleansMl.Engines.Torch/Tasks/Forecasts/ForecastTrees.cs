@@ -1,0 +1,200 @@
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Estimators.Trees;
+using OrleansMl.Updates.Numbers;
+
+namespace OrleansMl.Engines.Torch.Tasks.Forecasts;
+
+/// <summary>
+/// The rows of one tree method. The trees forecast directly: the step is a feature, and no forecast feeds another. A row's forecast
+/// therefore needs only its own covariates.
+/// </summary>
+/// <param name="plan">The run's plan, whose inputs are the covariates.</param>
+/// <param name="forecast">The completed plan of the forecast.</param>
+/// <param name="method">The method.</param>
+/// <param name="covariates">The encoded covariates of the dataset's rows; null if there are none.</param>
+internal sealed class ForecastTrees(
+    TrainingPlan plan,
+    ForecastPlan forecast,
+    ForecastMethod method,
+    TrainingTables? covariates
+)
+{
+    /// <summary>Fewer rows cannot train useful trees.</summary>
+    public const int MinRows = 100;
+
+    // Neighboring values give nearly the same rows, so a large table is sampled.
+    private const int UsualRows = 60_000;
+    private const int MaxRows = 200_000;
+    private const int ValuesPerRow = 5;
+
+    /// <summary>In a small table, each value is forecast from up to this many origins.</summary>
+    private const int MaxRepeats = 4;
+
+    /// <summary>One origin's summary serves several steps.</summary>
+    private const int StepsPerOrigin = 8;
+
+    /// <summary>After a nearly constant window, a target can be thousands of scales away.</summary>
+    private const float MaxTarget = 30;
+
+    private const float HuberDelta = 0.5f;
+    private const int ChunkRows = 16_384;
+
+    private readonly int _covariates = plan.Model.Inputs.Sum(input => input.Width);
+    private readonly int _features = SeriesWindow.CountFeatures(forecast);
+
+    public ForecastMethod Method => method;
+
+    /// <summary>Returns the plan of the trees, which read the covariates and then the history's features.</summary>
+    /// <param name="seeksMean">Whether to predict the mean, instead of a value near the median.</param>
+    public TrainingPlan ToPlan(bool seeksMean)
+    {
+        var history = new VectorTransform(
+            _features,
+            new float[_features],
+            [.. Enumerable.Repeat(1f, _features)]
+        );
+        var name = forecast.HistoryInput();
+        var head = plan.Model.Heads[0] with
+        {
+            Task = null,
+            Loss = seeksMean ? LossKind.MeanSquared : LossKind.Huber,
+            HuberDelta = HuberDelta,
+        };
+        return plan with
+        {
+            Model = plan.Model with
+            {
+                Inputs = [.. plan.Model.Inputs, new InputPlan(name, name, history, [], _features)],
+                Heads = [head],
+            },
+        };
+    }
+
+    /// <summary>Draws training rows from the first values of each series.</summary>
+    /// <param name="minHistory">The values that an origin needs.</param>
+    /// <param name="pulse">Called for each series.</param>
+    public SplitTable Sample(
+        IReadOnlyList<(TimeSeries Series, int Length)> series,
+        int minHistory,
+        Action pulse
+    )
+    {
+        var values = series.Sum(each => (long)Math.Max(0, each.Length - minHistory));
+        var wanted = Math.Min(
+            Math.Clamp(values / ValuesPerRow, UsualRows, MaxRows),
+            values * Math.Min(MaxRepeats, forecast.Horizon)
+        );
+        var steps = Math.Min(StepsPerOrigin, forecast.Horizon);
+        var share = (double)wanted / steps / Math.Max(1, values);
+
+        var table = Allocate((int)(1.1 * wanted) + 1_000);
+        var random = SplitMix64.For(plan.Trainer.Seed, RandomPurpose.Origins, 0);
+        var rows = 0;
+        foreach (var (each, length) in series)
+        {
+            pulse();
+            for (
+                var position = minHistory - 1;
+                position < length - 1 && rows + steps <= table.Rows;
+                position++
+            )
+            {
+                if (random.NextDouble() >= share)
+                    continue;
+
+                var origin = new ForecastOrigin(each, position, length, Fold: 0);
+                var window = origin.ToWindow(forecast);
+                var shift = random.NextDouble();
+                for (var i = 0; i < steps && window.ScaleOf(method) > 0; i++)
+                {
+                    var step = 1 + (int)((i + shift) * forecast.Horizon / steps);
+                    if (position + step < length && !double.IsNaN(each.Values[position + step]))
+                        Write(origin, window, step, table, rows++);
+                }
+            }
+        }
+        return table.First(rows);
+    }
+
+    /// <summary>Forecasts the steps of some origins, in order.</summary>
+    public double[] Predict(FittedTrees trees, IReadOnlyList<ForecastOrigin> origins, Action pulse)
+    {
+        List<double> forecasts = [];
+        var table = Allocate(ChunkRows);
+        List<(double Anchor, double Scale)> units = [];
+        foreach (var chunk in origins.Chunk(ChunkRows / forecast.Horizon))
+        {
+            pulse();
+            units.Clear();
+            foreach (var origin in chunk)
+            {
+                var window = origin.ToWindow(forecast);
+                foreach (var step in origin.Steps())
+                {
+                    Write(origin, window, step, table, units.Count);
+                    units.Add((window.AnchorOf(method, step), window.ScaleOf(method)));
+                }
+            }
+            forecasts.AddRange(
+                trees
+                    .Predict(table, 0, units.Count)[0]
+                    .Values.Zip(units, (value, unit) => unit.Anchor + (unit.Scale * value))
+            );
+        }
+        return [.. forecasts];
+    }
+
+    /// <summary>Forecasts one row of <see cref="HistoryFeatures"/>, with the covariates of a row of the golden sample.</summary>
+    public double Predict(FittedTrees trees, ReadOnlySpan<double> history, int goldenRow)
+    {
+        var table = Allocate(1);
+        var row = FeaturesOf(table, 0);
+        var block = history[HistoryFeatures.PositionOf(method, forecast)..];
+        if (covariates is not null)
+            FeaturesOf(covariates.RawSplit, goldenRow).CopyTo(row);
+        for (var i = 0; i < _features; i++)
+            row[_covariates + i] = (float)block[2 + i];
+
+        return block[0] + (block[1] * trees.Predict(table, 0, 1)[0].Values[0]);
+    }
+
+    private static Span<float> FeaturesOf(SplitTable table, int row) =>
+        ((FeatureColumn.Dense)table.Features[0]).Values[row];
+
+    private SplitTable Allocate(int rows) =>
+        TableLoader.Allocate(ToPlan(seeksMean: false).Model, "train", rows);
+
+    private void Write(
+        ForecastOrigin origin,
+        SeriesWindow window,
+        int step,
+        SplitTable table,
+        int row
+    )
+    {
+        var features = FeaturesOf(table, row);
+        var position = origin.Position + step;
+        if (covariates is not null)
+        {
+            var (split, number) = origin.Series.Rows[position];
+            FeaturesOf(
+                    split == 0 ? covariates.Train
+                        : split == 1 ? covariates.Validation
+                        : covariates.Test,
+                    number - 1
+                )
+                .CopyTo(features);
+        }
+        window.WriteFeatures(method, step, features[_covariates..]);
+
+        var target =
+            (origin.Series.Values[position] - window.AnchorOf(method, step))
+            / window.ScaleOf(method);
+        ((TargetColumn.Number)table.Targets[0]).Values[row][0] = (float)
+            Math.Clamp(target, -MaxTarget, MaxTarget);
+    }
+}

@@ -1,0 +1,241 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Security;
+using OrleansMl.Core.Serving.Routing;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Services.Operations;
+using OrleansMl.Services.Scoring;
+
+namespace OrleansMl.Services.Serving.Forecasts;
+
+/// <summary>Supplies forecasts with their series' histories, from the latest version of the dataset that they were trained on. Thread-safe.</summary>
+public sealed class SeriesHistories(
+    IGrainFactory grains,
+    IModelSource source,
+    ILocalArtifacts artifacts,
+    IDatasetShards shards,
+    IProjects projects,
+    TimeProvider time
+)
+{
+    private const int MaxVersions = 32;
+
+    /// <summary>While the dataset's grain is unreachable, forecasts continue from the rows that were read last.</summary>
+    private static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<ModelVersionId, Entry> _entries = [];
+
+    /// <summary>Adds the input that a forecast computes from each row's history, unless the request has it.</summary>
+    /// <exception cref="InvalidInputException">A row has no valid series or time, or the dataset is gone.</exception>
+    public async ValueTask<InferenceRequest> CompleteAsync(
+        ModelVersionId version,
+        ModelSignature signature,
+        InferenceRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        if (request.Parameters.Explain is not null)
+            throw new InvalidInputException(
+                $"explain: {version} is a forecast, which depends on the history of a series and cannot be explained by its inputs."
+            );
+        if (request.Inputs.Any(input => input.Name == signature.Inputs[^1].Name))
+            return request;
+
+        var plan = await GetPlanAsync(version, cancellationToken);
+        var rows = SeriesKeys.Read(version, plan, signature, request);
+        var history = new HistoryFeatures(
+            plan,
+            await GetTableAsync(version, cancellationToken)
+        ).ToTensor(rows);
+        return request with { Inputs = [.. request.Inputs, history] };
+    }
+
+    /// <summary>Returns a version's plan.</summary>
+    /// <exception cref="InvalidInputException">The version is not a forecast.</exception>
+    public async ValueTask<ForecastPlan> GetPlanAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    ) => (await GetEntryAsync(version, cancellationToken)).Plan;
+
+    /// <summary>Returns the series of a version's dataset, with every row that was appended before the call.</summary>
+    /// <exception cref="InvalidInputException">The dataset is gone, or lacks a column.</exception>
+    public async Task<SeriesTable> GetTableAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    )
+    {
+        var entry = await GetEntryAsync(version, cancellationToken);
+        if (entry.Dataset is not { } name)
+            throw NoHistory(version, "its training dataset is not in this cluster");
+        if (projects.Any)
+            projects.Require(version.Name, [ResourceUse.Read(ResourceKind.Dataset, name)]);
+
+        var known = entry.Table is { IsCompletedSuccessfully: true } read ? await read : null;
+        DatasetManifest? dataset;
+        try
+        {
+            dataset = await grains
+                .GetGrain<IDatasetGrain>(name)
+                .GetVersionAsync(version: null, CancellationToken.None)
+                .WaitAsync(
+                    known is null ? Timeout.InfiniteTimeSpan : RefreshTimeout,
+                    time,
+                    cancellationToken
+                );
+        }
+        catch (Exception error) when (known is not null && SiloFailures.IsSiloFailure(error))
+        {
+            return known;
+        }
+
+        return await Refresh(
+                entry,
+                dataset ?? throw NoHistory(version, $"its dataset '{name}' was deleted")
+            )
+            .WaitAsync(cancellationToken);
+    }
+
+    private static InvalidInputException NoHistory(ModelVersionId version, string reason) =>
+        new(
+            $"{version} has no history to forecast from, because {reason}. Send the series' history with a forecast request."
+        );
+
+    private async ValueTask<Entry> GetEntryAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    )
+    {
+        lock (_lock)
+        {
+            if (_entries.TryGetValue(version, out var known))
+            {
+                known.UsedAt = time.GetTimestamp();
+                return known;
+            }
+        }
+
+        var record =
+            await source.FindVersionAsync(version, cancellationToken)
+            ?? throw new NotFoundException($"Model version {version} was not found.");
+        if (record.Signature.Horizon is null)
+            throw new InvalidInputException(
+                $"{version} is not a forecast; train a model with 'type: forecast'."
+            );
+
+        using var file = await artifacts.AcquireAsync(record.Onnx, cancellationToken);
+        await using var onnx = File.OpenRead(file.Path);
+        var plan =
+            PlanFile.Find(onnx)?.Heads[0].Task as ForecastPlan
+            ?? throw new InvalidInputException(
+                $"The file of {version} has no forecast plan that this release can read."
+            );
+        lock (_lock)
+        {
+            _entries.TryAdd(
+                version,
+                new Entry(plan, record.Lineage.Dataset?.Name) { UsedAt = time.GetTimestamp() }
+            );
+            var entry = _entries[version];
+            Evict(except: entry);
+            return entry;
+        }
+    }
+
+    /// <summary>Reads the rows again if their files differ, as after an append or an erasure. Concurrent calls share one read.</summary>
+    private Task<SeriesTable> Refresh(Entry entry, DatasetManifest dataset)
+    {
+        lock (_lock)
+        {
+            if (
+                entry.Table is { IsFaulted: false } table
+                && entry.Files.SequenceEqual(dataset.Shards.Select(shard => shard.Artifact))
+            )
+                return table;
+
+            (entry.Files, entry.Rows) = (
+                [.. dataset.Shards.Select(shard => shard.Artifact)],
+                dataset.Rows
+            );
+            Evict(except: entry);
+            return entry.Table = Task.Run(
+                () => ReadAsync(entry.Plan, dataset),
+                CancellationToken.None
+            );
+        }
+    }
+
+    private void Evict(Entry except)
+    {
+        foreach (
+            var (version, _) in _entries
+                .Where(each => each.Value != except)
+                .OrderBy(each => each.Value.UsedAt)
+                .ToList()
+        )
+        {
+            if (
+                _entries.Count > MaxVersions
+                || _entries.Values.Sum(entry => entry.Rows) > 2L * SeriesTable.MaxSteps
+            )
+                _entries.Remove(version);
+        }
+    }
+
+    private async Task<SeriesTable> ReadAsync(ForecastPlan plan, DatasetManifest dataset)
+    {
+        var reader = new SeriesReader(plan);
+        List<DatasetColumn> columns = [.. reader.Columns.Select(FindColumn)];
+        foreach (var shard in dataset.Shards)
+        {
+            using var file = await artifacts.AcquireAsync(shard.Artifact, CancellationToken.None);
+            await ScoringCalls.OffPoolAsync(() => Add(file.Path), CancellationToken.None);
+        }
+        return await ScoringCalls.OffPoolAsync(
+            () => reader.ToTable(plan.Grid!),
+            CancellationToken.None
+        );
+
+        SeriesReader Add(string path)
+        {
+            foreach (var batch in shards.ReadRows(path, columns, 0, long.MaxValue))
+                reader.Add(batch);
+            return reader;
+        }
+
+        DatasetColumn FindColumn(string name, int position) =>
+            dataset.Schema.FirstOrDefault(column =>
+                column.Name == name
+                && (
+                    position < plan.Keys.Count
+                        ? column.Kind == plan.Keys[position].Kind
+                        : column.Kind is ColumnKind.Number or ColumnKind.Integer
+                )
+            )
+            ?? throw new InvalidInputException(
+                $"The forecast reads its history from {dataset.Id}, which lacks the column '{name}' or has it with another type than in training."
+            );
+    }
+
+    private sealed class Entry(ForecastPlan plan, string? dataset)
+    {
+        public ForecastPlan Plan => plan;
+
+        public string? Dataset => dataset;
+
+        public IReadOnlyList<ArtifactId> Files { get; set; } = [];
+
+        public long Rows { get; set; }
+
+        public Task<SeriesTable>? Table { get; set; }
+
+        public long UsedAt { get; set; }
+    }
+}
