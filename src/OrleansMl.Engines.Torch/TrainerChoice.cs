@@ -9,6 +9,7 @@ using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Online;
+using OrleansMl.Core.Training.Tasks.Anomalies;
 using OrleansMl.Core.Training.Tasks.Forecasts;
 using OrleansMl.Engines.Torch.Checks;
 using OrleansMl.Engines.Torch.Datasets;
@@ -22,6 +23,7 @@ using OrleansMl.Engines.Torch.Online;
 using OrleansMl.Engines.Torch.Privacy;
 using OrleansMl.Engines.Torch.Solvers;
 using OrleansMl.Engines.Torch.Solvers.KernelRidge;
+using OrleansMl.Engines.Torch.Tasks.Anomalies;
 using OrleansMl.Engines.Torch.Tasks.Forecasts;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Engines.Torch.Training.Recording;
@@ -63,6 +65,8 @@ internal sealed class TrainerChoice(
         {
             case ForecastPlan:
                 return new ForecastTrainer(context, Plan, tables);
+            case AnomalyPlan:
+                return new AnomalyTrainer(context, Plan, tables);
             case { } task when !task.IsBoostedTrees():
                 throw new NotSupportedException(
                     $"No trainer is registered for {task.GetType().Name}."

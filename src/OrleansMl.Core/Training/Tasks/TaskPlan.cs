@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Tasks.Anomalies;
 using OrleansMl.Core.Training.Tasks.Forecasts;
 using OrleansMl.Core.Training.Tasks.Rankings;
 
@@ -9,6 +10,7 @@ namespace OrleansMl.Core.Training.Tasks;
 /// <summary>The part of a head's plan that belongs to a <see cref="TableTask"/>. It is stored in the model's file.</summary>
 [JsonDerivedType(typeof(RankingPlan), "ranking")]
 [JsonDerivedType(typeof(ForecastPlan), "forecast")]
+[JsonDerivedType(typeof(AnomalyPlan), "anomaly")]
 public abstract record TaskPlan
 {
     /// <summary>The task.</summary>

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks.Anomalies;
 using OrleansMl.Core.Training.Tasks.Embeddings;
 using OrleansMl.Core.Training.Tasks.Entities;
 using OrleansMl.Core.Training.Tasks.Forecasts;
@@ -26,6 +27,7 @@ public static class TaskRegistry
         new TextEmbeddingTask(),
         new RankingTask(),
         new ForecastTask(),
+        new AnomalyTask(),
     ];
 
     /// <summary>The metrics that only named tasks have.</summary>

@@ -58,4 +58,7 @@ public enum FeatureType
 
     /// <summary>The future values of time series. Outputs only.</summary>
     Forecast,
+
+    /// <summary>How unusual a row is, learned without labels. Outputs only.</summary>
+    Anomaly,
 }

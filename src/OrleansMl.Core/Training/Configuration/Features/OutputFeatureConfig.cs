@@ -11,7 +11,7 @@ public sealed record OutputFeatureConfig
 
     /// <summary>The type of the target, or the task.</summary>
     [Key(
-        "The type of the target. For self-supervised learning on images, use the type 'representation'. 'loss' minimizes the imported graph's output of this name, 'causal_lm' trains a language model on a text column, 'token_classification' learns a column of spans, 'semantic_segmentation' a column of masks, 'reranking' the relevance of a second text to a first, and 'text_embedding' a column of matching texts. 'ranking' orders the rows of each query, and 'forecast' continues time series."
+        "The type of the target. For self-supervised learning on images, use the type 'representation'. 'loss' minimizes the imported graph's output of this name, 'causal_lm' trains a language model on a text column, 'token_classification' learns a column of spans, 'semantic_segmentation' a column of masks, 'reranking' the relevance of a second text to a first, and 'text_embedding' a column of matching texts. 'ranking' orders the rows of each query, 'forecast' continues time series, and 'anomaly' finds unusual rows."
     )]
     [Words(
         "category",
@@ -28,7 +28,8 @@ public sealed record OutputFeatureConfig
         "reranking",
         "text_embedding",
         "ranking",
-        "forecast"
+        "forecast",
+        "anomaly"
     )]
     public required FeatureType Type { get; init; }
 
@@ -134,6 +135,11 @@ public sealed record OutputFeatureConfig
     )]
     [Text("a label", 1_000)]
     public string? PositiveClass { get; init; }
+
+    /// <summary>Anomaly: the expected fraction of anomalies.</summary>
+    [Key("The fraction of training rows that the threshold flags.", For = "anomaly")]
+    [Range(0, 0.5, Above = true)]
+    public double Rate { get; init; } = 0.01;
 
     /// <summary>Ranking: the query column.</summary>
     [Key(

@@ -1,0 +1,122 @@
+"""Rankings, anomalies and the losses for counts agree with LightGBM and scikit-learn."""
+
+import json
+
+import lightgbm
+import numpy as np
+import pandas as pd
+import pytest
+from sklearn.datasets import dump_svmlight_file
+from sklearn.ensemble import IsolationForest
+from sklearn.linear_model import TweedieRegressor
+from sklearn.metrics import mean_tweedie_deviance, ndcg_score, roc_auc_score
+
+import orleansml
+
+pytestmark = pytest.mark.filterwarnings("ignore::orleansml.DataWarning")
+
+
+@pytest.fixture(scope="module")
+def client(silo):
+    return orleansml.Client(silo.url, silo.key)
+
+
+def train(client, name, output, **keys):
+    keys = {"model": name, "dataset": name, "input_features": "all", "output_features": [output]} | keys
+    return client.get_model(client.train(keys, progress=False).model)
+
+
+def score(version, metric):
+    return next(each for each in version.raw["evaluations"] if each["split"] == "test")["metrics"][metric]
+
+
+def table(rows, columns):
+    values = np.random.default_rng(0).normal(size=(rows, columns)).round(2)
+    return pd.DataFrame(values, columns=[f"f{i + 1}" for i in range(columns)])
+
+
+def test_a_ranking_of_svmlight_files_equals_lightgbms(silo, client, tmp_path):
+    x = table(1500, 4).clip(lower=0)
+    grades = (x.f1 + x.f2 + np.random.default_rng(1).random(1500)).clip(upper=4).astype(int)
+    for split, part in (("train", x.index[:1200]), ("test", x.index[1200:])):
+        file = str(tmp_path / f"{split}.txt")
+        dump_svmlight_file(x.loc[part], grades[part], file, zero_based=False, query_id=part // 15)
+    silo.oml("dataset", "import", "letor", "train.txt", "test.txt", "--split-by=file-name", "--validation=0", cwd=tmp_path)
+
+    version = train(client, "letor", {"name": "label", "type": "ranking", "query": "qid"})
+
+    scores = lightgbm.LGBMRanker(verbose=-1).fit(x[:1200], grades[:1200], group=[15] * 80).predict(x[1200:])
+    expected = ndcg_score(2 ** grades[1200:].to_numpy().reshape(20, 15) - 1, scores.reshape(20, 15), k=10)
+    assert score(version, "ndcg_at_10") == pytest.approx(expected, abs=1e-4)
+
+    best = version.rank(x[1200:1215].assign(title="ignored"), top=3)
+    assert list(best.score) == pytest.approx(sorted(scores[:15], reverse=True)[:3], abs=1e-4)
+
+
+def test_a_ranking_looks_up_its_candidates_features_and_keeps_queries_together(silo, client, tmp_path):
+    random = np.random.default_rng(0)
+    client.import_dataset("films", pd.DataFrame({"film": range(30), "stars": np.arange(30) / 6}))
+    (tmp_path / "films.yaml").write_text(json.dumps({"dataset": "films", "keys": ["film"]}))
+    silo.oml("feature-view", "create", "films", tmp_path / "films.yaml")
+    views = pd.DataFrame({"user": np.arange(900) // 10, "film": random.integers(0, 30, 900)})
+    views["grade"] = views.film // 10
+    output = {"name": "grade", "type": "ranking", "query": "user"}
+    keys = {"features": ["films"], "input_features": [{"name": "stars", "type": "number"}]}
+
+    client.import_dataset("views", views)
+    with pytest.raises(orleansml.OrleansMlError, match="--group user"):
+        train(client, "views", output, **keys)
+    client.import_dataset("views", views, group="user")
+
+    ranked = train(client, "views", output, **keys).rank(pd.DataFrame({"film": [15, 3, 27]}))
+    assert list(ranked.film) == [27, 15, 3]
+
+
+def test_an_isolation_forest_scores_as_scikit_learns_and_names_the_unusual_column(client):
+    x = table(2000, 6)
+    is_odd = np.arange(2000) % 25 == 0
+    x.loc[is_odd, "f4"] += 5
+    client.import_dataset("unlabeled", x, validation=0, test=0)
+    client.import_dataset("labeled", x.assign(odd=is_odd), validation=0, test=0)
+    output = {"name": "odd", "type": "anomaly", "rate": 0.04}
+
+    found = train(client, "unlabeled", output, trees={"num_iterations": 400}).predict(x)
+
+    expected = -IsolationForest(n_estimators=400, random_state=0).fit(x).score_samples(x)
+    assert np.abs(found.odd_score - expected).mean() < 0.01
+    assert roc_auc_score(is_odd, found.odd_score) == pytest.approx(roc_auc_score(is_odd, expected), abs=0.02)
+    assert found.odd.mean() == pytest.approx(0.04, abs=0.001)
+    assert (found.odd_reason_1[is_odd] == "f4").mean() > 0.9
+    assert train(client, "labeled", output, trees={"num_iterations": 400}).predict(x).equals(found)
+
+
+@pytest.mark.parametrize(("loss", "power"), [("poisson", 1), ("tweedie", 1.5)])
+def test_deviances_equal_those_of_lightgbm_and_of_a_generalized_linear_model(client, loss, power):
+    x = table(2000, 3)
+    counts = np.random.default_rng(1).poisson(np.exp(x.f1 - 0.5 * x.f2))
+    rows = x.assign(count=counts, split=["train"] * 1500 + ["test"] * 500)
+    client.import_dataset(loss, rows, split_by="split", validation=0)
+    output = {"name": "count", "type": "number", "loss": {"type": loss}}
+
+    for keys, peer in (
+        ({"model_type": "trees"}, lightgbm.LGBMRegressor(objective=loss, verbose=-1)),
+        ({"combiner": {"hidden": []}}, TweedieRegressor(power=power, alpha=0, link="log", tol=1e-8)),
+    ):
+        version = train(client, loss, output, **keys)
+        expected = peer.fit(x[:1500], counts[:1500]).predict(x[1500:])
+
+        deviance = mean_tweedie_deviance(counts[1500:], expected, power=power)
+        assert score(version, f"{loss}_deviance") == pytest.approx(deviance, rel=0.01)
+        assert version.predict(10 * x).prediction.min() >= 0
+
+
+def test_auto_searches_with_a_poisson_loss(silo, client, tmp_path):
+    x = table(400, 2)
+    x.assign(claims=np.random.default_rng(1).poisson(np.exp(x.f1))).to_csv(tmp_path / "claims.csv", index=False)
+
+    options = "--target claims --optimize poisson_deviance --budget 10s --model claims"
+    silo.oml("auto", "claims.csv", *options.split(), cwd=tmp_path)
+
+    version = client.get_model("claims")
+    assert version.raw["evaluations"][0]["metrics"]["poisson_deviance"] < 1.6
+    assert version.predict(x - 3).prediction.min() > 0
