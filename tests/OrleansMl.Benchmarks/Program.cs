@@ -35,6 +35,7 @@ return await BenchCommand.RunAsync(
         ["reports"] = ReportsBench.RunAsync,
         ["labels"] = LabelsBench.RunAsync,
         ["trees"] = TreesBench.RunAsync,
+        ["forecast"] = ForecastBench.RunAsync,
         ["learning"] = LearningOnBench.RunAsync,
         ["features"] = FeaturesBench.RunAsync,
         ["run"] = RunBench.RunAsync,

@@ -106,7 +106,10 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
         var rolledBack = ClusterFixture.SiloOf(await client.Runs.GetAsync(run, cancellationToken));
         await ReplaceAsync(rolledBack, previous, cancellationToken);
         var mixed = await client.StatusAsync(cancellationToken);
-        Assert.Single(mixed.Silos, silo => silo.Status == "Active" && silo.Version == previousVersion);
+        Assert.Single(
+            mixed.Silos,
+            silo => silo.Status == "Active" && silo.Version == previousVersion
+        );
         var lateRun = await cluster.SubmitAsync("after-rollback");
         await ReplaceAsync(rolledBack, ClusterScript.Root, cancellationToken);
 
