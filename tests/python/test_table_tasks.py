@@ -41,7 +41,9 @@ def test_a_ranking_of_svmlight_files_equals_lightgbms(silo, client, tmp_path):
     for split, part in (("train", x.index[:1200]), ("test", x.index[1200:])):
         file = str(tmp_path / f"{split}.txt")
         dump_svmlight_file(x.loc[part], grades[part], file, zero_based=False, query_id=part // 15)
-    silo.oml("dataset", "import", "letor", "train.txt", "test.txt", "--split-by=file-name", "--validation=0", cwd=tmp_path)
+    silo.oml(
+        "dataset", "import", "letor", "train.txt", "test.txt", "--split-by=file-name", "--validation=0", cwd=tmp_path
+    )
 
     version = train(client, "letor", {"name": "label", "type": "ranking", "query": "qid"})
 

@@ -66,7 +66,11 @@ def write_tables(folder):
     tables = {
         "points": {"x": x, "y": 2 * x},
         "texts": {"query": words[:10] * 20, "passage": words, "grade": random.integers(0, 2, 200)},
-        "ranks": {"user": np.arange(400) // 10, "x": x, "grade": np.clip(x + random.normal(size=400), 0, 3).astype(int)},
+        "ranks": {
+            "user": np.arange(400) // 10,
+            "x": x,
+            "grade": np.clip(x + random.normal(size=400), 0, 3).astype(int),
+        },
         "series": {"day": days, "store": np.repeat(["a", "b"], 200), "y": 20 + 5 * (np.arange(400) % 200 % 7) + x},
         "odd": {"x": x, "z": random.normal(size=400), "odd": abs(x) > 1.5},
     }
@@ -152,7 +156,9 @@ def test_a_task_works_with_every_shared_feature(silo, folder, key):
 
     status, page = silo.http("GET", f"/console/models/{name}/versions/1")
     assert status == 200
-    assert any(float(shown) == pytest.approx(score, rel=2e-3) for shown in re.findall(r">\s*(\d+\.?\d*)\b", page.decode()))
+    assert any(
+        float(shown) == pytest.approx(score, rel=2e-3) for shown in re.findall(r">\s*(\d+\.?\d*)\b", page.decode())
+    )
 
     quantized = silo.oml("model", "quantize", f"{name}@1", check=False)
     if case.start:

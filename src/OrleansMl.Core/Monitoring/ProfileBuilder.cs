@@ -53,6 +53,10 @@ public static class ProfileBuilder
         var tensors = signature
             .Inputs.Select(tensor => (Tensor: tensor, IsOutput: false))
             .Concat(signature.Outputs.Select(tensor => (Tensor: tensor, IsOutput: true)))
+            // A forecast's history and interval are derived by the cluster, and have no reference.
+            .Where(each =>
+                signature.Horizon is null || each.Tensor is { Optional: false, Auxiliary: false }
+            )
             .ToList();
         if (tensors.Count > MaxFeatures)
             problems.Add(

@@ -212,7 +212,10 @@ internal static class ForecastBench
 
         var work = RunAsync();
         while (
-            await Task.WhenAny(work, Task.Delay(200, cancellationToken)) != work
+            await Task.WhenAny(
+                work,
+                Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, cancellationToken)
+            ) != work
             && !cancellationToken.IsCancellationRequested
         )
             peak = Math.Max(

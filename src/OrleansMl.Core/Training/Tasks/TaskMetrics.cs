@@ -31,10 +31,10 @@ public abstract class TaskMetrics
     }
 
     /// <summary>Computes the metrics that the rows define.</summary>
-    public Dictionary<string, double> Compute() => Compute([.. _scores]);
+    internal Dictionary<string, double> Compute() => Compute([.. _scores]);
 
     /// <summary>Computes the baseline's metrics on the same rows.</summary>
-    public Dictionary<string, double> ComputeBaseline() => Compute(new float[Total]);
+    internal Dictionary<string, double> ComputeBaseline() => Compute(new float[Total]);
 
     /// <summary>Returns the metrics, the baseline's, and the confidence interval of the main metric.</summary>
     /// <param name="output">The output's name.</param>
