@@ -46,11 +46,11 @@ def train(client, name, **settings):
 def test_auto_forecasts_from_appended_rows_without_retraining(silo, client, tmp_path):
     rows = sales(214)
     past, appended, future = rows[:600], rows[600:621], rows[621:]
-    past.to_csv(tmp_path / "sales.csv", index=False)
+    past.to_csv(tmp_path / "weekly-sales.csv", index=False)
     future[["day", "store", "promotion"]].to_csv(tmp_path / "next.csv", index=False)
     options = "--target units --time day --series store --known promotion --horizon 7 --model weekly-sales"
 
-    printed = silo.oml("auto", "sales.csv", *options.split(), cwd=tmp_path).stdout
+    printed = silo.oml("auto", "weekly-sales.csv", *options.split(), cwd=tmp_path).stdout
     assert "does not read 'visitors'" in printed
     assert "a step of 1 day and a season of 7 steps" in printed
 

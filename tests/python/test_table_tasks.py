@@ -78,18 +78,18 @@ def test_an_isolation_forest_scores_as_scikit_learns_and_names_the_unusual_colum
     x = table(2000, 6)
     is_odd = np.arange(2000) % 25 == 0
     x.loc[is_odd, "f4"] += 5
-    client.import_dataset("unlabeled", x, validation=0, test=0)
-    client.import_dataset("labeled", x.assign(odd=is_odd), validation=0, test=0)
+    client.import_dataset("outliers", x, validation=0, test=0)
+    client.import_dataset("labeled-outliers", x.assign(odd=is_odd), validation=0, test=0)
     output = {"name": "odd", "type": "anomaly", "rate": 0.04}
 
-    found = train(client, "unlabeled", output, trees={"num_iterations": 400}).predict(x)
+    found = train(client, "outliers", output, trees={"num_iterations": 400}).predict(x)
 
     expected = -IsolationForest(n_estimators=400, random_state=0).fit(x).score_samples(x)
     assert np.abs(found.odd_score - expected).mean() < 0.01
     assert roc_auc_score(is_odd, found.odd_score) == pytest.approx(roc_auc_score(is_odd, expected), abs=0.02)
     assert found.odd.mean() == pytest.approx(0.04, abs=0.001)
     assert (found.odd_reason_1[is_odd] == "f4").mean() > 0.9
-    assert train(client, "labeled", output, trees={"num_iterations": 400}).predict(x).equals(found)
+    assert train(client, "labeled-outliers", output, trees={"num_iterations": 400}).predict(x).equals(found)
 
 
 @pytest.mark.parametrize(("loss", "power"), [("poisson", 1), ("tweedie", 1.5)])
@@ -97,14 +97,14 @@ def test_deviances_equal_those_of_lightgbm_and_of_a_generalized_linear_model(cli
     x = table(2000, 3)
     counts = np.random.default_rng(1).poisson(np.exp(x.f1 - 0.5 * x.f2))
     rows = x.assign(count=counts, split=["train"] * 1500 + ["test"] * 500)
-    client.import_dataset(loss, rows, split_by="split", validation=0)
+    client.import_dataset(f"{loss}-counts", rows, split_by="split", validation=0)
     output = {"name": "count", "type": "number", "loss": {"type": loss}}
 
     for keys, peer in (
         ({"model_type": "trees"}, lightgbm.LGBMRegressor(objective=loss, verbose=-1)),
         ({"combiner": {"hidden": []}}, TweedieRegressor(power=power, alpha=0, link="log", tol=1e-8)),
     ):
-        version = train(client, loss, output, **keys)
+        version = train(client, f"{loss}-counts", output, **keys)
         expected = peer.fit(x[:1500], counts[:1500]).predict(x[1500:])
 
         deviance = mean_tweedie_deviance(counts[1500:], expected, power=power)
