@@ -21,7 +21,6 @@ using OrleansMl.Engines.Torch.Online;
 using OrleansMl.Engines.Torch.Privacy;
 using OrleansMl.Engines.Torch.Solvers;
 using OrleansMl.Engines.Torch.Solvers.KernelRidge;
-using OrleansMl.Engines.Torch.Tasks.Rankings;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Engines.Torch.Training.Recording;
 using OrleansMl.Engines.Torch.Training.Steps;

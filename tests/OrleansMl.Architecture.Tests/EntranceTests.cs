@@ -49,6 +49,7 @@ public sealed partial class EntranceTests
             "POST /datasets/{name}/import-source",
             "POST /datasets/{name}/sync",
         ],
+        ["numbers in one spelling only"] = ["SvmLightTable"],
         ["the route of OverHttp"] = ["POST /v2/models/{model}/infer"],
         ["a class name, which LabelClasses finds in a Vocabulary"] =
         [

@@ -162,8 +162,13 @@ def predictors(client, silo, folder):
         values = client.get_model("spellings").shap_values(pd.DataFrame(rows), pd.DataFrame(draw(random.Random(0), 2)))
         return values.sum(axis=1) + np.ravel(values.attrs["base_values"])
 
+    def rank(rows):
+        ranking = call(silo, "POST", "models/spellings/rank", {"candidates": rows})["ranking"]
+        return [each["score"] for each in sorted(ranking, key=lambda each: each["index"])]
+
     return {
         "POST /models/{model}/predict": predict,
+        "POST /models/{model}/rank": rank,
         "POST /models/{model}/invocations": lambda rows: invoke(
             json.dumps({"dataframe_records": rows}).encode(), "application/json"
         ),
@@ -227,6 +232,24 @@ def test_every_entrance_rejects_an_unreadable_value(client, silo, tmp_path):
             outcome = str(error)
         # A table loses only that row.
         assert column in outcome if isinstance(outcome, str) else np.isnan(outcome), (name, value, outcome)
+
+
+def test_a_spelled_request_gets_the_forecast_of_a_plain_one(client, silo):
+    """The entrance "POST /models/{model}/forecast"."""
+    rng = random.Random(7)
+    rows = [row | {"at": step // 6, "city": CITIES[step % 6]} for step, row in enumerate(draw(rng, 600))]
+    client.import_dataset("spelled-series", pd.DataFrame(rows).assign(price=[*map(price, rows)]))
+    output = {"name": "price", "type": "forecast", "time": "at", "series": ["city"], "known": ["size", "express"]}
+    keys = {"input_features": "all", "output_features": [output | {"horizon": 2}], "trees": {"num_iterations": 30}}
+    client.train(model="spelled-series", dataset="spelled-series", progress=False, **keys)
+
+    def forecast(row):
+        body = {"series": {"city": row["city"]}, "known": [{name: row[name] for name in output["known"]}]}
+        return call(silo, "POST", "models/spelled-series/forecast", body)
+
+    for row in draw(rng, 20):
+        assert "note" not in forecast(row)
+        assert forecast(spell(rng, row)) == forecast(row)
 
 
 def publish(silo, topic, rows):

@@ -2,7 +2,7 @@ using System.CommandLine;
 using OrleansMl.Cli.Training;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Core.Search;
 
 namespace OrleansMl.Cli.Search;
 

@@ -2,12 +2,10 @@ using OrleansMl.Console.Charts;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Forecasts;
-using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Training.Tasks.Forecasts;
 using OrleansMl.Services.Serving.Forecasts;
 using OrleansMl.Services.Serving.Prediction;
-using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Console.Models.Forecasts;
 
@@ -15,8 +13,7 @@ namespace OrleansMl.Console.Models.Forecasts;
 public sealed class SeriesPlotReader(
     SeriesHistories histories,
     Forecaster forecaster,
-    ModelPredictor models,
-    ILocalArtifacts artifacts
+    ModelPredictor models
 )
 {
     private const int MaxHistory = 1_000;
@@ -67,7 +64,7 @@ public sealed class SeriesPlotReader(
             },
             cancellationToken
         );
-        var backtest = await ReadBacktestAsync(version, key, cancellationToken);
+        var backtest = await histories.GetBacktestAsync(version, key, cancellationToken);
 
         var shown = Math.Min(MaxHistory, Math.Max(4 * plan.Horizon, 2 * plan.Seasons[^1]));
         var history = series
@@ -140,18 +137,5 @@ public sealed class SeriesPlotReader(
             rows => models.PredictAsync(route, rows, cancellationToken),
             cancellationToken
         );
-    }
-
-    private async Task<BacktestPoint[]> ReadBacktestAsync(
-        ModelVersionSnapshot version,
-        string key,
-        CancellationToken cancellationToken
-    )
-    {
-        if (version.Weights is not { } weights)
-            return [];
-
-        using var file = await artifacts.AcquireAsync(weights, cancellationToken);
-        return StoredBacktests.Find(SafetensorsFile.Read(file.Path), key);
     }
 }

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Forecasts;
-using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Core.Serving.Forecasts;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
 

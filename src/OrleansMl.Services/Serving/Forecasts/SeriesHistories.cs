@@ -7,11 +7,12 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Serving.Forecasts;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Tasks.Forecasts;
 using OrleansMl.Services.Operations;
-using OrleansMl.Services.Scoring;
+using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Services.Serving.Forecasts;
 
@@ -102,6 +103,28 @@ public sealed class SeriesHistories(
             )
             .WaitAsync(cancellationToken);
     }
+
+    /// <summary>Returns a series' latest backtest window; empty if it has none.</summary>
+    public async Task<BacktestPoint[]> GetBacktestAsync(
+        ModelVersionSnapshot version,
+        string key,
+        CancellationToken cancellationToken
+    )
+    {
+        if (version.Weights is not { } weights)
+            return [];
+
+        using var file = await artifacts.AcquireAsync(weights, cancellationToken);
+        return StoredBacktests.Find(SafetensorsFile.Read(file.Path).Get, key);
+    }
+
+    private static Task<T> OffPoolAsync<T>(Func<T> work) =>
+        Task.Factory.StartNew(
+            work,
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
 
     private static InvalidInputException NoHistory(ModelVersionId version, string reason) =>
         new(
@@ -196,12 +219,9 @@ public sealed class SeriesHistories(
         foreach (var shard in dataset.Shards)
         {
             using var file = await artifacts.AcquireAsync(shard.Artifact, CancellationToken.None);
-            await ScoringCalls.OffPoolAsync(() => Add(file.Path), CancellationToken.None);
+            await OffPoolAsync(() => Add(file.Path));
         }
-        return await ScoringCalls.OffPoolAsync(
-            () => reader.ToTable(plan.Grid!),
-            CancellationToken.None
-        );
+        return await OffPoolAsync(() => reader.ToTable(plan.Grid!));
 
         SeriesReader Add(string path)
         {

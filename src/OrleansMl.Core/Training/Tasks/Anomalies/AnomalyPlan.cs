@@ -1,6 +1,5 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 
@@ -70,7 +69,7 @@ public sealed record AnomalyPlan(double Rate) : TaskPlan
                 Output(head, "BOOL"),
                 Output(ScoreOutput(head.Name), "FP32"),
                 .. ReasonOutputs(head.Name, inputs.Count)
-                    .Select(name => Output(name, TensorDatatypes.Bytes) with { Auxiliary = true }),
+                    .Select(name => Output(name, "BYTES") with { Auxiliary = true }),
             ],
             Objective = Descriptor.Key,
         };

@@ -1,7 +1,6 @@
 using System.IO.Hashing;
 using System.Text;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 
@@ -106,7 +105,7 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
                 {
                     Auxiliary = true,
                 },
-                Output(note, TensorDatatypes.Bytes) with
+                Output(note, "BYTES") with
                 {
                     Auxiliary = true,
                 },

@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -231,8 +230,7 @@ internal sealed class ForecastTask : TableTask
                 Name = names[column],
                 Column = names[column] == column ? null : column,
                 Kind = columns.KindOf(column),
-                Datatype =
-                    columns.KindOf(column) is ColumnKind.Text ? TensorDatatypes.Bytes : "INT64",
+                Datatype = columns.KindOf(column) is ColumnKind.Text ? "BYTES" : "INT64",
                 Shape = [-1, 1],
             };
     }

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
 
@@ -32,7 +31,8 @@ public sealed class SeriesReader(ForecastPlan plan)
         {
             if (row > 0 && !HasKeyOfPreviousRow(batch, row))
                 series = null;
-            if (ComparedOutput.NumberOf(targets, row) is not { } value)
+            var value = targets.Numbers?[row] ?? targets.Integers![row];
+            if (targets.Missing?[row] is true || double.IsNaN(value))
                 continue;
 
             var place = new RowPlace(batch.Splits[row], ++_rows[batch.Splits[row]]);

@@ -30,7 +30,8 @@ public static class StoredBacktests
     }
 
     /// <summary>Returns a series' window; empty if the series was not backtested.</summary>
-    public static BacktestPoint[] Find(SafetensorsFile weights, string key)
+    /// <param name="weights">Returns a tensor of the version's weights by name.</param>
+    public static BacktestPoint[] Find(Func<string, SafetensorsTensor> weights, string key)
     {
         var position = Read<ulong>(weights, Keys).IndexOf(HashOf(key));
         var ends = Read<int>(weights, Ends);
@@ -44,8 +45,8 @@ public static class StoredBacktests
 
     private static ulong HashOf(string key) => XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(key));
 
-    private static ReadOnlySpan<T> Read<T>(SafetensorsFile weights, string name)
-        where T : struct => MemoryMarshal.Cast<byte, T>(weights.Get(name).Data.Span);
+    private static ReadOnlySpan<T> Read<T>(Func<string, SafetensorsTensor> weights, string name)
+        where T : struct => MemoryMarshal.Cast<byte, T>(weights(name).Data.Span);
 
     private static SafetensorsTensor ToArray<T>(string name, List<T> values)
         where T : struct

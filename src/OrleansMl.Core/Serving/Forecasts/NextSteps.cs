@@ -7,8 +7,9 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Tasks.Forecasts;
 
-namespace OrleansMl.Core.Training.Tasks.Forecasts;
+namespace OrleansMl.Core.Serving.Forecasts;
 
 /// <summary>Turns a request for a series' next steps into the rows of a prediction, and the prediction into its response.</summary>
 public sealed class NextSteps

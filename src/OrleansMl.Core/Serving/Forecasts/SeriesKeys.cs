@@ -3,8 +3,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Tasks.Forecasts;
 
-namespace OrleansMl.Core.Training.Tasks.Forecasts;
+namespace OrleansMl.Core.Serving.Forecasts;
 
 /// <summary>Reads the series and the time of each row of a request.</summary>
 public static class SeriesKeys

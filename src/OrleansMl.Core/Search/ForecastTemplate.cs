@@ -1,9 +1,8 @@
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Search;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 
-namespace OrleansMl.Core.Training.Tasks.Forecasts;
+namespace OrleansMl.Core.Search;
 
 /// <summary>Writes the training configuration of a forecast.</summary>
 /// <param name="Target">The column to forecast.</param>

@@ -1,9 +1,8 @@
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Tasks.Rankings;
-using OrleansMl.Engines.Torch.Datasets;
 
-namespace OrleansMl.Engines.Torch.Tasks.Rankings;
+namespace OrleansMl.Engines.Torch.Datasets;
 
 /// <summary>Arranges a ranking's rows by query.</summary>
 internal static class QueryRows
