@@ -393,11 +393,10 @@ internal sealed partial class WorkPoolGrain(
 
     private void RecordLostLeases(IReadOnlyList<LostLease> lost)
     {
+        // Adding 0 publishes the counter, so that the first loss shows as an increase.
+        GrainTelemetry.LeasesLost.Add(lost.Count);
         foreach (var (lease, reason) in lost)
-        {
-            GrainTelemetry.LeasesLost.Add(1);
             LogLeaseLost(lease.Work, lease.Attempt, lease.Slot, reason);
-        }
     }
 
     private Task EndAttemptAsLostAsync(WorkKey work, int attempt, string reason)
