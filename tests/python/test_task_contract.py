@@ -64,7 +64,7 @@ def write_tables(folder):
     words = [" ".join(random.choice(["ada", "bo", "met", "saw", "sky"], 3)) for _ in range(200)]
     days = np.tile(pd.date_range("2025-01-01", periods=200), 2)
     tables = {
-        "points": {"x": x, "y": 2 * x},
+        "points": {"x": x, "y": 2 * x + random.normal(size=400)},
         "texts": {"query": words[:10] * 20, "passage": words, "grade": random.integers(0, 2, 200)},
         "ranks": {
             "user": np.arange(400) // 10,
@@ -152,7 +152,11 @@ def test_a_task_works_with_every_shared_feature(silo, folder, key):
         assert predict(f"{name}-bundled") == predict(name)
 
     compared = json.loads(silo.oml("model", "compare", f"{name}@1", "--json").stdout)["slices"][0]["metrics"]
-    assert compared[case.metric] == pytest.approx(score, rel=1e-3)
+    if key == "forecast":
+        # A comparison treats a forecast as a regression, and counts its origins from the end of each series.
+        assert compared["meanAbsoluteError"] == pytest.approx(test["metrics"]["mae"], rel=0.2)
+    else:
+        assert compared[case.metric] == pytest.approx(score, rel=1e-3)
 
     status, page = silo.http("GET", f"/console/models/{name}/versions/1")
     assert status == 200

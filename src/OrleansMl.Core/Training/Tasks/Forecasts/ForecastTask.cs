@@ -241,10 +241,12 @@ internal sealed class ForecastTask : TableTask
         List<ChosenKey> chosen = [.. plan.Chosen];
 
         // Neighboring lags are so alike that fewer features and bins save most of the time, and hardly change the backtests.
+        // A covariate has no such substitute, so every tree must see it.
+        var fraction = config.Inputs.Count > 0 ? 1 : 0.4;
         trees = trees with
         {
             NumIterations = Choose("num_iterations", trees.NumIterations, 300),
-            FeatureFraction = Choose("feature_fraction", trees.FeatureFraction, 0.4),
+            FeatureFraction = Choose("feature_fraction", trees.FeatureFraction, fraction),
             MaxBin = Choose("max_bin", trees.MaxBin, 63),
         };
         return plan with
