@@ -242,7 +242,7 @@ internal sealed class ForecastTask : TableTask
 
         // Neighboring lags are so alike that fewer features and bins save most of the time, and hardly change the backtests.
         // A covariate has no such substitute, so every tree must see it.
-        var fraction = config.Inputs.Count > 0 ? 1 : 0.4;
+        var fraction = plan.Model.Inputs.Count > 0 ? 1 : 0.4;
         trees = trees with
         {
             NumIterations = Choose("num_iterations", trees.NumIterations, 300),
