@@ -14,17 +14,21 @@ internal sealed class Forecaster
     private const int Speeds = 4;
     private const int Members = 3 * Speeds;
 
-    /// <summary>The errors, in units of the noise, beyond which a value is clipped before it is learned.</summary>
+    /// <summary>The error, in units of the noise, beyond which a value is clipped before it is learned.</summary>
     private const double Outlier = 4;
 
     /// <summary>The number of consecutive outliers on one side that are a level shift.</summary>
-    private const int ShiftLength = 5;
+    private const int ShiftLength = 8;
 
     private readonly SeasonalProfile _daily = new(Day, 48);
     private readonly SeasonalProfile _weekly = new(7 * Day, 168);
     private readonly double[] _levels = new double[Members];
     private readonly float[] _losses = new float[Members];
+
+    /// <summary>The factor of the noise for each hour of the day.</summary>
     private readonly float[] _hourlyNoise = new float[24];
+
+    /// <summary>The nonzero differences between consecutive values.</summary>
     private RecentMedian _steps;
     private double _noise;
     private double _baselineNoise;
@@ -147,22 +151,25 @@ internal sealed class Forecaster
 
         ReadOnlySpan<double> patterns = [0, forecast.Daily, forecast.Weekly];
         var lossRate = Math.Max(0.003, 2.0 / (_events + 8));
-        var leastRate = 1.0 / _sinceShift;
+        var (startRate, shiftRate) = (1.0 / (_events + 4), 1.0 / _sinceShift);
         for (var member = 0; member < Members; member++)
         {
             var predicted = _levels[member] + patterns[member / Speeds];
             var loss = Math.Min(Math.Abs(value - predicted), 3 * limit);
             _losses[member] += (float)(lossRate * (loss - _losses[member]));
-            _levels[member] +=
-                Math.Max(Rates[member % Speeds], leastRate)
-                * ((isShift ? value : clipped) - predicted);
+            // The slowest members do not jump at a shift: they remain the baseline from which it departs.
+            var rate = Math.Max(
+                Rates[member % Speeds],
+                member % Speeds == 0 ? startRate : shiftRate
+            );
+            _levels[member] += rate * ((isShift ? value : clipped) - predicted);
         }
 
         var size = Math.Min(Math.Abs(error), 1.5 * limit) / forecast.Widening;
         ref var hourly = ref _hourlyNoise[HourOf(time)];
         var ratio = Math.Clamp(size / Floored(_noise, forecast.Expected), 0.1, 20);
-        hourly += (float)(Math.Min(Tuning.HourRate, interval / (5.0 * Hour)) * (ratio - hourly));
-        var noiseRate = Math.Max(Tuning.NoiseRate, 2.0 / (_events + 8));
+        hourly += (float)(Math.Min(0.01, interval / (5.0 * Hour)) * (ratio - hourly));
+        var noiseRate = Math.Max(0.003, 2.0 / (_events + 8));
         _noise += noiseRate * (size - _noise);
         _baselineNoise += noiseRate * (Math.Abs(clipped - forecast.Baseline) - _baselineNoise);
         if (value != _previous)
@@ -211,8 +218,12 @@ internal sealed class Forecaster
     }
 
     /// <summary>Keeps the noise above rounding errors and, for counts that are mostly constant, near the size of a usual step.</summary>
+    /// <remarks>Up to four steps can be two outliers in a constant series.</remarks>
     private double Floored(double noise, double level) =>
-        Math.Max(Math.Max(noise, Tuning.Quantum * _steps.Value), 1e-14 * Math.Abs(level) + 1e-30);
+        Math.Max(
+            Math.Max(noise, _steps.Count > 4 ? 0.25 * _steps.Value : 0),
+            1e-14 * Math.Abs(level) + 1e-30
+        );
 
     /// <summary>Computes the members' weights, which add up to 1, and returns the best member.</summary>
     private int Weigh(Span<double> weights)
@@ -223,9 +234,9 @@ internal sealed class Forecaster
         var sum = 0.0;
         for (var member = 0; member < Members; member++)
         {
-            // The 32nd power halves the weight for every 2% of additional loss.
+            // The 16th power halves the weight for every 4% of additional loss.
             var weight = (_losses[best] + 1e-35) / (_losses[member] + 1e-35);
-            for (var squarings = 0; squarings < 5; squarings++)
+            for (var squarings = 0; squarings < 4; squarings++)
                 weight *= weight;
             sum += weights[member] = weight;
         }

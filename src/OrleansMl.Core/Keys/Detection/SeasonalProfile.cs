@@ -1,6 +1,8 @@
 namespace OrleansMl.Core.Keys.Detection;
 
 /// <summary>A periodic pattern, interpolated between evenly spaced knots. Each knot is a robust moving average of the nearby events.</summary>
+/// <param name="period">In milliseconds.</param>
+/// <param name="knots">A multiple of 8.</param>
 internal sealed class SeasonalProfile(long period, int knots)
 {
     /// <summary>The number of periods that a knot averages.</summary>
@@ -66,17 +68,23 @@ internal sealed class SeasonalProfile(long period, int knots)
     public void Write(BinaryWriter writer)
     {
         writer.WriteAll<double>([_base, _deviation, _age]);
-        // Young and rarely sampled keys have few knots, so a bit mask precedes each group of eight.
+        // Most weights repeat the previous one: 0 in a young key, and the capacity in a mature one.
+        var previous = 0f;
         for (var first = 0; first < knots; first += 8)
         {
-            var mask = 0;
+            var changes = 0;
             for (var bit = 0; bit < 8; bit++)
-                mask |= _weights[first + bit] > 0 ? 1 << bit : 0;
-            writer.Write((byte)mask);
-            for (var knot = first; knot < first + 8; knot++)
             {
-                if (_weights[knot] > 0)
-                    writer.WriteAll<float>([_offsets[knot], _weights[knot]]);
+                changes |= _weights[first + bit] == previous ? 0 : 1 << bit;
+                previous = _weights[first + bit];
+            }
+            writer.Write((byte)changes);
+            for (var bit = 0; bit < 8; bit++)
+            {
+                if ((changes & (1 << bit)) != 0)
+                    writer.Write(_weights[first + bit]);
+                if (_weights[first + bit] > 0)
+                    writer.Write(_offsets[first + bit]);
             }
         }
     }
@@ -84,16 +92,16 @@ internal sealed class SeasonalProfile(long period, int knots)
     public void Read(BinaryReader reader)
     {
         (_base, _deviation, _age) = (reader.ReadDouble(), reader.ReadDouble(), reader.ReadDouble());
+        var weight = 0f;
         for (var first = 0; first < knots; first += 8)
         {
-            var mask = reader.ReadByte();
+            var changes = reader.ReadByte();
             for (var bit = 0; bit < 8; bit++)
             {
-                if ((mask & (1 << bit)) != 0)
-                    (_offsets[first + bit], _weights[first + bit]) = (
-                        reader.ReadSingle(),
-                        reader.ReadSingle()
-                    );
+                if ((changes & (1 << bit)) != 0)
+                    weight = reader.ReadSingle();
+                _weights[first + bit] = weight;
+                _offsets[first + bit] = weight > 0 ? reader.ReadSingle() : 0;
             }
         }
     }

@@ -38,19 +38,24 @@ public sealed class SeriesDetector
     public double? TypicalIntervalSeconds =>
         _intervals.Count < 3 ? null : _intervals.Value / 1000.0;
 
+    private bool IsWarmingUp => Events < WarmUpEvents || !_scorer!.HasTails;
+
     private double Interval => _intervals.Count == 0 ? 60_000 : _intervals.Value;
 
     /// <summary>Scores an event and then learns it.</summary>
-    /// <param name="value">A finite number.</param>
-    /// <param name="falseAlarmRate">The fraction of normal events that may raise an alarm; above 0 and below 1.</param>
+    /// <param name="value">A finite number. Magnitudes above 1e30 count as 1e30.</param>
+    /// <param name="falseAlarmRate">The fraction of normal events that may raise an alarm. It is calibrated from 0.001 to 0.05, and roughly down to 0.0001.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The rate is not above 0 and below 1.</exception>
     public Verdict Observe(long unixMilliseconds, double value, double falseAlarmRate)
     {
+        if (!IsWarmingUp)
+            _scorer!.Prepare(falseAlarmRate);
         var verdict = Assess(
             unixMilliseconds,
             value,
             falseAlarmRate,
             out var forecast,
-            out var surprise
+            out var raw
         );
         value = Math.Clamp(value, -LargestValue, LargestValue);
         var isLate = IsLate(unixMilliseconds);
@@ -59,7 +64,7 @@ public sealed class SeriesDetector
             Store(unixMilliseconds, value);
         else
         {
-            _scorer!.Learn(value, forecast, surprise, isLate);
+            _scorer!.Learn(value, forecast, raw, isLate);
             if (isLate)
                 _forecaster.LearnLate(unixMilliseconds, value, forecast, Interval);
             else
@@ -144,7 +149,7 @@ public sealed class SeriesDetector
         double? observed,
         double falseAlarmRate,
         out Forecast forecast,
-        out double surprise
+        out double? raw
     )
     {
         if (falseAlarmRate is not (> 0 and < 1))
@@ -153,28 +158,27 @@ public sealed class SeriesDetector
                 falseAlarmRate,
                 "The false alarm rate must be above 0 and below 1."
             );
-        (forecast, surprise) = (default, 0);
+        (forecast, raw) = (default, null);
         if (_forecaster is null)
         {
             var (median, noise) = Summarize();
             return WarmingUp(median, noise, falseAlarmRate);
         }
         forecast = _forecaster.Predict(time, Distance(time));
-        if (Events < WarmUpEvents)
+        if (IsWarmingUp)
             return WarmingUp(forecast.Expected, forecast.Noise, falseAlarmRate);
 
         var isLate = IsLate(time);
         var (lower, upper) = _scorer!.Range(forecast, falseAlarmRate, isLate);
-        (lower, upper) = (Math.Max(lower, -LargestValue), Math.Min(upper, LargestValue));
         var value = Math.Clamp(observed ?? forecast.Expected, -LargestValue, LargestValue);
-        surprise = _scorer.Surprise(value, forecast, isLate);
-        var isNew = surprise > 0 && !_scorer.Continues(surprise);
+        raw = _scorer.RawSurprise(value, forecast, isLate);
+        var surprise = _scorer.Surprise(raw.Value);
         return new(
-            isNew ? surprise / (surprise + Math.Log(1000)) : 0,
+            surprise / (surprise + Math.Log(1000)),
             forecast.Expected,
             lower,
             upper,
-            IsAnomaly: isNew && (value < lower || value > upper),
+            IsAnomaly: surprise > 0 && (value < lower || value > upper),
             IsWarmingUp: false
         );
     }
