@@ -26,7 +26,8 @@ public sealed class SearchPageTests(ConsoleWorld world, Browser browser)
             .ToContainTextAsync("ROC AUC");
         await Expect(tab.Page.Locator("section[aria-labelledby=leaderboard]"))
             .ToContainTextAsync("constant baseline");
-        await Expect(tab.Page.GetByRole(AriaRole.Figure)).Not.ToHaveCountAsync(0);
+        // A chart needs two trials, which a slow machine may not finish in time, so SearchBoardTests checks it.
+        await Expect(tab.Page.Locator(".trials").First).ToContainTextAsync("selected");
         await Expect(tab.Page.Locator("dl.facts a[href^='models/']"))
             .ToHaveTextAsync($"{ConsoleWorld.Model}-side@1");
         Assert.Empty(await AxeRun.CheckAsync(tab.Page));
