@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Orleans.Configuration;
 using OrleansMl.Services.Membership;
 
 namespace OrleansMl.Grains.Membership;
@@ -33,6 +34,18 @@ public static class LinkSiloBuilderExtensions
         services.AddSingleton(provider => new Lazy<DuplicateActivations>(() =>
             ActivatorUtilities.CreateInstance<DuplicateActivations>(provider, TimeProvider.System)
         ));
+
+        // It reads what the peer sends, so it must follow any middleware that decrypts.
+        services.PostConfigure<SiloConnectionOptions>(connections =>
+            connections.ConfigureSiloOutboundConnection(outbound =>
+                outbound.UseMiddleware(
+                    ActivatorUtilities.CreateInstance<RestartedPeerCheck>(
+                        outbound.ApplicationServices,
+                        TimeProvider.System
+                    )
+                )
+            )
+        );
 
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, LinkLifecycle>();
         services.AddSingleton<IIncomingGrainCallFilter>(provider =>
