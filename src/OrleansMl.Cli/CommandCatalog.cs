@@ -84,6 +84,7 @@ internal static class CommandCatalog
                     SubscriptionCommand.Build,
                     "A prediction for each event of a topic"
                 ),
+                new("learner", LearnerCommand.Build, "A model or an anomaly detector for each key"),
                 new(
                     "flow",
                     FlowCommand.Build,

@@ -79,6 +79,11 @@ internal sealed class GatewayPath(GatewayTransport transport, string root)
         using var _ = await transport.SendAsync(Call(HttpMethod.Delete), cancellationToken);
     }
 
+    public async Task PostAsync(Func<HttpContent> content, CancellationToken cancellationToken)
+    {
+        using var _ = await transport.SendAsync(Call(HttpMethod.Post) with { Content = content }, cancellationToken);
+    }
+
     public Task<T> PostAsync<T>(CancellationToken cancellationToken) =>
         transport.SendAsync<T>(Call(HttpMethod.Post), cancellationToken);
 

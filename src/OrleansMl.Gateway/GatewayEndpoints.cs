@@ -14,6 +14,7 @@ using OrleansMl.Gateway.Federated;
 using OrleansMl.Gateway.Federated.Grpc;
 using OrleansMl.Gateway.Flows;
 using OrleansMl.Gateway.History;
+using OrleansMl.Gateway.Keys;
 using OrleansMl.Gateway.Labeling;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Lineage;
@@ -85,6 +86,7 @@ public static class GatewayEndpoints
         EmbeddingEndpoints.Map(app);
         TopicEndpoints.Map(app);
         GroupEndpoints.Map(app);
+        LearnerEndpoints.Map(app);
         InferenceEndpoints.Map(app);
         RepositoryEndpoints.Map(app);
         GrpcEndpoints.MapProto(app);

@@ -46,6 +46,7 @@ using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Flows;
+using OrleansMl.Services.Keys;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Maintenance;
 using OrleansMl.Services.Monitoring;
@@ -317,6 +318,14 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<IEventHandler, InferenceEventHandler>();
         services.AddSingleton<IEventHandler, FlowEventHandler>();
         services.AddHostedService<EventConsumers>();
+
+        services.AddSingleton<RangeServices>();
+        services.AddSingleton<KeyRanges>();
+        services.AddSingleton<IPartitionConsumers>(p => p.GetRequiredService<KeyRanges>());
+        services.AddSingleton<LearnerDirectory>();
+        services.AddSingleton<KeyOwners>();
+        services.AddSingleton<ILearners, Learners>();
+        services.AddSingleton<ILearnerKeys, LearnerKeys>();
         return services;
     }
 

@@ -15,6 +15,7 @@ using OrleansMl.Core.Features;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.History;
+using OrleansMl.Core.Keys;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Registry;
@@ -163,6 +164,7 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<IEventLog, SqlEventLog>();
         services.AddAlias<IEventPublisher, IEventLog>();
         services.AddSingleton<IConsumerGroups, SqlConsumerGroups>();
+        services.AddSingleton<IKeyStore, SqlKeyStore>();
         services.AddHostedService<EventListener>();
         services.AddHostedService<EventUpkeep>();
     }

@@ -36,6 +36,7 @@ return await BenchCommand.RunAsync(
         ["labels"] = LabelsBench.RunAsync,
         ["trees"] = TreesBench.RunAsync,
         ["forecast"] = ForecastBench.RunAsync,
+        ["keys"] = KeysBench.RunAsync,
         ["learning"] = LearningOnBench.RunAsync,
         ["features"] = FeaturesBench.RunAsync,
         ["run"] = RunBench.RunAsync,

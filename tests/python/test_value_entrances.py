@@ -270,6 +270,28 @@ def test_spelled_events_train_the_same_model(client, silo):
     pd.testing.assert_series_equal(spelled["prediction"], plain["prediction"])
 
 
+def test_spelled_events_teach_the_same_keys(client):
+    """The entrances "POST /topics/{topic}/learners/{learner}/learn", "POST /topics/{topic}/learners/{learner}/predict"
+    and "POST /topics/{topic}/learners/{learner}/reset".
+    """
+    rng = random.Random(9)
+    train(client, "spelled-shared")
+    rows = [(rng.choice(CITIES), row | {"price": price(row) + 5}) for row in draw(rng, 40)]
+    definition = {"model": "spelled-shared", "online": {"per_key": "town"}}
+    plain, spelled = (client.save_learner(topic, "own", definition) for topic in ("plain-keys", "spelled-keys"))
+    for town, row in rows:
+        plain.learn(town, row)
+        spelled.learn(respell(rng, town), spell(rng, row))
+    plain.reset(CITIES[0])
+    spelled.reset(respell(rng, CITIES[0]))
+
+    for town in CITIES:
+        row = draw(rng, 1)[0]
+        expected = plain.predict(town, pd.DataFrame([row]))
+        assert (expected.events[0] > 0) == (town != CITIES[0])
+        pd.testing.assert_frame_equal(spelled.predict(respell(rng, town), pd.DataFrame([spell(rng, row)])), expected)
+
+
 def test_spelled_keys_name_one_entity_until_it_is_erased(client, silo):
     rng = random.Random(6)
     sales = [{"town": respell(rng, town), "day": "2026-01-01", "amount": 1} for town in CITIES * 3]

@@ -8,12 +8,12 @@ internal static class GroupText
         session.Table(
             groups,
             ("group", g => g.Group),
-            ("kind", g => $"{g.Kind}".ToLowerInvariant()),
+            ("kind", g => g.Learner is null ? $"{g.Kind}".ToLowerInvariant() : "learner"),
             ("state", g => g.Paused ? "paused" : "active"),
             ("lag", g => TextFormat.Count(g.Lag)),
             ("dead letters", g => TextFormat.Count(g.Dead)),
             ("position", g => g.Position),
-            ("model", g => g.Subscription?.Model ?? "")
+            ("model", g => g.Subscription?.Model ?? g.Learner?.Model ?? "")
         );
 
     public static void Show(CliSession session, ConsumerGroupSnapshot group)

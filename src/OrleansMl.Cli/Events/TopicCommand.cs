@@ -191,7 +191,7 @@ internal static class TopicCommand
         return events;
     }
 
-    private static T Parse<T>(string json, string where)
+    public static T Parse<T>(string json, string where)
     {
         try
         {

@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 
@@ -108,6 +109,8 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
             token
         );
 
+    public ILearnerCalls Learner(string topic, string name) => new GrainLearnerCalls(grains.GetGrain<ILearnerGrain>(topic), name);
+
     public Task<FeatureViewSnapshot> GetViewAsync(string view, CancellationToken token) =>
         CallAsync(
             async () =>
@@ -132,7 +135,7 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
             .ToDictionary(pair => pair.First.Name, pair => pair.Second);
     }
 
-    private static async Task<T> CallAsync<T>(Func<Task<T>> call, CancellationToken token)
+    public static async Task<T> CallAsync<T>(Func<Task<T>> call, CancellationToken token)
     {
         try
         {

@@ -45,6 +45,8 @@ internal interface IClusterCalls
 
     Task PublishAsync(string topic, EventMessage message, CancellationToken token);
 
+    ILearnerCalls Learner(string topic, string name);
+
     Task<FeatureViewSnapshot> GetViewAsync(string view, CancellationToken token);
 
     /// <summary>Returns one entity's features as strings, by name.</summary>

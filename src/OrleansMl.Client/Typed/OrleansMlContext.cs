@@ -133,6 +133,10 @@ public sealed partial class OrleansMlContext
     public ITopic<TRow> Topic<TRow>(string topic) =>
         new Topic<TRow>(_cluster, RequireName(topic, nameof(topic)));
 
+    /// <summary>Returns a topic's learner, which has a model for each key, without contacting the cluster.</summary>
+    public ILearner<TRow> Learner<TRow>(string topic, string name) =>
+        new Learner<TRow>(_cluster.Learner(RequireName(topic, nameof(topic)), RequireName(name, "learner")));
+
     /// <summary>Returns a feature view that is read and written with your class, without contacting the cluster.</summary>
     public IFeatureView<TRow> Features<TRow>(string view) =>
         new FeatureView<TRow>(_cluster, RequireName(view, nameof(view)));

@@ -11,7 +11,10 @@ public static class EventPartitions
     public static int Of(EventMessage message, int partitions)
     {
         ArgumentNullException.ThrowIfNull(message);
-        var hash = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(message.Key ?? message.Id));
-        return (int)(hash % (uint)partitions);
+        return Of(message.Key ?? message.Id, partitions);
     }
+
+    /// <summary>Returns the partition of a key.</summary>
+    public static int Of(string key, int partitions) =>
+        (int)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(key)) % (uint)partitions);
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Serving.Learners;
 
 namespace OrleansMl.Core.Events;
 
@@ -9,4 +10,8 @@ public sealed record GroupDocument(
     GroupKind Kind,
     ConsumerGroupSpec Spec,
     SubscriptionSpec? Subscription = null
-);
+)
+{
+    /// <summary>For a learner, what it learns.</summary>
+    public LearnerSpec? Learner { get; init; }
+}

@@ -1,6 +1,7 @@
 using System.Buffers;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Events;
 
@@ -11,11 +12,13 @@ namespace OrleansMl.Core.Events;
 public interface IPredictionJson
 {
     /// <summary>Reads a body of <c>/predict</c>, <c>{"instances":[…]}</c>.</summary>
+    /// <param name="unseen">Receives the categories that training never saw.</param>
     /// <exception cref="Contracts.InvalidInputException">An example is wrong; the message names it.</exception>
     IReadOnlyList<InferenceTensor> ReadInstances(
         ReadOnlyMemory<byte> utf8,
         ModelSignature signature,
-        int maxInstances
+        int maxInstances,
+        List<CellNote>? unseen = null
     );
 
     /// <summary>Writes a <c>/predict</c> response.</summary>

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 
@@ -36,6 +37,15 @@ public static class ResourceUses
     {
         yield return ResourceUse.Change(ResourceKind.Topic, subscription.Output);
         yield return ResourceUse.Read(ResourceKind.Model, subscription.Model);
+    }
+
+    /// <summary>Lists what a learner uses, apart from the topic that it belongs to.</summary>
+    public static IEnumerable<ResourceUse> Of(LearnerSpec learner)
+    {
+        if (learner.Anomalies?.Output is { } output)
+            yield return ResourceUse.Change(ResourceKind.Topic, output);
+        if (learner.Model is { } model)
+            yield return ResourceUse.Read(ResourceKind.Model, model);
     }
 
     /// <summary>Lists what the monitoring of a model uses.</summary>

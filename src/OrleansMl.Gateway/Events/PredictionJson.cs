@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Serving.Json;
 
@@ -15,12 +16,16 @@ internal sealed class PredictionJson : IPredictionJson
     public IReadOnlyList<InferenceTensor> ReadInstances(
         ReadOnlyMemory<byte> utf8,
         ModelSignature signature,
-        int maxInstances
+        int maxInstances,
+        List<CellNote>? unseen = null
     ) =>
         Read(() =>
+        {
             // The memory is not returned to the pool, since the caller may keep the tensors indefinitely.
-            InstanceReader.Read(utf8.Span, signature, maxInstances, new TensorMemory()).Inputs
-        );
+            var parsed = InstanceReader.Read(utf8.Span, signature, maxInstances, new TensorMemory());
+            unseen?.AddRange(parsed.Unseen);
+            return parsed.Inputs;
+        });
 
     public void WritePredictions(
         IBufferWriter<byte> target,

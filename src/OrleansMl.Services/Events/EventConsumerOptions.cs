@@ -49,6 +49,21 @@ public sealed class EventConsumerOptions : ICheckedOptions
     [Range(0.1, 3_600)]
     public TimeSpan PollPeriod { get; set; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>
+    /// How long a learner's changed keys may wait for a checkpoint. Nothing is lost meanwhile, because their events are replayed after a
+    /// crash. Default 1 min.
+    /// </summary>
+    [Range(0.1, 3_600)]
+    public TimeSpan CheckpointPeriod { get; set; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>The memory for the keys of all learners on this silo. Other keys are read from the database when needed. Default 256 MiB.</summary>
+    [Range(1 << 16, 1L << 40)]
+    public long KeyMemoryBytes { get; set; } = 256 << 20;
+
+    /// <summary>How long an unused key of a learner stays in memory. Default 15 min.</summary>
+    [Range(1, 604_800)]
+    public TimeSpan KeyIdleTime { get; set; } = TimeSpan.FromMinutes(15);
+
     IEnumerable<string> ICheckedOptions.Problems()
     {
         if (LeaseExpiry < 2 * RenewPeriod)

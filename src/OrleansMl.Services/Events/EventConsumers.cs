@@ -13,7 +13,7 @@ namespace OrleansMl.Services.Events;
 
 /// <summary>
 /// Runs the cluster's built-in consumer groups on this silo: renews leases, balances partitions with other silos, and keeps one
-/// <see cref="PartitionConsumer"/> per lease. While nothing changes, the number of its statements does not depend on the number of groups.
+/// <see cref="IPartitionConsumer"/> per lease. While nothing changes, the number of its statements does not depend on the number of groups.
 /// </summary>
 internal sealed partial class EventConsumers : BackgroundService
 {
@@ -21,6 +21,7 @@ internal sealed partial class EventConsumers : BackgroundService
 
     private readonly ConcurrentDictionary<PartitionLease, Running> _running = new();
     private readonly IEventHandler[] _handlers;
+    private readonly IPartitionConsumers? _stateful;
     private readonly EventConsumerServices _services;
     private readonly GroupLeases _leases;
     private readonly SemaphoreSlim _gate;
@@ -35,17 +36,21 @@ internal sealed partial class EventConsumers : BackgroundService
         ILocalSiloDetails silo,
         IOptions<EventConsumerOptions> options,
         TimeProvider time,
-        ILogger<EventConsumers> logger
+        ILogger<EventConsumers> logger,
+        IPartitionConsumers? stateful = null
     )
     {
+        _stateful = stateful;
         _handlers = [.. handlers];
         _gate = new SemaphoreSlim(options.Value.MaxConcurrentBatches);
         _services = new EventConsumerServices(groups, signals, _gate, options.Value, time, logger);
-        // The generation distinguishes a silo from its predecessor with the same name.
-        _member = $"{silo.Name}/{silo.SiloAddress.Generation}";
+        _member = MemberOf(silo.Name, silo.SiloAddress);
         _leases = new GroupLeases(groups, _member, options.Value, time);
         _logger = logger;
     }
+
+    /// <summary>Returns a silo's name in leases. The generation distinguishes it from its predecessor with the same name.</summary>
+    public static string MemberOf(string name, SiloAddress silo) => $"{name}/{silo.Generation}";
 
     public override void Dispose()
     {
@@ -90,10 +95,11 @@ internal sealed partial class EventConsumers : BackgroundService
         try
         {
             var handled =
-                new Dictionary<GroupId, (ConsumerGroupSnapshot Group, IEventHandler Handler)>();
+                new Dictionary<GroupId, (ConsumerGroupSnapshot Group, IEventHandler? Handler)>();
             foreach (var group in await _services.Groups.ListAsync(null, cancellationToken))
             {
-                if (Array.Find(_handlers, candidate => candidate.Handles(group)) is { } handler)
+                var handler = Array.Find(_handlers, candidate => candidate.Handles(group));
+                if (handler is not null || _stateful?.Handles(group) is true)
                     handled.Add(GroupLeases.IdOf(group), (group, handler));
             }
 
@@ -138,7 +144,7 @@ internal sealed partial class EventConsumers : BackgroundService
     }
 
     private void Reconcile(
-        Dictionary<PartitionLease, (ConsumerGroupSnapshot Group, IEventHandler Handler)> wanted,
+        Dictionary<PartitionLease, (ConsumerGroupSnapshot Group, IEventHandler? Handler)> wanted,
         CancellationToken cancellationToken
     )
     {
@@ -157,7 +163,7 @@ internal sealed partial class EventConsumers : BackgroundService
             if (_running.ContainsKey(lease))
                 continue;
             var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            var consumer = new PartitionConsumer(lease, group, handler, _services);
+            var consumer = handler is null ? _stateful!.Create(lease, group) : new PartitionConsumer(lease, group, handler, _services);
             var work = Task.Run(() => consumer.RunAsync(stop.Token), CancellationToken.None);
             _running[lease] = new Running(group.Revision, consumer, stop, work);
         }
@@ -189,7 +195,7 @@ internal sealed partial class EventConsumers : BackgroundService
 
     private sealed record Running(
         long Revision,
-        PartitionConsumer Consumer,
+        IPartitionConsumer Consumer,
         CancellationTokenSource Stop,
         Task Work
     );

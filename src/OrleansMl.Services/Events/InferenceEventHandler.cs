@@ -28,7 +28,7 @@ public sealed class InferenceEventHandler(
     public bool Handles(ConsumerGroupSnapshot group)
     {
         ArgumentNullException.ThrowIfNull(group);
-        return group.Kind == GroupKind.Subscription && local.Available;
+        return group.Subscription is not null && local.Available;
     }
 
     /// <inheritdoc/>

@@ -18,13 +18,12 @@ internal sealed partial class PartitionConsumer(
     ConsumerGroupSnapshot group,
     IEventHandler handler,
     EventConsumerServices services
-)
+) : IPartitionConsumer
 {
     private readonly ILogger _logger = services.Logger;
     private readonly EventSignals _wakeUps = new();
     private TimeSpan _pause = services.Options.RetryDelay;
 
-    /// <summary>Makes an idle consumer fetch. It does not poll: it waits for this call or for its topic's signal. Thread-safe.</summary>
     public void Wake() => _wakeUps.Raise(lease.Group.Topic);
 
     public async Task RunAsync(CancellationToken cancellationToken)

@@ -60,6 +60,8 @@ internal sealed class SqlResourceRows(Database database, ITrackingRetention trac
                             "oml_event_member",
                             "oml_event_dead",
                             "oml_event_group",
+                            "oml_learner_range",
+                            "oml_learner_key",
                         ],
                         "topic = @name"
                     ),

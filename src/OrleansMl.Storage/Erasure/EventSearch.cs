@@ -31,12 +31,20 @@ internal sealed class EventSearch(Database database, EventRows rows, string topi
             ("topic", topic)
         );
 
-        return found.Count == 0
-            ? null
-            : new(
-                new("topic", topic, Plurals.Count(found.Count, "event")),
-                token => DeleteAsync(found, token)
-            );
+        var learners = new LearnerKeySearch(database, topic, values);
+        var keys = (await learners.FindAsync(cancellationToken)).Count;
+        if (found.Count + keys == 0)
+            return null;
+
+        var detail = Plurals.Count(found.Count, "event");
+        return new(
+            new("topic", topic, keys == 0 ? detail : $"{detail}, {Plurals.Count(keys, "learned key")}"),
+            async token =>
+            {
+                await DeleteAsync(found, token);
+                await learners.DeleteAsync(token);
+            }
+        );
     }
 
     private async Task DeleteAsync(

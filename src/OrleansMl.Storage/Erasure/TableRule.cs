@@ -23,6 +23,9 @@ internal sealed record TableRule(string Resource, params string[] Redacted)
         table switch
         {
             "oml_artifact_chunk" or "oml_erasure" or "oml_event" or "oml_evaluation_record" => null,
+            "oml_learner_key" => null,
+            // Its state holds only sums over all keys.
+            "oml_learner_range" => new("topic") { Searched = "grp" },
             // Offsets and sizes are not data, but could equal an erased number.
             "oml_artifact_part" => new("CAST(NULL AS text)") { Searched = "artifact, part" },
             "oml_catalogue" => new("key", "summary") { Fields = JsonEraser.ProseFields },

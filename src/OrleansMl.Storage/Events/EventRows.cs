@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Events;
 using OrleansMl.Storage.Operations;
 
@@ -94,6 +95,7 @@ internal sealed class EventRows(Database database, TimeProvider time)
     {
         var spec = await SpecAsync(connection, topic, token);
         EventChecks.Events(topic, events, spec.MaxEventBytes);
+        events = await WithKeysAsync(connection, topic, events, token);
         var places = events
             .Select(message => EventPartitions.Of(message, spec.Partitions))
             .ToArray();
@@ -141,6 +143,23 @@ internal sealed class EventRows(Database database, TimeProvider time)
             token,
             ("topic", topic)
         );
+
+    // A learner needs all events of a key in one partition, so an event without a key gets that of its payload.
+    private static async Task<IReadOnlyList<EventMessage>> WithKeysAsync(DbConnection connection, string topic, IReadOnlyList<EventMessage> events, CancellationToken token)
+    {
+        if (
+            events.All(message => message.Key is not null)
+            || await connection.ScalarAsync(
+                "SELECT learner FROM oml_event_group WHERE topic = @topic AND learner IS NOT NULL ORDER BY grp LIMIT 1",
+                token,
+                ("topic", topic)
+            ) is not string learner
+        )
+            return events;
+
+        var field = DatabaseText.Parse<LearnerSpec>(learner).Online.PerKey;
+        return [.. events.Select(message => EventKeys.WithKey(message, field))];
+    }
 
     private async Task<Dictionary<int, long>> LockAsync(
         DbConnection connection,

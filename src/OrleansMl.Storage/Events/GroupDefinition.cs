@@ -1,29 +1,56 @@
 using System.Data.Common;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Events;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Events;
 
-/// <summary>A consumer group as an edge between topics. Only subscriptions have an output topic.</summary>
-internal sealed record GroupDefinition(GroupId Group, string Kind, string? Output)
+/// <summary>A consumer group as an edge between topics. Only subscriptions and detectors have an output topic.</summary>
+/// <param name="KeyField">The field that holds the key, if the group is a learner.</param>
+internal sealed record GroupDefinition(GroupId Group, string Kind, string? Output, string? KeyField)
 {
+    /// <summary>The kind for messages, in which a learner differs from a subscription.</summary>
+    public string Purpose => KeyField is null ? Kind : "Learner";
+
+    public static GroupDefinition Of(GroupId group, string kind, SubscriptionSpec? subscription, LearnerSpec? learner) =>
+        new(group, kind, subscription?.Output ?? learner?.Anomalies?.Output, learner?.Online.PerKey);
+
     public static Task<List<GroupDefinition>> ListAsync(
         DbConnection connection,
         CancellationToken token
     ) =>
         connection.QueryAsync(
-            "SELECT topic, grp, kind, subscription FROM oml_event_group",
-            row => new GroupDefinition(
+            "SELECT topic, grp, kind, subscription, learner FROM oml_event_group ORDER BY topic, grp",
+            row => Of(
                 new GroupId(row.GetString(0), row.GetString(1)),
                 row.GetString(2),
                 row.IsDBNull(3)
                     ? null
-                    : DatabaseText.Parse<SubscriptionSpec>(row.GetString(3)).Output
+                    : DatabaseText.Parse<SubscriptionSpec>(row.GetString(3)),
+                row.IsDBNull(4) ? null : DatabaseText.Parse<LearnerSpec>(row.GetString(4))
             ),
             token
         );
+
+    /// <summary>Checks that each key's events are in one partition, as far as that can be known in advance.</summary>
+    public static async Task RequireKeyedAsync(DbConnection connection, GroupId group, LearnerSpec learner, List<GroupDefinition> definitions, CancellationToken token)
+    {
+        var field = learner.Online.PerKey;
+        var siblings = definitions.FindAll(other => other.Group.Topic == group.Topic && other.KeyField is not null);
+        if (siblings.Find(other => EventKeys.Fold(other.KeyField!) != EventKeys.Fold(field)) is { } other)
+            throw new ConflictException(
+                $"online.per_key: topic '{group.Topic}' is partitioned by '{other.KeyField}' for the learner '{other.Group.Name}', but '{field}' was requested. Use another topic."
+            );
+        if (siblings.Count > 0 || learner.Online.From != "earliest")
+            return;
+
+        if (await connection.ScalarAsync("SELECT 1 FROM oml_event WHERE topic = @topic AND event_key IS NULL LIMIT 1", token, ("topic", group.Topic)) is not null)
+            throw new ConflictException(
+                $"Topic '{group.Topic}' has events without a key, so the events of one '{field}' are spread over its partitions. Set 'online.from: latest', or use a new topic. Once the learner exists, new events get their key from that field."
+            );
+    }
 
     public static void RequireNoCycle(
         GroupId group,

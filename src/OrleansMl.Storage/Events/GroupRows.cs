@@ -1,5 +1,6 @@
 using System.Data.Common;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Events;
 using OrleansMl.Storage.Operations;
 
@@ -55,7 +56,7 @@ internal static class GroupRows
             )
         ).ToDictionary(row => row.Group, row => row.Count);
         var groups = await connection.QueryAsync(
-            $"SELECT g.topic, g.grp, g.kind, g.spec, g.subscription, g.paused, g.reason, g.revision, g.epoch, g.created_ticks FROM oml_event_group g WHERE {where} ORDER BY g.topic, g.grp",
+            $"SELECT g.topic, g.grp, g.kind, g.spec, g.subscription, g.paused, g.reason, g.revision, g.epoch, g.created_ticks, g.learner FROM oml_event_group g WHERE {where} ORDER BY g.topic, g.grp",
             row => Snapshot(row, cursors, dead),
             token,
             parameters
@@ -86,6 +87,7 @@ internal static class GroupRows
             Subscription = row.IsDBNull(4)
                 ? null
                 : DatabaseText.Parse<SubscriptionSpec>(row.GetString(4)),
+            Learner = row.IsDBNull(10) ? null : DatabaseText.Parse<LearnerSpec>(row.GetString(10)),
             Paused = row.GetBoolean(5),
             Reason = row.GetString(6),
             Revision = row.GetInt64(7),

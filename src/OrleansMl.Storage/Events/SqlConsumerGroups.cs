@@ -22,6 +22,8 @@ internal sealed partial class SqlConsumerGroups(
         "oml_event_cursor",
         "oml_event_member",
         "oml_event_dead",
+        "oml_learner_range",
+        "oml_learner_key",
     ];
     private readonly PartitionCursors _cursors = new(database);
 
@@ -44,15 +46,18 @@ internal sealed partial class SqlConsumerGroups(
                     row => row.GetString(0),
                     token
                 );
-                await EventRows.SpecAsync(connection, group.Topic, token);
+                var topic = await EventRows.SpecAsync(connection, group.Topic, token);
                 var others = await GroupDefinition.ListAsync(connection, token);
                 var kind = definition.Kind.ToString();
                 var existing = others.Find(other => other.Group == group);
-                if (existing is not null && existing.Kind != kind)
+                var requested = GroupDefinition.Of(group, kind, definition.Subscription, definition.Learner);
+                if (existing is not null && existing.Purpose != requested.Purpose)
                     throw new ConflictException(
-                        $"Topic '{group.Topic}' already has a group '{group.Name}' of kind {existing.Kind}, but kind {kind} was requested. Choose another name, or delete the group first."
+                        $"Topic '{group.Topic}' already has a group '{group.Name}' of kind {existing.Purpose}, but kind {requested.Purpose} was requested. Choose another name, or delete the group first."
                     );
-                if (definition.Subscription is { Output: var output })
+                if (definition.Learner is { } learner && topic.Partitions > 1)
+                    await GroupDefinition.RequireKeyedAsync(connection, group, learner, others, token);
+                if (requested.Output is { } output)
                 {
                     await EventRows.SpecAsync(connection, output, token);
                     GroupDefinition.RequireNoCycle(group, output, others);
@@ -68,10 +73,11 @@ internal sealed partial class SqlConsumerGroups(
                             ? null
                             : DatabaseText.Json(definition.Subscription)
                     ),
+                    ("learner", definition.Learner is null ? null : DatabaseText.Json(definition.Learner)),
                 ];
                 if (existing is not null)
                     return await connection.RunAsync(
-                        "UPDATE oml_event_group SET spec = @spec, subscription = @subscription, revision = revision + 1 WHERE topic = @topic AND grp = @grp",
+                        "UPDATE oml_event_group SET spec = @spec, subscription = @subscription, learner = @learner, revision = revision + 1 WHERE topic = @topic AND grp = @grp",
                         token,
                         values
                     );
@@ -116,6 +122,7 @@ internal sealed partial class SqlConsumerGroups(
                             ("grp", source.Name),
                             ("spec", DatabaseText.Json(new ConsumerGroupSpec())),
                             ("subscription", null),
+                            ("learner", null),
                         ],
                         token
                     );
@@ -237,7 +244,7 @@ internal sealed partial class SqlConsumerGroups(
     {
         var now = time.GetUtcNow();
         await connection.RunAsync(
-            "INSERT INTO oml_event_group (topic, grp, kind, spec, subscription, paused, reason, revision, epoch, created_ticks) VALUES (@topic, @grp, @kind, @spec, @subscription, @paused, '', 1, @epoch, @ticks)",
+            "INSERT INTO oml_event_group (topic, grp, kind, spec, subscription, learner, paused, reason, revision, epoch, created_ticks) VALUES (@topic, @grp, @kind, @spec, @subscription, @learner, @paused, '', 1, @epoch, @ticks)",
             token,
             [
                 .. values,

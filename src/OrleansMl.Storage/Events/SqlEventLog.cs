@@ -105,23 +105,11 @@ internal sealed class SqlEventLog(
                     ("topic", topic)
                 );
                 await rows.LockAllAsync(connection, topic, token);
-                var groups = await connection.QueryAsync(
-                    "SELECT topic, grp, subscription FROM oml_event_group ORDER BY topic, grp",
-                    row =>
-                        (
-                            Topic: row.GetString(0),
-                            Group: row.GetString(1),
-                            Output: row.IsDBNull(2)
-                                ? null
-                                : DatabaseText.Parse<SubscriptionSpec>(row.GetString(2)).Output
-                        ),
-                    token
-                );
-                foreach (var group in groups)
+                foreach (var (group, _, output, _) in await GroupDefinition.ListAsync(connection, token))
                 {
-                    if (group.Topic == topic || group.Output == topic)
+                    if (group.Topic == topic || output == topic)
                         throw new ConflictException(
-                            $"Topic '{topic}' is the input or output of consumer group '{group.Group}'. First delete that group, which belongs to topic '{group.Topic}'."
+                            $"Topic '{topic}' is the input or output of consumer group '{group.Name}'. First delete that group, which belongs to topic '{group.Topic}'."
                         );
                 }
                 foreach (var table in TopicTables)

@@ -30,6 +30,7 @@ from .errors import (
 from .evaluation import Evaluation, Promotion
 from .feature_view import FeatureView
 from .labeling import LabeledDataset, Labeling, LabelingAnalysis
+from .learner import Learner
 from .model_version import ModelVersion
 from .privacy_budget import PrivacyBudget
 from .quantization import Quantization
@@ -65,6 +66,8 @@ save_labeling = _default.save_labeling
 get_labeling = _default.get_labeling
 analyze_labeling = _default.analyze_labeling
 apply_labeling = _default.apply_labeling
+save_learner = _default.save_learner
+get_learner = _default.get_learner
 screen = _default.screen
 erase = _default.erase
 apply_erasure = _default.apply_erasure
@@ -127,6 +130,7 @@ __all__ = [
     "LabeledDataset",
     "Labeling",
     "LabelingAnalysis",
+    "Learner",
     "LoadedWeights",
     "ModelVersion",
     "NotFoundError",
@@ -173,6 +177,7 @@ __all__ = [
     "get_erasure",
     "get_feature_view",
     "get_labeling",
+    "get_learner",
     "get_model",
     "get_run",
     "get_task",
@@ -203,6 +208,7 @@ __all__ = [
     "run_script",
     "save_feature_view",
     "save_labeling",
+    "save_learner",
     "screen",
     "set_alias",
     "set_dataset_privacy",

@@ -9,6 +9,7 @@ from .calls.erasures import ErasureCalls
 from .calls.experiments import ExperimentCalls
 from .calls.features import FeatureCalls
 from .calls.labelings import LabelingCalls
+from .calls.learners import LearnerCalls
 from .calls.manual_labels import ManualLabelCalls
 from .calls.reports import ReportCalls
 from .calls.training import TrainingCalls
@@ -23,6 +24,7 @@ class Client(
     ExperimentCalls,
     FeatureCalls,
     LabelingCalls,
+    LearnerCalls,
     ManualLabelCalls,
     ReportCalls,
     TrainingCalls,

@@ -114,7 +114,6 @@ public sealed class SeriesDetectorTests
         Assert.False(_detector.Observe(late, Pattern(late), Rate).IsAnomaly);
         Assert.True(_detector.Observe(late, Pattern(_time), Rate).IsAnomaly);
         Assert.Equal(before.Expected, _detector.Score(_time, null, Rate).Expected);
-        Assert.Equal(_time - Step, _detector.LastUnixMilliseconds);
     }
 
     [Fact]
@@ -130,19 +129,6 @@ public sealed class SeriesDetectorTests
             _detector.Score(_time, null, Rate).Expected,
             tolerance: 3
         );
-    }
-
-    [Fact]
-    public void The_typical_interval_ignores_gaps_duplicates_and_late_events()
-    {
-        Run(3);
-        Assert.Null(_detector.TypicalIntervalSeconds);
-
-        Run(10);
-        foreach (var offset in new[] { Day, Day, Day, -Day })
-            _detector.Observe(_time + offset, 100, Rate);
-
-        Assert.Equal(900, _detector.TypicalIntervalSeconds);
     }
 
     [Theory]

@@ -11,6 +11,10 @@ public interface ITopicsClient
     /// <inheritdoc cref="TopicsClient.Subscription"/>
     IConsumerGroupClient Subscription(string topic, string name);
 
+    /// <inheritdoc cref="TopicsClient.Learner"/>
+    ILearnerClient Learner(string topic, string name) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(Learner)}.");
+
     /// <inheritdoc cref="TopicsClient.ListAsync"/>
     Task<IReadOnlyList<TopicSnapshot>> ListAsync(CancellationToken cancellationToken = default);
 

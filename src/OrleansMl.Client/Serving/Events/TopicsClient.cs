@@ -18,6 +18,9 @@ public sealed class TopicsClient : ITopicsClient
     public ConsumerGroupClient Subscription(string topic, string name) =>
         new(_transport, topic, name, isSubscription: true);
 
+    /// <summary>Returns a client for a topic's learner, which learns for each key.</summary>
+    public LearnerClient Learner(string topic, string name) => new(_transport, topic, name);
+
     /// <summary>Lists all topics, sorted by name.</summary>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public async Task<IReadOnlyList<TopicSnapshot>> ListAsync(
@@ -141,6 +144,8 @@ public sealed class TopicsClient : ITopicsClient
     }
 
     private GatewayPath Path(string topic) => _transport.At("api/v1/topics").Add(topic);
+
+    ILearnerClient ITopicsClient.Learner(string topic, string name) => Learner(topic, name);
 
     IConsumerGroupClient ITopicsClient.Group(string topic, string group) => Group(topic, group);
 

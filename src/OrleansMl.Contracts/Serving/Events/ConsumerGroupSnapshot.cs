@@ -18,6 +18,9 @@ public sealed record ConsumerGroupSnapshot
     /// <summary>The settings for scoring the events with a model, if the group is a subscription.</summary>
     public SubscriptionSpec? Subscription { get; init; }
 
+    /// <summary>The settings for learning per key, if the group is a learner. Its kind is then <see cref="GroupKind.Subscription"/>.</summary>
+    public Learners.LearnerSpec? Learner { get; init; }
+
     /// <summary>Whether the group is paused. A paused group receives no events.</summary>
     public bool Paused { get; init; }
 

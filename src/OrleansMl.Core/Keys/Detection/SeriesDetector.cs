@@ -31,13 +31,6 @@ public sealed class SeriesDetector
 
     public long Events { get; private set; }
 
-    /// <summary>The latest event time, or 0 without events.</summary>
-    public long LastUnixMilliseconds { get; private set; }
-
-    /// <summary>The median of the last 15 intervals between distinct, ascending event times. Null until there are three.</summary>
-    public double? TypicalIntervalSeconds =>
-        _intervals.Count < 3 ? null : _intervals.Value / 1000.0;
-
     private bool IsWarmingUp => Events < WarmUpEvents || !_scorer!.HasTails;
 
     private double Interval => _intervals.Count == 0 ? 60_000 : _intervals.Value;
@@ -77,8 +70,6 @@ public sealed class SeriesDetector
         // Otherwise, one timestamp in the far future would make all further events late.
         if (_lateRun is 0 or LateLimit)
             (_clock, _lateRun) = (unixMilliseconds, 0);
-        LastUnixMilliseconds =
-            Events == 0 ? unixMilliseconds : Math.Max(LastUnixMilliseconds, unixMilliseconds);
         if (++Events == StoredEvents)
             StartModel();
         return verdict;
@@ -100,7 +91,6 @@ public sealed class SeriesDetector
     {
         writer.Write(Format);
         writer.Write7BitEncodedInt64(Events);
-        writer.Write(LastUnixMilliseconds);
         writer.Write(_clock);
         writer.Write((byte)_lateRun);
         _intervals.Write(writer);
@@ -125,7 +115,6 @@ public sealed class SeriesDetector
         var detector = new SeriesDetector
         {
             Events = reader.Read7BitEncodedInt64(),
-            LastUnixMilliseconds = reader.ReadInt64(),
             _clock = reader.ReadInt64(),
             _lateRun = reader.ReadAtMost(LateLimit - 1),
         };

@@ -21,8 +21,9 @@ public static class TrainingConfigParser
         [NotNullWhen(true)] out TrainingConfig? config,
         out IReadOnlyList<DocumentError> errors,
         TrainingConfigLimits? limits = null
-    ) =>
-        Document.TryRead(
+    )
+    {
+        var isValid = Document.TryRead(
             yaml,
             limits ?? TrainingConfigLimits.Default,
             (TrainingConfig read, DocumentParseContext reading) =>
@@ -36,4 +37,10 @@ public static class TrainingConfigParser
             out config,
             out errors
         );
+
+        // A learner's file looks like the start of an online run's, and would get an error for each key that it lacks.
+        if (errors.FirstOrDefault(error => error.Message.StartsWith("unknown key 'per_key'", StringComparison.Ordinal)) is { } perKey)
+            errors = [perKey with { Message = "'per_key' defines a learner, which needs no training run. Use 'oml learner create NAME FILE'." }];
+        return isValid;
+    }
 }

@@ -270,6 +270,12 @@ internal sealed class ResourceUsers(
                     ResourceKind.Model,
                     $"{subscription.Model}@{subscription.Version}"
                 );
+            if (group.Learner is { Model: not null } learner)
+                yield return new(
+                    new($"learner '{group.Group}' of topic '{group.Topic}'", new(DeletionKinds.Topic, group.Topic)),
+                    ResourceKind.Model,
+                    $"{learner.Model}@{learner.Version}"
+                );
         }
     }
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Silo.Tests.Security.Projects;
 
-/// <summary>The part of the <see cref="AccessTable"/> for the grains that create topics and import models.</summary>
+/// <summary>The part of the <see cref="AccessTable"/> for learners, and for the grains that create topics and import models.</summary>
 internal static class AppGrainAccess
 {
     public const string Text = """
@@ -9,6 +9,21 @@ internal static class AppGrainAccess
 
         operator admin | own | all models
         ITopicSettingsGrain.PutAsync
+        PUT /api/v1/topics/{topic}/learners/{learner}
+        ILearnerGrain.PutAsync
+
+        reader trainer operator admin | own | all models
+        GET /api/v1/topics/{topic}/learners/{learner}
+        GET /api/v1/topics/{topic}/learners/{learner}/keys
+        ILearnerGrain.GetAsync
+
+        predictor trainer operator admin | own | all models
+        POST /api/v1/topics/{topic}/learners/{learner}/predict
+        POST /api/v1/topics/{topic}/learners/{learner}/learn
+        POST /api/v1/topics/{topic}/learners/{learner}/reset
+        ILearnerGrain.PredictAsync
+        ILearnerGrain.LearnAsync
+        ILearnerGrain.ResetAsync
 
         operator admin | own
         IModelImportGrain.UploadAsync

@@ -1,0 +1,2 @@
+model: ratings
+online: { topic: ratings, per_key: user }

@@ -1,0 +1,39 @@
+namespace OrleansMl.Contracts.Serving.Learners;
+
+/// <summary>The prediction for one row of a key.</summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.KeyPrediction")]
+public sealed record KeyPrediction
+{
+    /// <summary>The predicted number, the probability of the positive class, or a detector's expected value.</summary>
+    [Id(0)]
+    public required double Value { get; init; }
+
+    /// <summary>The number of events that the key has learned from.</summary>
+    [Id(1)]
+    public long Events { get; init; }
+
+    /// <summary>The shared model's version; null for a detector.</summary>
+    [Id(2)]
+    public int? Version { get; init; }
+
+    /// <summary>The shared model's value without the key's correction; null for a detector.</summary>
+    [Id(3)]
+    public double? Shared { get; init; }
+
+    /// <summary>The predicted class, at the shared model's threshold; null unless the model is a classifier.</summary>
+    [Id(4)]
+    public string? Label { get; init; }
+
+    /// <summary>A detector's range and its evaluation of the row; null for a model.</summary>
+    [Id(5)]
+    public AnomalyScore? Anomaly { get; init; }
+
+    /// <summary>If an explanation was requested, the parts that add up to <see cref="Value"/>, or for a classifier to its log-odds.</summary>
+    [Id(6)]
+    public IReadOnlyDictionary<string, double>? Contributions { get; init; }
+
+    /// <summary>Reasons to doubt the prediction; null if there are none.</summary>
+    [Id(7)]
+    public IReadOnlyList<string>? Warnings { get; init; }
+}

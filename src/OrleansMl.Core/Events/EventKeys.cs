@@ -1,0 +1,61 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Updates.Values;
+
+namespace OrleansMl.Core.Events;
+
+/// <summary>Reads the key of an entity from an event's payload.</summary>
+public static class EventKeys
+{
+    /// <summary>Returns the form in which field names are compared, so that <c>user_id</c> matches a class's <c>UserId</c>.</summary>
+    public static string Fold(string field) =>
+        string.Concat(field.Where(letter => letter is not ('_' or '-' or ' '))).ToUpperInvariant();
+
+    /// <summary>Returns the string or number at the reader as a key; null for any other value. 7, 7.0 and "7" are the same key.</summary>
+    public static string? Read(ref Utf8JsonReader reader) =>
+        reader.TokenType switch
+        {
+            JsonTokenType.String => ValueText.ToKey(reader.GetString()!),
+            JsonTokenType.Number when reader.TryGetDecimal(out var number) && decimal.IsInteger(number) =>
+                number.ToString("0", CultureInfo.InvariantCulture),
+            JsonTokenType.Number => Encoding.UTF8.GetString(reader.ValueSpan),
+            _ => null,
+        };
+
+    /// <summary>Gives an event without a key the value of a field as its key, if it has a valid one.</summary>
+    public static EventMessage WithKey(EventMessage message, string field)
+    {
+        ArgumentNullException.ThrowIfNull(message);
+        if (message.Key is not null || !message.IsJson)
+            return message;
+
+        var key = Find(message.Data.Span, field);
+        return key is { Length: > 0 and <= EventMessage.MaxTextLength } && !key.Contains('\0', StringComparison.Ordinal)
+            ? message with { Key = key }
+            : message;
+    }
+
+    /// <summary>Returns the key in a field of a JSON object; null if there is none.</summary>
+    public static string? Find(ReadOnlySpan<byte> json, string field)
+    {
+        var reader = new Utf8JsonReader(json);
+        var folded = Fold(field);
+        try
+        {
+            reader.Read();
+            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+            {
+                if (reader.ValueTextEquals(field) || Fold(reader.GetString()!) == folded)
+                    return reader.Read() ? Read(ref reader) : null;
+                reader.Skip();
+            }
+            return null;
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+}

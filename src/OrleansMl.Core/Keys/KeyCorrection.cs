@@ -1,0 +1,36 @@
+namespace OrleansMl.Core.Keys;
+
+/// <summary>A key's correction at one moment: a linear function of standardized terms, added to the shared number or log-odds.</summary>
+internal readonly record struct KeyCorrection(double[] Weights, double[] Means, double[] Deviations)
+{
+    private const double MinProbability = 1e-7;
+
+    /// <summary>Converts a prediction to the scale on which corrections are added.</summary>
+    public static double ToScore(double value, bool isBinary)
+    {
+        if (!isBinary)
+            return value;
+
+        var probability = Math.Clamp(value, MinProbability, 1 - MinProbability);
+        return Math.Log(probability / (1 - probability));
+    }
+
+    public static double ToValue(double score, bool isBinary) => isBinary ? 1 / (1 + Math.Exp(-score)) : score;
+
+    /// <summary>Imputes a missing term and limits an extreme one, so that one row cannot dominate a key.</summary>
+    public static double Limit(double value, double mean, double deviation)
+    {
+        if (!double.IsFinite(value))
+            return mean;
+
+        // The floor lets a rare category's indicator through.
+        var reach = deviation > 0 ? Math.Max(6 * deviation, 1) : 1e18;
+        return Math.Clamp(value, mean - reach, mean + reach);
+    }
+
+    /// <summary>Returns one term's contribution.</summary>
+    public double Of(int term, double value) =>
+        term == 0 ? Weights[0]
+        : Deviations[term] > 0 ? Weights[term] * (Limit(value, Means[term], Deviations[term]) - Means[term]) / Deviations[term]
+        : 0;
+}

@@ -1,0 +1,110 @@
+using System.Buffers;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Events;
+using OrleansMl.Core.Keys;
+
+namespace OrleansMl.Services.Keys;
+
+/// <summary>A partition's next events, parsed and scored by the shared model. Preparing them changes nothing, so it can be repeated.</summary>
+internal sealed class EventBatch
+{
+    /// <summary>The type of the event that makes a key forget.</summary>
+    public const string ResetType = "oml.reset";
+
+    // Exceeds any model's number of priority levels, so that online requests go first.
+    private static readonly InferenceParameters LowestPriority = new() { Priority = 100 };
+
+    private readonly ArrayBufferWriter<byte> _inputs;
+    private readonly List<Range> _rows;
+    private readonly List<Item> _scored;
+
+    private EventBatch(IReadOnlyList<LoggedEvent> events)
+    {
+        _inputs = new(events.Sum(logged => logged.Message.Data.Length) + 1);
+        (_rows, _scored, Items) = (new(events.Count), new(events.Count), new(events.Count));
+    }
+
+    public List<Item> Items { get; }
+
+    public static async Task<EventBatch> PrepareAsync(IReadOnlyList<LoggedEvent> events, LearnerBinding binding, int partitions, RangeServices services, CancellationToken cancellationToken)
+    {
+        var batch = new EventBatch(events);
+        foreach (var logged in events)
+            batch.Add(logged, binding.Reader, partitions);
+
+        if (binding.Model is { } model && batch._rows.Count > 0)
+            await batch.ScoreAsync(0, batch._rows.Count, model, services, cancellationToken);
+        return batch;
+    }
+
+    private void Add(LoggedEvent logged, KeyRowReader reader, int partitions)
+    {
+        var item = new Item(logged);
+        Items.Add(item);
+        try
+        {
+            var (json, start) = (logged.Message.Data, _inputs.WrittenCount);
+            item.Row = item.IsReset ? reader.Read(json.Span, _inputs) : reader.ReadEvent(json.Span, _inputs, logged.PublishedAt);
+            if (item.Row.Key is not { } key || (key != logged.Message.Key && EventPartitions.Of(key, partitions) != logged.Partition))
+                throw new InvalidInputException(
+                    $"The event's key is '{logged.Message.Key}', but its field '{reader.KeyField}' is '{item.Row.Key}'. Publish it again with that key, or without one."
+                );
+            if (item.IsReset)
+                return;
+
+            _rows.Add(start.._inputs.WrittenCount);
+            _scored.Add(item);
+        }
+        catch (InvalidInputException error)
+        {
+            item.Error = error.Message;
+        }
+    }
+
+    // Halves a rejected batch until the invalid events are isolated.
+    private async Task ScoreAsync(int first, int count, SharedModel model, RangeServices services, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var inputs = model.ToTensors(services.Json, _inputs, System.Runtime.InteropServices.CollectionsMarshal.AsSpan(_rows).Slice(first, count));
+            var terms = model.Terms.Read(inputs, count);
+            var response = await services.Models.PredictAsync(
+                model.Call with { IsUnmonitored = true },
+                new InferenceRequest { Inputs = inputs, Parameters = LowestPriority },
+                cancellationToken
+            );
+            var shared = model.Output.Read(response.Outputs, count);
+            response.Release();
+
+            for (var i = 0; i < count; i++)
+                (_scored[first + i].Shared, _scored[first + i].Terms) = (shared[i], terms.AsMemory(i * model.Terms.Count, model.Terms.Count));
+        }
+        catch (InvalidInputException error) when (count == 1)
+        {
+            _scored[first].Error = error.Message.Replace("instances[0]", "data", StringComparison.Ordinal);
+        }
+        catch (InvalidInputException)
+        {
+            await ScoreAsync(first, count / 2, model, services, cancellationToken);
+            await ScoreAsync(first + (count / 2), count - (count / 2), model, services, cancellationToken);
+        }
+    }
+
+    /// <summary>One event of the batch.</summary>
+    internal sealed class Item(LoggedEvent logged)
+    {
+        public LoggedEvent Event => logged;
+
+        public bool IsReset => logged.Message.Type == ResetType;
+
+        public KeyRow Row { get; set; }
+
+        public double Shared { get; set; }
+
+        public Memory<double> Terms { get; set; }
+
+        /// <summary>Why the event cannot be learned; null if it can.</summary>
+        public string? Error { get; set; }
+    }
+}

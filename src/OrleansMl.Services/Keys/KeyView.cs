@@ -1,0 +1,16 @@
+using OrleansMl.Core.Keys;
+
+namespace OrleansMl.Services.Keys;
+
+/// <summary>A copy of a key's state, from the silo that owns it.</summary>
+/// <param name="Version">The shared version that the state belongs to; null for a detector.</param>
+/// <param name="State">The serialized <see cref="KeyState"/>; null if only the correction was requested.</param>
+/// <param name="Behind">The number of events that the partition has yet to replay, which the state may lack.</param>
+[GenerateSerializer, Immutable]
+[Alias("oml.KeyView")]
+internal sealed record KeyView(int? Version, long Events, byte[]? State, long Behind)
+{
+    /// <summary>The parts of the <see cref="KeyCorrection"/>, in its order; null for a detector or an unknown key.</summary>
+    [Id(0)]
+    public double[][]? Correction { get; init; }
+}

@@ -1,0 +1,35 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Learners;
+using OrleansMl.Core.Keys;
+using OrleansMl.Services.Serving.Routing;
+
+namespace OrleansMl.Services.Keys;
+
+/// <summary>A learner's settings, applied to one version of its shared model. Thread-safe.</summary>
+internal sealed class LearnerBinding
+{
+    /// <summary>Binds a detector.</summary>
+    public LearnerBinding(LearnerSpec spec) => Reader = new(spec, signature: null, output: null);
+
+    /// <exception cref="InvalidInputException">The version cannot be corrected per key.</exception>
+    public LearnerBinding(LearnerSpec spec, ModelVersionId version, ModelSignature signature)
+    {
+        Model = new(version, signature, new SharedOutput(version, signature, spec.Target), new CorrectionTerms(signature, spec.Online.PerKey));
+        Reader = new(spec, signature, Model.Output);
+    }
+
+    public KeyRowReader Reader { get; }
+
+    /// <summary>Null for a detector.</summary>
+    public SharedModel? Model { get; }
+
+    public static async ValueTask<LearnerBinding> CreateAsync(LearnerSpec spec, int? version, ModelSignatures signatures, CancellationToken cancellationToken)
+    {
+        if (spec.Model is null)
+            return new(spec);
+
+        var id = new ModelVersionId(spec.Model, version!.Value);
+        return new(spec, id, await signatures.OfCallersAsync(id, cancellationToken));
+    }
+}

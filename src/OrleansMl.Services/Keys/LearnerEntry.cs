@@ -1,0 +1,26 @@
+using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Serving.Learners;
+using OrleansMl.Core.Events;
+using OrleansMl.Services.Serving.Routing;
+
+namespace OrleansMl.Services.Keys;
+
+/// <summary>A learner's settings and owners as this silo last read them. Thread-safe.</summary>
+/// <param name="readAt">The timestamp at which the read started.</param>
+internal sealed class LearnerEntry(ConsumerGroupSnapshot group, long readAt)
+{
+    private volatile LearnerBinding? _binding;
+
+    public ConsumerGroupSnapshot Group => group;
+
+    public LearnerSpec Spec => group.Learner!;
+
+    public long ReadAt => readAt;
+
+    public int PartitionOf(string key) => EventPartitions.Of(key, group.Partitions.Count);
+
+    public async ValueTask<LearnerBinding> BindAsync(int? version, ModelSignatures signatures, CancellationToken cancellationToken) =>
+        _binding is { } binding && binding.Model?.Version.Version == version
+            ? binding
+            : _binding = await LearnerBinding.CreateAsync(Spec, version, signatures, cancellationToken);
+}

@@ -1,0 +1,40 @@
+using System.Buffers;
+using System.Globalization;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Events;
+using OrleansMl.Core.Keys;
+using OrleansMl.Core.Serving.Prediction;
+using OrleansMl.Core.Tensors;
+
+namespace OrleansMl.Services.Keys;
+
+/// <summary>The version that a learner's keys correct.</summary>
+/// <param name="Signature">What its callers send.</param>
+internal sealed record SharedModel(ModelVersionId Version, ModelSignature Signature, SharedOutput Output, CorrectionTerms Terms)
+{
+    /// <summary>A call that names the version, so that no traffic split can choose another.</summary>
+    public InferenceCall Call { get; } = new(Version.Name, Version.Version.ToString(CultureInfo.InvariantCulture), Caller: "learner");
+
+    /// <summary>Converts the inputs that a <see cref="KeyRowReader"/> has written, one JSON object per row, to tensors.</summary>
+    /// <exception cref="InvalidInputException">A row does not fit the version.</exception>
+    public IReadOnlyList<InferenceTensor> ToTensors(IPredictionJson json, ArrayBufferWriter<byte> inputs, ReadOnlySpan<Range> rows, List<CellNote>? unseen = null)
+    {
+        var written = inputs.WrittenSpan;
+        var size = 32 + rows.Length;
+        foreach (var row in rows)
+            size += written[row].Length;
+
+        var body = new ArrayBufferWriter<byte>(size);
+        body.Write("{\"instances\":["u8);
+        for (var i = 0; i < rows.Length; i++)
+        {
+            body.Write(i == 0 ? [] : ","u8);
+            body.Write(written[rows[i]]);
+        }
+
+        body.Write("]}"u8);
+        return json.ReadInstances(body.WrittenMemory, Signature, rows.Length, unseen);
+    }
+}

@@ -1,0 +1,206 @@
+using System.Data.Common;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Events;
+using OrleansMl.Core.Keys;
+using OrleansMl.Storage.Operations;
+
+namespace OrleansMl.Storage.Events;
+
+/// <inheritdoc/>
+internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvider time) : IKeyStore
+{
+    private const string InRange = "topic = @topic AND grp = @grp AND part = @part";
+    private const int MaxRetried = 200;
+    private const int KeysPerBatch = 1_000;
+
+    private readonly PartitionCursors _cursors = new(database);
+
+    public Task<RangeCheckpoint> OpenAsync(RangeSession session, CancellationToken cancellationToken) =>
+        database.TransactAsync(
+            "open a learner's keys",
+            async (connection, token) =>
+            {
+                var range = RangeOf(session.Lease);
+                var (position, _) = await _cursors.ReadAsync(connection, session.Lease, locked: true, token);
+                await connection.RunAsync(
+                    "INSERT INTO oml_learner_range (topic, grp, part, session, position) VALUES (@topic, @grp, @part, @session, -1) ON CONFLICT (topic, grp, part) DO UPDATE SET session = excluded.session",
+                    token,
+                    [.. range, ("session", session.Id)]
+                );
+
+                var state = await connection.ScalarAsync(
+                    $"SELECT state FROM oml_learner_range WHERE {InRange} AND position = @position",
+                    token,
+                    [.. range, ("position", position)]
+                );
+                var keys = await connection.ScalarAsync($"SELECT count(*) FROM oml_learner_key WHERE {InRange}", token, range);
+                var (_, end, _) = await RequireAsync(connection, session, token);
+                return new RangeCheckpoint(position, end, state as string, Convert.ToInt64(keys));
+            },
+            cancellationToken
+        );
+
+    public Task<RangeCheckpoint> RestartAsync(RangeSession session, long position, string state, CancellationToken cancellationToken) =>
+        database.TransactAsync(
+            "restart a learner",
+            async (connection, token) =>
+            {
+                // As in a seek, the partitions are locked first, so that retention cannot trim the position meanwhile.
+                await rows.LockAllAsync(connection, session.Lease.Group.Topic, token);
+                await _cursors.ReadAsync(connection, session.Lease, locked: true, token);
+                var (first, end, _) = await RequireAsync(connection, session, token);
+
+                var start = Math.Max(first, position);
+                await connection.RunAsync(
+                    $"DELETE FROM oml_learner_key WHERE {InRange}; DELETE FROM oml_event_dead WHERE {InRange} AND position >= @position",
+                    token,
+                    [.. RangeOf(session.Lease), ("position", start)]
+                );
+                await MoveAsync(connection, session, start, state, token);
+                return new RangeCheckpoint(start, end, state, Keys: 0);
+            },
+            cancellationToken
+        );
+
+    public Task<RangePage> FetchAsync(RangeSession session, long from, int max, CancellationToken cancellationToken) =>
+        database.ExecuteAsync(
+            "fetch a learner's events",
+            async (connection, token) =>
+            {
+                var lease = session.Lease;
+                var (_, end, hasRetries) = await RequireAsync(connection, session, token);
+                if (hasRetries)
+                {
+                    var retried = await connection.QueryAsync(
+                        $"SELECT {EventRows.Columns} FROM oml_event_dead WHERE {InRange} AND retrying ORDER BY position LIMIT @max",
+                        EventRows.Read,
+                        token,
+                        [.. RangeOf(lease), ("max", MaxRetried)]
+                    );
+                    if (retried.Count > 0)
+                        return new RangePage(end, [], retried);
+                }
+
+                return new RangePage(
+                    end,
+                    end > from ? await EventRows.PageAsync(connection, lease.Group.Topic, lease.Partition, from, max, token) : [],
+                    []
+                );
+            },
+            cancellationToken
+        );
+
+    public Task<IReadOnlyDictionary<string, byte[]>> LoadAsync(RangeSession session, IReadOnlyCollection<string> keys, CancellationToken cancellationToken) =>
+        database.ExecuteAsync<IReadOnlyDictionary<string, byte[]>>(
+            "load a learner's keys",
+            async (connection, token) =>
+            {
+                var found = await connection.QueryAsync(
+                    $"SELECT entity, state FROM oml_learner_key WHERE {InRange} AND {database.InJsonArray("entity", "@keys")}",
+                    row => (row.GetString(0), row.GetFieldValue<byte[]>(1)),
+                    token,
+                    [.. RangeOf(session.Lease), ("keys", DatabaseText.Json(keys))]
+                );
+
+                // Checked afterwards: a later session's rows would contain events that this one has yet to learn.
+                await RequireAsync(connection, session, token);
+                return found.ToDictionary();
+            },
+            cancellationToken
+        );
+
+    public Task CommitAsync(RangeSession session, EventCommit commit, string state, IReadOnlyList<(StoredKey Row, byte[] State)> keys, CancellationToken cancellationToken) =>
+        database.TransactAsync(
+            "store a learner's checkpoint",
+            async (connection, token) =>
+            {
+                var (lease, from) = (session.Lease, commit.From!.Value);
+                await _cursors.ReadAsync(connection, lease, locked: true, token);
+                await MoveAsync(connection, session, commit.Next, state, token);
+                await DeadLetterRows.ResolveRetriedAsync(connection, lease, commit, from, token);
+                await DeadLetterRows.InsertAsync(connection, lease, commit, from, time.GetUtcNow(), token);
+
+                foreach (var batch in keys.Chunk(KeysPerBatch))
+                    await WriteAsync(connection, RangeOf(lease), batch, token);
+                return keys.Count;
+            },
+            cancellationToken
+        );
+
+    public Task<IReadOnlyList<StoredKey>> ListTopAsync(PartitionLease lease, int max, CancellationToken cancellationToken) =>
+        ListAsync("gain > 0 ORDER BY gain DESC", [.. RangeOf(lease), ("max", max)], cancellationToken);
+
+    // The first condition lets the database use the partial index.
+    public Task<IReadOnlyList<StoredKey>> ListByArrivalAsync(PartitionLease lease, long afterTicks, int max, CancellationToken cancellationToken) =>
+        ListAsync(
+            "arrival_ticks > 0 AND arrival_ticks > @after ORDER BY arrival_ticks",
+            [.. RangeOf(lease), ("after", afterTicks), ("max", max)],
+            cancellationToken
+        );
+
+    private static (string, object?)[] RangeOf(PartitionLease lease) => [.. GroupRows.Key(lease.Group), ("part", lease.Partition)];
+
+    private static async Task WriteAsync(DbConnection connection, (string, object?)[] range, (StoredKey Row, byte[] State)[] keys, CancellationToken token)
+    {
+        await connection.RunManyAsync(
+            $"DELETE FROM oml_learner_key WHERE {InRange} AND entity = @entity",
+            [.. keys.Where(key => key.Row.Events == 0).Select((string, object?)[] (key) => [.. range, ("entity", key.Row.Key)])],
+            token
+        );
+        await connection.RunManyAsync(
+            """
+            INSERT INTO oml_learner_key (topic, grp, part, entity, events, gain, arrival_ticks, state) VALUES (@topic, @grp, @part, @entity, @events, @gain, @arrival, @state)
+            ON CONFLICT (topic, grp, part, entity) DO UPDATE SET events = excluded.events, gain = excluded.gain, arrival_ticks = excluded.arrival_ticks, state = excluded.state
+            """,
+            [
+                .. keys.Where(key => key.Row.Events > 0)
+                    .Select((string, object?)[] (key) =>
+                        [.. range, ("entity", key.Row.Key), ("events", key.Row.Events), ("gain", key.Row.Gain), ("arrival", key.Row.ArrivalTicks), ("state", key.State)]),
+            ],
+            token
+        );
+    }
+
+    // The update locks the range's row, so an erasure either sees this transaction's keys or makes it fail.
+    private static async Task MoveAsync(DbConnection connection, RangeSession session, long position, string state, CancellationToken token)
+    {
+        (string, object?)[] values = [.. RangeOf(session.Lease), ("position", position)];
+        var moved = await connection.RunAsync(
+            $"UPDATE oml_learner_range SET position = @position, state = @state WHERE {InRange} AND session = @session",
+            token,
+            [.. values, ("state", state), ("session", session.Id)]
+        );
+        if (moved == 0)
+            throw Ended(session);
+
+        await connection.RunAsync($"UPDATE oml_event_cursor SET position = @position WHERE {InRange}", token, values);
+    }
+
+    private static async Task<(long First, long End, bool HasRetries)> RequireAsync(DbConnection connection, RangeSession session, CancellationToken token) =>
+        await connection.QueryAsync(
+            """
+            SELECT p.first_position, p.next_position, EXISTS (SELECT 1 FROM oml_event_dead d WHERE d.topic = c.topic AND d.grp = c.grp AND d.part = c.part AND d.retrying)
+            FROM oml_event_cursor c
+            JOIN oml_learner_range r ON r.topic = c.topic AND r.grp = c.grp AND r.part = c.part
+            JOIN oml_event_partition p ON p.topic = c.topic AND p.part = c.part
+            WHERE c.topic = @topic AND c.grp = @grp AND c.part = @part AND c.fence = @fence AND r.session = @session
+            """,
+            row => (row.GetInt64(0), row.GetInt64(1), row.GetBoolean(2)),
+            token,
+            [.. RangeOf(session.Lease), ("fence", session.Lease.Fence), ("session", session.Id)]
+        ) is [var found]
+            ? found
+            : throw Ended(session);
+
+    private static StaleAttemptException Ended(RangeSession session) =>
+        new($"The keys in partition {session.Lease.Partition} of learner '{session.Lease.Group}' were reassigned, repositioned or erased.");
+
+    private async Task<IReadOnlyList<StoredKey>> ListAsync(string selection, (string, object?)[] parameters, CancellationToken cancellationToken) =>
+        await database.QueryAsync(
+            "list a learner's keys",
+            $"SELECT entity, events, gain, arrival_ticks FROM oml_learner_key WHERE {InRange} AND {selection} LIMIT @max",
+            row => new StoredKey(row.GetString(0), row.GetInt64(1), row.GetDouble(2), row.GetInt64(3)),
+            cancellationToken,
+            parameters
+        );
+}
