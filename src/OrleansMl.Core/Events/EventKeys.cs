@@ -18,6 +18,7 @@ public static class EventKeys
         reader.TokenType switch
         {
             JsonTokenType.String => ValueText.ToKey(reader.GetString()!),
+            JsonTokenType.Number when reader.TryGetInt64(out var integer) => integer.ToString(CultureInfo.InvariantCulture),
             JsonTokenType.Number when reader.TryGetDecimal(out var number) && decimal.IsInteger(number) =>
                 number.ToString("0", CultureInfo.InvariantCulture),
             JsonTokenType.Number => Encoding.UTF8.GetString(reader.ValueSpan),

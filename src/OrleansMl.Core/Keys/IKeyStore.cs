@@ -14,7 +14,8 @@ public interface IKeyStore
     /// <summary>Deletes the partition's keys, and moves the group back to a position or else to the oldest retained event.</summary>
     Task<RangeCheckpoint> RestartAsync(RangeSession session, long position, string state, CancellationToken cancellationToken);
 
-    Task<RangePage> FetchAsync(RangeSession session, long from, int max, CancellationToken cancellationToken);
+    /// <summary>Reads the next events, without their keys, and without their IDs unless they are needed.</summary>
+    Task<RangePage> FetchAsync(RangeSession session, long from, int max, bool withIds, CancellationToken cancellationToken);
 
     /// <summary>Reads the states of those keys that are stored.</summary>
     Task<IReadOnlyDictionary<string, byte[]>> LoadAsync(RangeSession session, IReadOnlyCollection<string> keys, CancellationToken cancellationToken);

@@ -1,7 +1,8 @@
 namespace OrleansMl.Core.Keys;
 
 /// <summary>A key's correction at one moment: a linear function of standardized terms, added to the shared number or log-odds.</summary>
-internal readonly record struct KeyCorrection(double[] Weights, double[] Means, double[] Deviations)
+/// <param name="Recent">The part that follows from the key's last errors, whatever the terms.</param>
+internal readonly record struct KeyCorrection(double[] Weights, double[] Means, double[] Deviations, double Recent)
 {
     private const double MinProbability = 1e-7;
 

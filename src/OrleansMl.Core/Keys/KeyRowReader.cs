@@ -22,6 +22,9 @@ internal sealed class KeyRowReader
 
     private readonly ConcurrentDictionary<byte[], Field> _fields = new(Utf8Names.Comparer);
     private readonly ConcurrentDictionary<byte[], Field>.AlternateLookup<ReadOnlySpan<byte>> _byName;
+
+    // Rows mostly list their fields in one order, which spares the lookup.
+    private readonly Field?[] _lastOrder = new Field?[64];
     private readonly string? _time;
     private readonly SharedOutput? _output;
     private readonly ModelSignature[] _signatures;
@@ -110,9 +113,11 @@ internal sealed class KeyRowReader
         var row = default(KeyRow);
         inputs.Write("{"u8);
         var opened = inputs.WrittenCount;
-        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        for (var place = 0; reader.Read() && reader.TokenType == JsonTokenType.PropertyName; place++)
         {
-            var field = _byName.TryGetValue(reader.ValueSpan, out var known) ? known : Describe(ref reader);
+            var field = _lastOrder[place % _lastOrder.Length];
+            if (field is null || !reader.ValueSpan.SequenceEqual(field.Spelling))
+                field = _lastOrder[place % _lastOrder.Length] = _byName.TryGetValue(reader.ValueSpan, out var known) ? known : Describe(ref reader);
             reader.Read();
             if (field.IsKey)
                 row = row with { Key = ReadKey(ref reader) };
@@ -128,8 +133,12 @@ internal sealed class KeyRowReader
             if (field.Input is null)
                 continue;
 
-            inputs.Write(field.Input.AsSpan(inputs.WrittenCount == opened ? 1 : 0));
-            inputs.Write(json[start..(int)reader.BytesConsumed]);
+            var name = field.Input.AsSpan(inputs.WrittenCount == opened ? 1 : 0);
+            var value = json[start..(int)reader.BytesConsumed];
+            var target = inputs.GetSpan(name.Length + value.Length);
+            name.CopyTo(target);
+            value.CopyTo(target[name.Length..]);
+            inputs.Advance(name.Length + value.Length);
         }
 
         inputs.Write("}"u8);
@@ -140,6 +149,7 @@ internal sealed class KeyRowReader
     {
         var name = reader.GetString()!;
         var field = new Field(
+            reader.ValueSpan.ToArray(),
             Shorten(name),
             Matches(name, KeyField),
             Matches(name, ActualField),
@@ -147,7 +157,7 @@ internal sealed class KeyRowReader
             FindInput(name) is { } input ? Encoding.UTF8.GetBytes($",{JsonSerializer.Serialize(input)}:") : null
         );
         if (reader.ValueSpan.Length <= 1_000 && _fields.Count < MaxKnownNames)
-            _fields.TryAdd(reader.ValueSpan.ToArray(), field);
+            _fields.TryAdd(field.Spelling, field);
         return field;
     }
 
@@ -210,7 +220,7 @@ internal sealed class KeyRowReader
         field is not null && EventKeys.Fold(name) == EventKeys.Fold(field);
 
     /// <param name="Input">A comma, the model's name for the field and a colon; null if the field is not an input.</param>
-    private sealed record Field(string Name, bool IsKey, bool IsActual, bool IsTime, byte[]? Input)
+    private sealed record Field(byte[] Spelling, string Name, bool IsKey, bool IsActual, bool IsTime, byte[]? Input)
     {
         public bool IsIgnored => !IsKey && !IsActual && !IsTime && Input is null;
     }

@@ -43,7 +43,12 @@ internal sealed class MixedEffects
     /// <summary>Per term, the fading sum of how far the sampled keys' events, not the prior, determine the weight (0 to 1 each).</summary>
     public required double[] Evidence { get; init; }
 
+    public SerialCorrelation Serial { get; init; } = new();
+
     private int Terms => Means.Length;
+
+    // A key's sums: the lower triangle of XᵀWX, then XᵀWy, then the averages of its errors.
+    private int Triangle => Terms * (Terms + 1) / 2;
 
     public static MixedEffects Create(int terms, bool isBinary) =>
         new()
@@ -58,8 +63,10 @@ internal sealed class MixedEffects
     /// <summary>Returns the correction for a key's sums.</summary>
     public KeyCorrection Solve(double[] sums)
     {
-        var correction = new KeyCorrection(new double[Terms], [.. Means], new double[Terms]);
-        Solve(sums, correction.Deviations, stackalloc double[Terms * Terms], correction.Weights);
+        var correction = new KeyCorrection(new double[Terms], [.. Means], new double[Terms], Serial.Predict(sums.AsSpan(Triangle + Terms)));
+        var equations = new NormalEquations(Terms, stackalloc double[NormalEquations.CellsFor(Terms)]);
+        Eliminate(sums, terms: [], correction.Deviations, equations);
+        equations.Solve(correction.Weights);
         return correction;
     }
 
@@ -68,34 +75,28 @@ internal sealed class MixedEffects
     /// <param name="retention">The factor by which the key's earlier events fade; 1 keeps them.</param>
     public double Learn(KeyState key, Span<double> terms, double shared, double actual, double retention)
     {
-        var n = Terms;
-        Span<double> deviations = stackalloc double[n];
-        Span<double> factor = stackalloc double[n * n];
-        Span<double> weights = stackalloc double[n];
-        Span<double> standardized = stackalloc double[n];
-        var sums = key.Sums ??= new double[(n * (n + 1) / 2) + n];
-        Solve(sums, deviations, factor, weights);
+        Span<double> deviations = stackalloc double[Terms];
+        var equations = new NormalEquations(Terms, stackalloc double[NormalEquations.CellsFor(Terms)]);
+        var sums = key.Sums ??= new double[Triangle + Terms + SerialCorrelation.Averages];
+        var averages = sums.AsSpan(Triangle + Terms);
 
         var score = KeyCorrection.ToScore(shared, IsBinary);
-        (terms[0], terms[1], standardized[0]) = (1, score, 1);
-        var correction = weights[0];
-        for (var j = 1; j < n; j++)
-        {
-            terms[j] = KeyCorrection.Limit(terms[j], Means[j], deviations[j]);
-            standardized[j] = deviations[j] > 0 ? (terms[j] - Means[j]) / deviations[j] : 0;
-            correction += weights[j] * standardized[j];
-        }
+        (terms[0], terms[1]) = (1, score);
+        var (correction, uncertainty) = Eliminate(sums, terms, deviations, equations);
+        var recent = Serial.Predict(averages);
+        var predicted = key.Events == 0 ? shared : KeyCorrection.ToValue(score + correction + recent, IsBinary);
 
-        var predicted = key.Events == 0 ? shared : KeyCorrection.ToValue(score + correction, IsBinary);
-        var uncertainty = SquaredNorm(factor, standardized, first: 0);
-        if (!IsBinary)
-            UpdateNoise(actual - predicted, uncertainty);
+        var error = actual - KeyCorrection.ToValue(score + correction, IsBinary);
+        if (IsBinary)
+            LearnSerial(averages, error, recent, predicted, actual);
+        else
+            LearnSerial(averages, UpdateNoise(error, uncertainty));
 
-        // Sampling a key whenever its age doubles keeps the busiest keys from deciding alone, and makes the cost negligible.
+        // Sampling a key whenever its age doubles keeps the busiest keys from deciding alone, and makes the cost small.
         if (long.IsPow2(key.Events) && Noise > 0)
-            UpdateVariances(factor, weights, deviations);
+            UpdateVariances(equations, deviations);
 
-        var (curvature, gradient) = IsBinary ? MatchMoments(score + correction, uncertainty, actual) : (1, actual - predicted);
+        var (curvature, gradient) = IsBinary ? MatchMoments(score + correction, uncertainty, actual) : (1, error);
         Add(sums, terms, curvature, (curvature * correction) + gradient, retention);
         UpdateScales(terms);
         return predicted;
@@ -138,27 +139,11 @@ internal sealed class MixedEffects
             sums[at] = (retention * sums[at]) + (response * terms[j]);
     }
 
-    /// <summary>Replaces a vector v, which is zero before <paramref name="first"/>, with L⁻¹v and returns its squared length.</summary>
-    private static double SquaredNorm(ReadOnlySpan<double> factor, Span<double> vector, int first)
-    {
-        var (n, norm) = (vector.Length, 0.0);
-        for (var j = first; j < n; j++)
-        {
-            var row = factor.Slice(j * n, j + 1);
-            var value = vector[j];
-            for (var k = first; k < j; k++)
-                value -= row[k] * vector[k];
-            vector[j] = value *= row[j];
-            norm += value * value;
-        }
-        return norm;
-    }
-
-    private double PriorVariance(int term) =>
+    private double PriorPrecision(int term) =>
         Math.Clamp(
-            (SquaredWeights[term] + (PriorWeight * InitialVariance(term))) / (Evidence[term] + PriorWeight),
-            1e-6,
-            IsBinary ? 25 : 1e6
+            (Evidence[term] + PriorWeight) / (SquaredWeights[term] + (PriorWeight * InitialVariance(term))),
+            IsBinary ? 0.04 : 1e-6,
+            1e6
         );
 
     // A term is unused until its scale is known, and if it varies too little for the sums' precision.
@@ -167,67 +152,75 @@ internal sealed class MixedEffects
             ? deviation
             : 0;
 
-    /// <summary>Standardizes the sums, adds the prior and solves by Cholesky. The factor L has reciprocals on its diagonal.</summary>
-    private void Solve(double[] sums, Span<double> deviations, Span<double> factor, Span<double> weights)
+    /// <summary>Standardizes a key's sums and an event's terms, which it also limits, and returns the correction and its variance.</summary>
+    private (double Mean, double Variance) Eliminate(double[] sums, Span<double> terms, Span<double> deviations, NormalEquations equations)
     {
         var (n, means) = (Terms, Means);
-        var responses = sums.AsSpan(n * (n + 1) / 2);
+        var responses = sums.AsSpan(Triangle, n);
         Span<double> scales = stackalloc double[n];
-        Span<double> centered = stackalloc double[n];
+        Span<double> precisions = stackalloc double[n];
         for (var j = 0; j < n; j++)
         {
             deviations[j] = j == 0 ? 1 : Deviation(j);
             scales[j] = deviations[j] > 0 ? 1 / deviations[j] : 0;
-            var raw = sums.AsSpan(j * (j + 1) / 2, j + 1);
-            centered[j] = raw[0] - (means[j] * sums[0]);
-            weights[j] = (responses[j] - (means[j] * responses[0])) * scales[j];
-
-            var row = factor.Slice(j * n, j + 1);
-            for (var k = 0; k <= j; k++)
-            {
-                var other = factor.Slice(k * n, k + 1);
-                var value = (raw[k] - (means[k] * raw[0]) - (means[j] * centered[k])) * scales[j] * scales[k];
-                for (var i = 0; i < k; i++)
-                    value -= row[i] * other[i];
-
-                // Only rounding can make the pivot negative.
-                row[k] = k < j ? value * other[k] : 1 / Math.Sqrt(Math.Max(value, 0) + (1 / PriorVariance(j)));
-            }
+            precisions[j] = PriorPrecision(j);
         }
 
-        SquaredNorm(factor, weights, first: 0);
-        for (var j = n - 1; j >= 0; j--)
+        for (var k = 0; k < n; k++)
         {
-            var row = factor.Slice(j * n, j + 1);
-            var weight = weights[j] *= row[j];
-            for (var k = 0; k < j; k++)
-                weights[k] -= row[k] * weight;
+            var row = equations[k];
+            var (mean, scale) = (means[k], scales[k]);
+            var start = k * (k + 1) / 2;
+            var centered = sums[start] - (mean * sums[0]);
+            for (var j = k; j < n; start += ++j)
+                row[j] = (sums[start + k] - (mean * sums[start]) - (means[j] * centered)) * scales[j] * scale;
+
+            row[n] = (responses[k] - (mean * responses[0])) * scale;
+            if (!terms.IsEmpty)
+                row[n + 1] = ((terms[k] = KeyCorrection.Limit(terms[k], mean, deviations[k])) - mean) * scale;
         }
+
+        return equations.Eliminate(precisions);
     }
 
+    /// <summary>Returns the error with the cap on its influence.</summary>
     /// <param name="uncertainty">The variance of the key's correction, in units of the noise.</param>
-    private void UpdateNoise(double error, double uncertainty)
+    private double UpdateNoise(double error, double uncertainty)
     {
-        var squared = error * error / (1 + uncertainty);
-        if (Events >= WarmUpEvents && Noise > 0)
-            squared = Math.Min(squared, MaxSquaredDeviations * Noise);
-        Noise += (squared - Noise) / Math.Min(Events + 1, Window(Events, 20_000));
+        if (Events >= WarmUpEvents && Noise > 0 && Math.Sqrt(MaxSquaredDeviations * Noise * (1 + uncertainty)) is var limit)
+            error = Math.Clamp(error, -limit, limit);
+        Noise += ((error * error / (1 + uncertainty)) - Noise) / Math.Min(Events + 1, Window(Events, 20_000));
+
+        // A young key's error is mostly its offset, which the correction absorbs at once.
+        return error / (1 + uncertainty);
     }
 
-    private void UpdateVariances(ReadOnlySpan<double> factor, ReadOnlySpan<double> weights, ReadOnlySpan<double> deviations)
+    private void LearnSerial(Span<double> averages, double error)
+    {
+        Serial.Learn(averages, curvature: 1, error, penalty: 30 * Noise);
+        SerialCorrelation.Remember(averages, error);
+    }
+
+    private void LearnSerial(Span<double> averages, double error, double recent, double predicted, double actual)
+    {
+        var curvature = Math.Max(predicted * (1 - predicted), 0.01);
+        Serial.Learn(averages, curvature, (curvature * recent) + actual - predicted, penalty: 2);
+        SerialCorrelation.Remember(averages, error);
+    }
+
+    private void UpdateVariances(NormalEquations equations, ReadOnlySpan<double> deviations)
     {
         var retention = 1 - (1 / Window(Samples++, 5_000));
-        Span<double> unit = stackalloc double[Terms];
+        Span<double> weights = stackalloc double[Terms];
+        equations.Solve(weights);
         for (var j = 0; j < Terms; j++)
         {
             if (deviations[j] == 0)
                 continue;
 
-            unit.Clear();
-            unit[j] = 1;
-            var prior = PriorVariance(j);
-            var evidence = Math.Clamp(1 - (SquaredNorm(factor, unit, j) / prior), 0, 1);
-            var squared = Math.Min(weights[j] * weights[j] / Noise, MaxSquaredDeviations * prior * evidence);
+            var precision = PriorPrecision(j);
+            var evidence = Math.Clamp(1 - (equations.VarianceOf(j) * precision), 0, 1);
+            var squared = Math.Min(weights[j] * weights[j] / Noise, MaxSquaredDeviations * evidence / precision);
             SquaredWeights[j] = (retention * SquaredWeights[j]) + squared;
             Evidence[j] = (retention * Evidence[j]) + evidence;
         }

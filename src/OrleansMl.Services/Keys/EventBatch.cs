@@ -46,9 +46,9 @@ internal sealed class EventBatch
         {
             var (json, start) = (logged.Message.Data, _inputs.WrittenCount);
             item.Row = item.IsReset ? reader.Read(json.Span, _inputs) : reader.ReadEvent(json.Span, _inputs, logged.PublishedAt);
-            if (item.Row.Key is not { } key || (key != logged.Message.Key && EventPartitions.Of(key, partitions) != logged.Partition))
+            if (item.Row.Key is not { } key || EventPartitions.Of(key, partitions) != logged.Partition)
                 throw new InvalidInputException(
-                    $"The event's key is '{logged.Message.Key}', but its field '{reader.KeyField}' is '{item.Row.Key}'. Publish it again with that key, or without one."
+                    $"The event was published with another key than '{item.Row.Key}', the value of its field '{reader.KeyField}'. Publish it again with that key, or without one."
                 );
             if (item.IsReset)
                 return;

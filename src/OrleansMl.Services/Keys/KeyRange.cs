@@ -135,6 +135,7 @@ internal sealed partial class KeyRange(PartitionLease lease, ConsumerGroupSnapsh
         Task[] signals = [Task.CompletedTask];
         while (true)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             var version = await services.ResolveAsync(group.Learner!, cancellationToken);
             if (_keys is not { } keys || keys.Version != version)
             {
@@ -158,7 +159,8 @@ internal sealed partial class KeyRange(PartitionLease lease, ConsumerGroupSnapsh
 
             succeeded();
             var sleep = new[] { _options.RenewPeriod, keys.UntilCheckpoint, keys.Alerts.UntilSilence }.Min()!.Value;
-            await TimedWait.ForAnyAsync(signals, sleep > ShortestSleep ? sleep : ShortestSleep, services.Time, cancellationToken);
+            if (!signals[0].IsCompleted)
+                await TimedWait.ForAnyAsync(signals, sleep > ShortestSleep ? sleep : ShortestSleep, services.Time, cancellationToken);
 
             // Neither the embedded database nor a small model yields the thread.
             await Task.Yield();

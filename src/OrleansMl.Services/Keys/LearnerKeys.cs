@@ -123,9 +123,11 @@ internal sealed class LearnerKeys(LearnerDirectory directory, KeyOwners owners, 
         var score = terms[1] = KeyCorrection.ToScore(shared, model.Output.IsBinary);
         var contributions = explain ? new Dictionary<string, double> { ["shared model"] = score } : null;
         var value = shared;
-        if (view.Correction is [var weights, var means, var deviations])
+        if (view.Correction is [var weights, var means, var deviations, [var recent]])
         {
-            var correction = new KeyCorrection(weights, means, deviations);
+            var correction = new KeyCorrection(weights, means, deviations, recent);
+            score += recent;
+            contributions?["recent errors"] = recent;
             for (var term = 0; term < terms.Length; term++)
             {
                 var part = correction.Of(term, terms[term]);

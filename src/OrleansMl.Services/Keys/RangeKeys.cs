@@ -16,6 +16,8 @@ internal sealed class RangeKeys
     private const long MaxChangedBytes = 32 << 20;
     private const long MaxUnstoredEvents = 250_000;
     private const int MaxUnstoredDead = 1_000;
+    private const int MinPageSize = 32;
+    private const int PageBytes = 72_000;
     private static readonly TimeSpan DeadLetterDelay = TimeSpan.FromSeconds(2);
 
     private readonly RangeSession _session;
@@ -31,6 +33,7 @@ internal sealed class RangeKeys
     private long _keys;
     private DateTimeOffset? _checkpointAt;
     private long _sweptAt;
+    private int _pageSize = MinPageSize;
 
     private RangeKeys(RangeSession session, ConsumerGroupSnapshot group, LearnerBinding binding, RangeCheckpoint checkpoint, TopicSpec topic, RangeServices services)
     {
@@ -96,7 +99,13 @@ internal sealed class RangeKeys
     /// <summary>Learns the next events, and returns whether there may be more.</summary>
     public async Task<bool> LearnNextAsync(CancellationToken cancellationToken)
     {
-        var page = await _services.Store.FetchAsync(_session, Position, EventChecks.MaxBatch, cancellationToken);
+        var page = await _services.Store.FetchAsync(_session, Position, _pageSize, withIds: Version is null, cancellationToken);
+
+        // Larger pages would fill the large object heap, or be cut off after the database has sent them.
+        var bytes = page.Events.Sum(logged => logged.Message.Data.Length + 1);
+        if (bytes > 0)
+            _pageSize = (int)Math.Clamp((long)PageBytes * page.Events.Count / bytes, MinPageSize, EventChecks.MaxBatch);
+
         var isRetry = page.Retried.Count > 0;
         if ((isRetry ? page.Retried : page.Events) is not [.., var last] events)
         {
@@ -179,7 +188,7 @@ internal sealed class RangeKeys
                     return new(Version, key.Events, query.WithState || Version is null ? key.ToBytes() : null, Behind)
                     {
                         Correction = key.Sums is not null && _state.Effects!.Solve(key.Sums) is var solved
-                            ? [solved.Weights, solved.Means, solved.Deviations]
+                            ? [solved.Weights, solved.Means, solved.Deviations, [solved.Recent]]
                             : null,
                     };
             }

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Keys;
 using OrleansMl.Storage.Operations;
@@ -62,7 +63,7 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
             cancellationToken
         );
 
-    public Task<RangePage> FetchAsync(RangeSession session, long from, int max, CancellationToken cancellationToken) =>
+    public Task<RangePage> FetchAsync(RangeSession session, long from, int max, bool withIds, CancellationToken cancellationToken) =>
         database.ExecuteAsync(
             "fetch a learner's events",
             async (connection, token) =>
@@ -83,7 +84,7 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
 
                 return new RangePage(
                     end,
-                    end > from ? await EventRows.PageAsync(connection, lease.Group.Topic, lease.Partition, from, max, token) : [],
+                    end > from ? await ReadEventsAsync(connection, lease, from, max, withIds, token) : [],
                     []
                 );
             },
@@ -118,7 +119,8 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
                 await _cursors.ReadAsync(connection, lease, locked: true, token);
                 await MoveAsync(connection, session, commit.Next, state, token);
                 await DeadLetterRows.ResolveRetriedAsync(connection, lease, commit, from, token);
-                await DeadLetterRows.InsertAsync(connection, lease, commit, from, time.GetUtcNow(), token);
+                var dead = await CompleteAsync(connection, lease, commit.Dead, token);
+                await DeadLetterRows.InsertAsync(connection, lease, commit with { Dead = dead }, from, time.GetUtcNow(), token);
 
                 foreach (var batch in keys.Chunk(KeysPerBatch))
                     await WriteAsync(connection, RangeOf(lease), batch, token);
@@ -139,6 +141,39 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
         );
 
     private static (string, object?)[] RangeOf(PartitionLease lease) => [.. GroupRows.Key(lease.Group), ("part", lease.Partition)];
+
+    // Reading is a large part of a learner's CPU time, and grows with each column.
+    private static async Task<List<LoggedEvent>> ReadEventsAsync(DbConnection connection, PartitionLease lease, long from, int max, bool withIds, CancellationToken token)
+    {
+        await using var command = connection.CreateCommand(
+            $"SELECT position, published_ticks, payload, event_type{(withIds ? ", event_id" : "")} FROM oml_event WHERE topic = @topic AND part = @part AND position >= @position ORDER BY position LIMIT @max",
+            ("topic", lease.Group.Topic),
+            ("part", lease.Partition),
+            ("position", from),
+            ("max", max)
+        );
+        await using var row = await command.ExecuteReaderAsync(token);
+
+        List<LoggedEvent> events = [];
+        for (var bytes = 0; bytes < EventRows.MaxReadBytes && await row.ReadAsync(token); bytes += events[^1].Message.Data.Length)
+        {
+            var message = new EventMessage { Id = withIds ? row.GetString(4) : "", Type = row.GetString(3), Data = (byte[])row.GetValue(2) };
+            events.Add(new(lease.Partition, row.GetInt64(0), EventRows.Time(row.GetInt64(1)), message));
+        }
+        return events;
+    }
+
+    // A fetched event lacks columns that its dead letter needs. It is gone if it was erased meanwhile.
+    private static async Task<List<FailedEvent>> CompleteAsync(DbConnection connection, PartitionLease lease, IEnumerable<FailedEvent> dead, CancellationToken token)
+    {
+        List<FailedEvent> complete = [];
+        foreach (var failed in dead)
+        {
+            if (await EventRows.PageAsync(connection, lease.Group.Topic, lease.Partition, failed.Event.Position, max: 1, token) is [var stored] && stored.Position == failed.Event.Position)
+                complete.Add(failed with { Event = stored });
+        }
+        return complete;
+    }
 
     private static async Task WriteAsync(DbConnection connection, (string, object?)[] range, (StoredKey Row, byte[] State)[] keys, CancellationToken token)
     {
