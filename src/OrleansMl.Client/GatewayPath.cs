@@ -81,7 +81,13 @@ internal sealed class GatewayPath(GatewayTransport transport, string root)
 
     public async Task PostAsync(Func<HttpContent> content, CancellationToken cancellationToken)
     {
-        using var _ = await transport.SendAsync(Call(HttpMethod.Post) with { Content = content }, cancellationToken);
+        using var _ = await transport.SendAsync(
+            Call(HttpMethod.Post) with
+            {
+                Content = content,
+            },
+            cancellationToken
+        );
     }
 
     public Task<T> PostAsync<T>(CancellationToken cancellationToken) =>

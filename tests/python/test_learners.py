@@ -77,7 +77,7 @@ def oracle_errors(rows, shared):
     return np.array(errors)
 
 
-def test_the_estimated_shrinkage_is_nearly_as_good_as_the_true_one(client, shared):
+def test_the_estimated_shrinkage_is_nearly_as_good_as_the_true_one(silo, client, shared):
     rows = events(12_000, 800, seed=1).drop(columns="sold")
     baseline = shared.predict(rows[["price", "size"]]).prediction.to_numpy()
     learner = create(client, "shop-sales")
@@ -110,6 +110,10 @@ def test_the_estimated_shrinkage_is_nearly_as_good_as_the_true_one(client, share
         assert (unknown.events, unknown.value) == (0, unknown.shared)
         assert unknown.value == pytest.approx(expected, rel=1e-6)
 
+    silo.http("DELETE", f"/api/v1/topics/{learner.topic}/groups/own")
+    client.save_learner(learner.topic, "own", {"model": shared.name, "online": {"per_key": "shop", "from": "latest"}})
+    assert learner.history(8).empty
+
 
 def test_a_classifiers_keys_are_rebuilt_for_a_new_champion(client):
     rows = events(6000, 150, seed=2).drop(columns="sales")
@@ -136,13 +140,27 @@ def test_a_classifiers_keys_are_rebuilt_for_a_new_champion(client):
 def test_a_key_follows_a_change_if_its_events_fade(client, shared):
     rows = events(2000, 10, seed=5).drop(columns="sold")
     rows.loc[1000:, "sales"] += 3
-    errors = []
+    offsets = []
     for online in ({}, {"half_life": 15}):
         learner = create(client, shared.name, **online)
         learner.publish(rows)
-        errors.append(learner.wait()["scores"][-1]["perKey"])
+        learner.wait()
+        explained = pd.concat(learner.predict(shop, rows[["price", "size"]][:1], explain=True) for shop in range(10))
+        offsets.append(explained["contributions.offset"].mean())
 
-    assert errors[1] < 0.7 * errors[0]
+    # Without fading, an offset is the average of both halves.
+    assert offsets[1] - offsets[0] == pytest.approx(1.5, abs=0.2)
+
+
+def test_errors_that_come_in_runs_are_predicted(client, shared):
+    rows = events(4000, 8, seed=6).drop(columns="sold")
+    shocks = pd.Series(np.random.default_rng(7).normal(0, 8, len(rows)))
+    mood = shocks.groupby(rows.shop).transform(lambda own: own.ewm(alpha=0.1, adjust=False).mean())
+    learner = create(client, shared.name)
+
+    learner.publish(rows.assign(sales=rows.sales + mood))
+
+    assert learner.wait()["scores"][-1]["perKey"] < 0.8 * mood.std()
 
 
 def test_bad_events_are_rejected_or_become_dead_letters(silo, client, shared):

@@ -109,7 +109,8 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
             token
         );
 
-    public ILearnerCalls Learner(string topic, string name) => new GrainLearnerCalls(grains.GetGrain<ILearnerGrain>(topic), name);
+    public ILearnerCalls Learner(string topic, string name) =>
+        new GrainLearnerCalls(grains.GetGrain<ILearnerGrain>(topic), name);
 
     public Task<FeatureViewSnapshot> GetViewAsync(string view, CancellationToken token) =>
         CallAsync(

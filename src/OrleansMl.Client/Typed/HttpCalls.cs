@@ -109,7 +109,8 @@ internal sealed class HttpCalls(IOrleansMlClient client) : IClusterCalls
             token
         );
 
-    public ILearnerCalls Learner(string topic, string name) => new HttpLearnerCalls(client.Topics.Learner(topic, name));
+    public ILearnerCalls Learner(string topic, string name) =>
+        new HttpLearnerCalls(client.Topics.Learner(topic, name));
 
     public Task<FeatureViewSnapshot> GetViewAsync(string view, CancellationToken token) =>
         client.Features.GetAsync(view, cancellationToken: token);

@@ -11,7 +11,11 @@ public interface IKeyModel<in TRow>
     /// <param name="id">An event with a known ID is not learned again. Default: a new ID.</param>
     /// <param name="cancellationToken">Cancels the wait. The event may still be learned.</param>
     /// <exception cref="OrleansMlException">The row does not fit the learner, or the cluster did not respond.</exception>
-    Task<LearnResult> LearnAsync(TRow row, string? id = null, CancellationToken cancellationToken = default);
+    Task<LearnResult> LearnAsync(
+        TRow row,
+        string? id = null,
+        CancellationToken cancellationToken = default
+    );
 
     /// <summary>Predicts a row without learning it. A detector also scores the row's value.</summary>
     /// <exception cref="OrleansMlException">The row does not fit the learner, or the cluster did not respond.</exception>
@@ -19,7 +23,10 @@ public interface IKeyModel<in TRow>
 
     /// <summary>Predicts 1 to 1,000 rows in one call, such as the candidates for a recommendation.</summary>
     /// <exception cref="OrleansMlException">A row does not fit the learner, or the cluster did not respond.</exception>
-    Task<IReadOnlyList<KeyPrediction>> PredictManyAsync(IEnumerable<TRow> rows, CancellationToken cancellationToken = default);
+    Task<IReadOnlyList<KeyPrediction>> PredictManyAsync(
+        IEnumerable<TRow> rows,
+        CancellationToken cancellationToken = default
+    );
 
     /// <summary>Predicts a row, with its <see cref="KeyPrediction.Contributions"/>.</summary>
     /// <exception cref="OrleansMlException">The row does not fit the learner, or the cluster did not respond.</exception>

@@ -12,7 +12,10 @@ public interface ILearner<in TRow>
 
     /// <summary>Returns the learner's progress and scores, with up to <paramref name="top"/> keys (0 to 100).</summary>
     /// <exception cref="OrleansMlException">The learner does not exist, or the cluster did not respond.</exception>
-    Task<LearnerSnapshot> GetStatusAsync(int top = 0, CancellationToken cancellationToken = default);
+    Task<LearnerSnapshot> GetStatusAsync(
+        int top = 0,
+        CancellationToken cancellationToken = default
+    );
 
     /// <summary>Returns the model of one key, without contacting the cluster.</summary>
     IKeyModel<TRow> ForKey(string key);

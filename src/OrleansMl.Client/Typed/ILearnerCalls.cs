@@ -9,9 +9,19 @@ internal interface ILearnerCalls
 
     Task<LearnerSnapshot> GetAsync(int top, CancellationToken token);
 
-    Task<LearnResult> LearnAsync(string key, string id, ReadOnlyMemory<byte> row, CancellationToken token);
+    Task<LearnResult> LearnAsync(
+        string key,
+        string id,
+        ReadOnlyMemory<byte> row,
+        CancellationToken token
+    );
 
-    Task<KeyPredictions> PredictAsync(string key, ReadOnlyMemory<byte>[] rows, bool explain, CancellationToken token);
+    Task<KeyPredictions> PredictAsync(
+        string key,
+        ReadOnlyMemory<byte>[] rows,
+        bool explain,
+        CancellationToken token
+    );
 
     Task ResetAsync(string key, CancellationToken token);
 }

@@ -135,7 +135,9 @@ public sealed partial class OrleansMlContext
 
     /// <summary>Returns a topic's learner, which has a model for each key, without contacting the cluster.</summary>
     public ILearner<TRow> Learner<TRow>(string topic, string name) =>
-        new Learner<TRow>(_cluster.Learner(RequireName(topic, nameof(topic)), RequireName(name, "learner")));
+        new Learner<TRow>(
+            _cluster.Learner(RequireName(topic, nameof(topic)), RequireName(name, "learner"))
+        );
 
     /// <summary>Returns a feature view that is read and written with your class, without contacting the cluster.</summary>
     public IFeatureView<TRow> Features<TRow>(string view) =>

@@ -18,8 +18,11 @@ public static class EventKeys
         reader.TokenType switch
         {
             JsonTokenType.String => ValueText.ToKey(reader.GetString()!),
-            JsonTokenType.Number when reader.TryGetInt64(out var integer) => integer.ToString(CultureInfo.InvariantCulture),
-            JsonTokenType.Number when reader.TryGetDecimal(out var number) && decimal.IsInteger(number) =>
+            JsonTokenType.Number when reader.TryGetInt64(out var integer) => integer.ToString(
+                CultureInfo.InvariantCulture
+            ),
+            JsonTokenType.Number
+                when reader.TryGetDecimal(out var number) && decimal.IsInteger(number) =>
                 number.ToString("0", CultureInfo.InvariantCulture),
             JsonTokenType.Number => Encoding.UTF8.GetString(reader.ValueSpan),
             _ => null,
@@ -33,8 +36,13 @@ public static class EventKeys
             return message;
 
         var key = Find(message.Data.Span, field);
-        return key is { Length: > 0 and <= EventMessage.MaxTextLength } && !key.Contains('\0', StringComparison.Ordinal)
-            ? message with { Key = key }
+        return
+            key is { Length: > 0 and <= EventMessage.MaxTextLength }
+            && !key.Contains('\0', StringComparison.Ordinal)
+            ? message with
+            {
+                Key = key,
+            }
             : message;
     }
 

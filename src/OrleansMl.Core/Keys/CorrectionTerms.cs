@@ -24,8 +24,10 @@ internal sealed class CorrectionTerms
 
     public CorrectionTerms(ModelSignature signature, string keyField)
     {
-        var inputs = signature.Inputs
-            .Where(input => !input.Optional && input.Feature is null && input.Kind is not ColumnKind.Date)
+        var inputs = signature
+            .Inputs.Where(input =>
+                !input.Optional && input.Feature is null && input.Kind is not ColumnKind.Date
+            )
             .Where(input => EventKeys.Fold(input.Column ?? input.Name) != EventKeys.Fold(keyField))
             .DistinctBy(input => input.Column ?? input.Name)
             .OrderBy(input => input.Values.Count);
@@ -34,7 +36,11 @@ internal sealed class CorrectionTerms
             var name = input.Column ?? input.Name;
             if (input.Values.Count is > 1 and <= MaxCategories)
                 AddCategories(input, name);
-            else if (input.Values.Count == 0 && input.Datatype != "BYTES" && input.Shape is [_] or [_, > 0 and < MaxTerms])
+            else if (
+                input.Values.Count == 0
+                && input.Datatype != "BYTES"
+                && input.Shape is [_] or [_, > 0 and < MaxTerms]
+            )
                 AddNumbers(input, name);
         }
     }
@@ -58,9 +64,20 @@ internal sealed class CorrectionTerms
                 if (source.Categories is null)
                 {
                     for (var i = 0; i < terms.Length; i++)
-                        terms[i] = TensorElement.Number(tensor.Datatype, data, (row * source.Width) + i);
+                        terms[i] = TensorElement.Number(
+                            tensor.Datatype,
+                            data,
+                            (row * source.Width) + i
+                        );
                 }
-                else if (Array.IndexOf(source.Categories, TensorElement.Category(tensor.Datatype, data, row, ref offset)) is >= 0 and var index)
+                else if (
+                    Array.IndexOf(
+                        source.Categories,
+                        TensorElement.Category(tensor.Datatype, data, row, ref offset)
+                    )
+                    is >= 0
+                        and var index
+                )
                     terms[index] = 1;
             }
         }
@@ -75,7 +92,11 @@ internal sealed class CorrectionTerms
             return;
 
         _sources.Add(new(input.Name, Count, count, width, Categories: null));
-        _names.AddRange(Enumerable.Range(0, count).Select(i => input.Columns?[i] ?? (width == 1 ? name : $"{name}[{i}]")));
+        _names.AddRange(
+            Enumerable
+                .Range(0, count)
+                .Select(i => input.Columns?[i] ?? (width == 1 ? name : $"{name}[{i}]"))
+        );
     }
 
     private void AddCategories(TensorSignature input, string name)
@@ -88,5 +109,11 @@ internal sealed class CorrectionTerms
         _names.AddRange(categories.Select(category => $"{name}={category}"));
     }
 
-    private sealed record Source(string Input, int First, int Count, int Width, string[]? Categories);
+    private sealed record Source(
+        string Input,
+        int First,
+        int Count,
+        int Width,
+        string[]? Categories
+    );
 }

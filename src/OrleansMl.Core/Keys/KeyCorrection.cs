@@ -2,7 +2,12 @@ namespace OrleansMl.Core.Keys;
 
 /// <summary>A key's correction at one moment: a linear function of standardized terms, added to the shared number or log-odds.</summary>
 /// <param name="Recent">The part that follows from the key's last errors, whatever the terms.</param>
-internal readonly record struct KeyCorrection(double[] Weights, double[] Means, double[] Deviations, double Recent)
+internal readonly record struct KeyCorrection(
+    double[] Weights,
+    double[] Means,
+    double[] Deviations,
+    double Recent
+)
 {
     private const double MinProbability = 1e-7;
 
@@ -16,7 +21,8 @@ internal readonly record struct KeyCorrection(double[] Weights, double[] Means, 
         return Math.Log(probability / (1 - probability));
     }
 
-    public static double ToValue(double score, bool isBinary) => isBinary ? 1 / (1 + Math.Exp(-score)) : score;
+    public static double ToValue(double score, bool isBinary) =>
+        isBinary ? 1 / (1 + Math.Exp(-score)) : score;
 
     /// <summary>Imputes a missing term and limits an extreme one, so that one row cannot dominate a key.</summary>
     public static double Limit(double value, double mean, double deviation)
@@ -32,6 +38,9 @@ internal readonly record struct KeyCorrection(double[] Weights, double[] Means, 
     /// <summary>Returns one term's contribution.</summary>
     public double Of(int term, double value) =>
         term == 0 ? Weights[0]
-        : Deviations[term] > 0 ? Weights[term] * (Limit(value, Means[term], Deviations[term]) - Means[term]) / Deviations[term]
+        : Deviations[term] > 0
+            ? Weights[term]
+                * (Limit(value, Means[term], Deviations[term]) - Means[term])
+                / Deviations[term]
         : 0;
 }

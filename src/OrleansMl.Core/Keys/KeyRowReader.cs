@@ -21,7 +21,9 @@ internal sealed class KeyRowReader
     private const double MaxMagnitude = 1e18;
 
     private readonly ConcurrentDictionary<byte[], Field> _fields = new(Utf8Names.Comparer);
-    private readonly ConcurrentDictionary<byte[], Field>.AlternateLookup<ReadOnlySpan<byte>> _byName;
+    private readonly ConcurrentDictionary<byte[], Field>.AlternateLookup<
+        ReadOnlySpan<byte>
+    > _byName;
 
     // Rows mostly list their fields in one order, which spares the lookup.
     private readonly Field?[] _lastOrder = new Field?[64];
@@ -34,14 +36,25 @@ internal sealed class KeyRowReader
     public KeyRowReader(LearnerSpec spec, ModelSignature? signature, SharedOutput? output)
     {
         _byName = _fields.GetAlternateLookup<ReadOnlySpan<byte>>();
-        (KeyField, ActualField) = (spec.Online.PerKey, spec.Anomalies?.Value ?? spec.Target ?? output!.Column);
+        (KeyField, ActualField) = (
+            spec.Online.PerKey,
+            spec.Anomalies?.Value ?? spec.Target ?? output!.Column
+        );
         (_time, _output) = (spec.Anomalies?.Time, output);
         _signatures = signature is null ? [] : [PackedInputs.Expand(signature), signature];
 
-        if (Matches(KeyField, ActualField) || Matches(KeyField, _time) || Matches(ActualField, _time))
-            throw new InvalidInputException($"Expected different fields for the key, the value and the time, got '{KeyField}', '{ActualField}' and '{_time}'.");
+        if (
+            Matches(KeyField, ActualField)
+            || Matches(KeyField, _time)
+            || Matches(ActualField, _time)
+        )
+            throw new InvalidInputException(
+                $"Expected different fields for the key, the value and the time, got '{KeyField}', '{ActualField}' and '{_time}'."
+            );
         if (FindInput(ActualField) is not null)
-            throw new InvalidInputException($"target: '{ActualField}' is an input of the model. Name the field that holds the actual value.");
+            throw new InvalidInputException(
+                $"target: '{ActualField}' is an input of the model. Name the field that holds the actual value."
+            );
     }
 
     public string KeyField { get; }
@@ -55,7 +68,11 @@ internal sealed class KeyRowReader
     /// <summary>Reads a row, and appends its inputs to <paramref name="inputs"/> as a JSON object.</summary>
     /// <param name="ignored">Receives the names of this row's unused fields.</param>
     /// <exception cref="InvalidInputException">The row is not a JSON object, or a value has the wrong type.</exception>
-    public KeyRow Read(ReadOnlySpan<byte> json, ArrayBufferWriter<byte> inputs, ISet<string>? ignored = null)
+    public KeyRow Read(
+        ReadOnlySpan<byte> json,
+        ArrayBufferWriter<byte> inputs,
+        ISet<string>? ignored = null
+    )
     {
         try
         {
@@ -69,7 +86,11 @@ internal sealed class KeyRowReader
 
     /// <summary>Reads a row that is to be learned, and so needs its key, its actual value and its time.</summary>
     /// <exception cref="InvalidInputException">One of them is missing or invalid.</exception>
-    public KeyRow ReadEvent(ReadOnlySpan<byte> json, ArrayBufferWriter<byte> inputs, DateTimeOffset published)
+    public KeyRow ReadEvent(
+        ReadOnlySpan<byte> json,
+        ArrayBufferWriter<byte> inputs,
+        DateTimeOffset published
+    )
     {
         var row = Read(json, inputs);
         var missing = row switch
@@ -84,7 +105,9 @@ internal sealed class KeyRowReader
 
         // Such a time is a wrong unit or clock, and would make the next events of its key late.
         if (row.Time - published > TimeSpan.FromDays(366))
-            throw new InvalidInputException($"{_time}: expected a time at most a year ahead, got {row.Time:O}.");
+            throw new InvalidInputException(
+                $"{_time}: expected a time at most a year ahead, got {row.Time:O}."
+            );
         return row with { Time = row.Time ?? published };
     }
 
@@ -95,16 +118,23 @@ internal sealed class KeyRowReader
         if (EventKeys.Find(json.Span, KeyField) is { } own)
             return own == key
                 ? json
-                : throw new InvalidInputException($"{KeyField}: expected the key '{key}' or no such field, got '{Shorten(own)}'.");
+                : throw new InvalidInputException(
+                    $"{KeyField}: expected the key '{key}' or no such field, got '{Shorten(own)}'."
+                );
         if (json.Span.TrimStart(" \t\r\n"u8) is not [(byte)'{', .. var rest])
             return json;
 
         var isEmpty = rest.TrimStart(" \t\r\n"u8) is [(byte)'}', ..];
-        var start = $"{{{JsonSerializer.Serialize(KeyField)}:{JsonSerializer.Serialize(key)}{(isEmpty ? "" : ",")}";
+        var start =
+            $"{{{JsonSerializer.Serialize(KeyField)}:{JsonSerializer.Serialize(key)}{(isEmpty ? "" : ",")}";
         return (byte[])[.. Encoding.UTF8.GetBytes(start), .. rest];
     }
 
-    private KeyRow ReadObject(ReadOnlySpan<byte> json, ArrayBufferWriter<byte> inputs, ISet<string>? ignored)
+    private KeyRow ReadObject(
+        ReadOnlySpan<byte> json,
+        ArrayBufferWriter<byte> inputs,
+        ISet<string>? ignored
+    )
     {
         var reader = new Utf8JsonReader(json);
         if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject)
@@ -113,11 +143,20 @@ internal sealed class KeyRowReader
         var row = default(KeyRow);
         inputs.Write("{"u8);
         var opened = inputs.WrittenCount;
-        for (var place = 0; reader.Read() && reader.TokenType == JsonTokenType.PropertyName; place++)
+        for (
+            var place = 0;
+            reader.Read() && reader.TokenType == JsonTokenType.PropertyName;
+            place++
+        )
         {
             var field = _lastOrder[place % _lastOrder.Length];
             if (field is null || !reader.ValueSpan.SequenceEqual(field.Spelling))
-                field = _lastOrder[place % _lastOrder.Length] = _byName.TryGetValue(reader.ValueSpan, out var known) ? known : Describe(ref reader);
+                field = _lastOrder[place % _lastOrder.Length] = _byName.TryGetValue(
+                    reader.ValueSpan,
+                    out var known
+                )
+                    ? known
+                    : Describe(ref reader);
             reader.Read();
             if (field.IsKey)
                 row = row with { Key = ReadKey(ref reader) };
@@ -154,7 +193,9 @@ internal sealed class KeyRowReader
             Matches(name, KeyField),
             Matches(name, ActualField),
             Matches(name, _time),
-            FindInput(name) is { } input ? Encoding.UTF8.GetBytes($",{JsonSerializer.Serialize(input)}:") : null
+            FindInput(name) is { } input
+                ? Encoding.UTF8.GetBytes($",{JsonSerializer.Serialize(input)}:")
+                : null
         );
         if (reader.ValueSpan.Length <= 1_000 && _fields.Count < MaxKnownNames)
             _fields.TryAdd(field.Spelling, field);
@@ -164,7 +205,11 @@ internal sealed class KeyRowReader
     private string? FindInput(string name)
     {
         var utf8 = Encoding.UTF8.GetBytes(name);
-        if (_signatures.Select(ModelInputs.Of).Any(inputs => inputs.Find(utf8, out _) >= 0 || inputs.FindConverted(name) >= 0))
+        if (
+            _signatures
+                .Select(ModelInputs.Of)
+                .Any(inputs => inputs.Find(utf8, out _) >= 0 || inputs.FindConverted(name) >= 0)
+        )
             return name;
 
         return _signatures
@@ -175,7 +220,9 @@ internal sealed class KeyRowReader
 
     private string ReadKey(ref Utf8JsonReader reader)
     {
-        var key = EventKeys.Read(ref reader) ?? throw Mismatch(KeyField, "a string or a number", ref reader);
+        var key =
+            EventKeys.Read(ref reader)
+            ?? throw Mismatch(KeyField, "a string or a number", ref reader);
         EventChecks.Text(key, 1, KeyField);
         return key;
     }
@@ -184,11 +231,21 @@ internal sealed class KeyRowReader
     {
         if (_output is { IsBinary: true })
             return _output.ParseClass(TextOf(ref reader))
-                ?? throw Mismatch(ActualField, $"'{_output.Negative}' or '{_output.Positive}'", ref reader);
+                ?? throw Mismatch(
+                    ActualField,
+                    $"'{_output.Negative}' or '{_output.Positive}'",
+                    ref reader
+                );
 
-        var isNumber = reader.TokenType == JsonTokenType.Number
-            ? reader.TryGetDouble(out var number)
-            : double.TryParse(TextOf(ref reader), NumberStyles.Float, CultureInfo.InvariantCulture, out number);
+        var isNumber =
+            reader.TokenType == JsonTokenType.Number
+                ? reader.TryGetDouble(out var number)
+                : double.TryParse(
+                    TextOf(ref reader),
+                    NumberStyles.Float,
+                    CultureInfo.InvariantCulture,
+                    out number
+                );
         return isNumber && Math.Abs(number) <= MaxMagnitude
             ? number
             : throw Mismatch(ActualField, "a number between -1e18 and 1e18", ref reader);
@@ -196,13 +253,23 @@ internal sealed class KeyRowReader
 
     private DateTimeOffset ReadTime(ref Utf8JsonReader reader)
     {
-        if (reader.TokenType == JsonTokenType.Number && reader.TryGetDouble(out var seconds) && seconds is >= 0 and < 1e11)
+        if (
+            reader.TokenType == JsonTokenType.Number
+            && reader.TryGetDouble(out var seconds)
+            && seconds is >= 0 and < 1e11
+        )
             return DateTimeOffset.UnixEpoch.AddSeconds(seconds);
 
         // The parser would complete a time of day with today's date, so that a replay would give another state.
-        return reader.TokenType == JsonTokenType.String
+        return
+            reader.TokenType == JsonTokenType.String
             && reader.GetString() is [_, _, _, _, '-', _, _, '-', _, _, ..] text
-            && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            && DateTimeOffset.TryParse(
+                text,
+                CultureInfo.InvariantCulture,
+                DateTimeStyles.AssumeUniversal,
+                out var time
+            )
             ? time
             : throw Mismatch(_time!, "an ISO 8601 time or Unix seconds", ref reader);
     }
@@ -210,8 +277,11 @@ internal sealed class KeyRowReader
     private static string TextOf(ref Utf8JsonReader reader) =>
         EventKeys.Read(ref reader) ?? Encoding.UTF8.GetString(reader.ValueSpan);
 
-    private static InvalidInputException Mismatch(string field, string expected, ref Utf8JsonReader reader) =>
-        new($"{field}: expected {expected}, got '{Shorten(TextOf(ref reader))}'.");
+    private static InvalidInputException Mismatch(
+        string field,
+        string expected,
+        ref Utf8JsonReader reader
+    ) => new($"{field}: expected {expected}, got '{Shorten(TextOf(ref reader))}'.");
 
     private static string Shorten(string text) =>
         text.Length <= MaxShown ? text : $"{text.AsSpan(0, MaxShown)}…";
@@ -220,7 +290,14 @@ internal sealed class KeyRowReader
         field is not null && EventKeys.Fold(name) == EventKeys.Fold(field);
 
     /// <param name="Input">A comma, the model's name for the field and a colon; null if the field is not an input.</param>
-    private sealed record Field(byte[] Spelling, string Name, bool IsKey, bool IsActual, bool IsTime, byte[]? Input)
+    private sealed record Field(
+        byte[] Spelling,
+        string Name,
+        bool IsKey,
+        bool IsActual,
+        bool IsTime,
+        byte[]? Input
+    )
     {
         public bool IsIgnored => !IsKey && !IsActual && !IsTime && Input is null;
     }

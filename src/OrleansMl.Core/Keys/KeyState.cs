@@ -10,7 +10,7 @@ internal sealed class KeyState
 {
     private const byte Format = 1;
     private const int RecentOfModel = 10;
-    private const int RecentOfDetector = 200;
+    private const int RecentOfDetector = 100;
 
     // Per event: position, Unix milliseconds, actual, predicted, and then the shared prediction or lower, upper, score and flags.
     // Numbers instead of objects keep a million keys cheap for the garbage collector.
@@ -30,7 +30,10 @@ internal sealed class KeyState
     public SeriesDetector? Detector { get; set; }
 
     /// <summary>An estimate of the memory in use, including the key's entry in a dictionary.</summary>
-    public int Bytes => 300 + (sizeof(double) * (_recent.Length + (Sums?.Length ?? 0))) + (Detector is null ? 0 : 4_200);
+    public int Bytes =>
+        300
+        + (sizeof(double) * (_recent.Length + (Sums?.Length ?? 0)))
+        + (Detector is null ? 0 : 4_200);
 
     private int Width => Detector is null ? 5 : 8;
 
@@ -40,7 +43,9 @@ internal sealed class KeyState
     {
         using var reader = new BinaryReader(new MemoryStream(bytes));
         if (reader.ReadByte() is not Format and var format)
-            throw new InvalidDataException($"A key's state has format {format}, but this release reads format {Format}.");
+            throw new InvalidDataException(
+                $"A key's state has format {format}, but this release reads format {Format}."
+            );
 
         return new()
         {
@@ -69,10 +74,22 @@ internal sealed class KeyState
     }
 
     /// <summary>Counts an event that a model's key has learned.</summary>
-    public void Record(LoggedEvent logged, double actual, double predicted, double shared, double gain)
+    public void Record(
+        LoggedEvent logged,
+        double actual,
+        double predicted,
+        double shared,
+        double gain
+    )
     {
         Gain += gain;
-        Append([logged.Position, logged.PublishedAt.ToUnixTimeMilliseconds(), actual, predicted, shared]);
+        Append([
+            logged.Position,
+            logged.PublishedAt.ToUnixTimeMilliseconds(),
+            actual,
+            predicted,
+            shared,
+        ]);
     }
 
     /// <summary>Counts an event that the detector has learned.</summary>
@@ -80,8 +97,20 @@ internal sealed class KeyState
     {
         Gain += verdict.IsAnomaly ? 1 : 0;
         ArrivalTicks = Math.Max(ArrivalTicks, logged.PublishedAt.UtcTicks);
-        var flags = verdict.IsAnomaly ? 1 : verdict.IsWarmingUp ? 2 : 0;
-        Append([logged.Position, time.ToUnixTimeMilliseconds(), actual, verdict.Expected, verdict.Lower, verdict.Upper, verdict.Score, flags]);
+        var flags =
+            verdict.IsAnomaly ? 1
+            : verdict.IsWarmingUp ? 2
+            : 0;
+        Append([
+            logged.Position,
+            time.ToUnixTimeMilliseconds(),
+            actual,
+            verdict.Expected,
+            verdict.Lower,
+            verdict.Upper,
+            verdict.Score,
+            flags,
+        ]);
     }
 
     /// <summary>Lists the most recent events, in the order in which they were learned.</summary>
@@ -91,17 +120,26 @@ internal sealed class KeyState
         for (var index = Math.Max(0, Events - Capacity); index < Events; index++)
         {
             var values = _recent.AsSpan((int)(index % Capacity) * Width, Width);
-            events.Add(new()
-            {
-                Position = (long)values[0],
-                Time = DateTimeOffset.FromUnixTimeMilliseconds((long)values[1]),
-                Actual = values[2],
-                Predicted = values[3],
-                Shared = Detector is null ? values[4] : null,
-                Anomaly = Detector is null
-                    ? null
-                    : new() { Lower = values[4], Upper = values[5], Score = values[6], IsAnomaly = values[7] is 1, IsWarmingUp = values[7] is 2 },
-            });
+            events.Add(
+                new()
+                {
+                    Position = (long)values[0],
+                    Time = DateTimeOffset.FromUnixTimeMilliseconds((long)values[1]),
+                    Actual = values[2],
+                    Predicted = values[3],
+                    Shared = Detector is null ? values[4] : null,
+                    Anomaly = Detector is null
+                        ? null
+                        : new()
+                        {
+                            Lower = values[4],
+                            Upper = values[5],
+                            Score = values[6],
+                            IsAnomaly = values[7] is 1,
+                            IsWarmingUp = values[7] is 2,
+                        },
+                }
+            );
         }
         return events;
     }

@@ -21,7 +21,10 @@ internal sealed class MixedEffects
     // An even grid over a standard normal variable. Its moments are exact to about 1e-8, which a well-known key needs.
     private static readonly (double Node, double Density)[] Nodes =
     [
-        .. Enumerable.Range(-8, 17).Select(i => 0.8 * i).Select(node => (node, Math.Exp(-node * node / 2))),
+        .. Enumerable
+            .Range(-8, 17)
+            .Select(i => 0.8 * i)
+            .Select(node => (node, Math.Exp(-node * node / 2))),
     ];
 
     public required bool IsBinary { get; init; }
@@ -63,8 +66,16 @@ internal sealed class MixedEffects
     /// <summary>Returns the correction for a key's sums.</summary>
     public KeyCorrection Solve(double[] sums)
     {
-        var correction = new KeyCorrection(new double[Terms], [.. Means], new double[Terms], Serial.Predict(sums.AsSpan(Triangle + Terms)));
-        var equations = new NormalEquations(Terms, stackalloc double[NormalEquations.CellsFor(Terms)]);
+        var correction = new KeyCorrection(
+            new double[Terms],
+            [.. Means],
+            new double[Terms],
+            Serial.Predict(sums.AsSpan(Triangle + Terms))
+        );
+        var equations = new NormalEquations(
+            Terms,
+            stackalloc double[NormalEquations.CellsFor(Terms)]
+        );
         Eliminate(sums, terms: [], correction.Deviations, equations);
         equations.Solve(correction.Weights);
         return correction;
@@ -73,10 +84,19 @@ internal sealed class MixedEffects
     /// <summary>Predicts an event for its key, and then learns it.</summary>
     /// <param name="terms">The event's terms, which are overwritten.</param>
     /// <param name="retention">The factor by which the key's earlier events fade; 1 keeps them.</param>
-    public double Learn(KeyState key, Span<double> terms, double shared, double actual, double retention)
+    public double Learn(
+        KeyState key,
+        Span<double> terms,
+        double shared,
+        double actual,
+        double retention
+    )
     {
         Span<double> deviations = stackalloc double[Terms];
-        var equations = new NormalEquations(Terms, stackalloc double[NormalEquations.CellsFor(Terms)]);
+        var equations = new NormalEquations(
+            Terms,
+            stackalloc double[NormalEquations.CellsFor(Terms)]
+        );
         var sums = key.Sums ??= new double[Triangle + Terms + SerialCorrelation.Averages];
         var averages = sums.AsSpan(Triangle + Terms);
 
@@ -84,7 +104,8 @@ internal sealed class MixedEffects
         (terms[0], terms[1]) = (1, score);
         var (correction, uncertainty) = Eliminate(sums, terms, deviations, equations);
         var recent = Serial.Predict(averages);
-        var predicted = key.Events == 0 ? shared : KeyCorrection.ToValue(score + correction + recent, IsBinary);
+        var predicted =
+            key.Events == 0 ? shared : KeyCorrection.ToValue(score + correction + recent, IsBinary);
 
         var error = actual - KeyCorrection.ToValue(score + correction, IsBinary);
         if (IsBinary)
@@ -96,13 +117,16 @@ internal sealed class MixedEffects
         if (long.IsPow2(key.Events) && Noise > 0)
             UpdateVariances(equations, deviations);
 
-        var (curvature, gradient) = IsBinary ? MatchMoments(score + correction, uncertainty, actual) : (1, error);
+        var (curvature, gradient) = IsBinary
+            ? MatchMoments(score + correction, uncertainty, actual)
+            : (1, error);
         Add(sums, terms, curvature, (curvature * correction) + gradient, retention);
         UpdateScales(terms);
         return predicted;
     }
 
-    private static double InitialVariance(int term) => term == 0 ? InitialOffsetVariance : InitialSlopeVariance;
+    private static double InitialVariance(int term) =>
+        term == 0 ? InitialOffsetVariance : InitialSlopeVariance;
 
     // A window of an eighth of the history lets the fixed-point iteration converge early, and the estimate settle later.
     private static double Window(long count, double limit) => Math.Min(10 + (count / 8.0), limit);
@@ -111,14 +135,23 @@ internal sealed class MixedEffects
     /// Returns the precision and the gradient of the Gaussian observation that matches a binary one, by quadrature over the log-odds.
     /// The likelihood's own curvature vanishes at a confident mistake, which would make a young key overshoot.
     /// </summary>
-    private static (double Curvature, double Gradient) MatchMoments(double score, double variance, double actual)
+    private static (double Curvature, double Gradient) MatchMoments(
+        double score,
+        double variance,
+        double actual
+    )
     {
         var (deviation, sign) = (Math.Sqrt(variance), (2 * actual) - 1);
         var (mass, first, second) = (0.0, 0.0, 0.0);
         foreach (var (node, density) in Nodes)
         {
-            var weight = density / (1 + Math.Exp(Math.Min(-sign * (score + (deviation * node)), 600)));
-            (mass, first, second) = (mass + weight, first + (weight * node), second + (weight * node * node));
+            var weight =
+                density / (1 + Math.Exp(Math.Min(-sign * (score + (deviation * node)), 600)));
+            (mass, first, second) = (
+                mass + weight,
+                first + (weight * node),
+                second + (weight * node * node)
+            );
         }
 
         var shift = first / mass;
@@ -126,7 +159,13 @@ internal sealed class MixedEffects
         return (((1 / remaining) - 1) / variance, shift / (remaining * deviation));
     }
 
-    private static void Add(double[] sums, ReadOnlySpan<double> terms, double curvature, double response, double retention)
+    private static void Add(
+        double[] sums,
+        ReadOnlySpan<double> terms,
+        double curvature,
+        double response,
+        double retention
+    )
     {
         var at = 0;
         for (var j = 0; j < terms.Length; j++)
@@ -141,19 +180,27 @@ internal sealed class MixedEffects
 
     private double PriorPrecision(int term) =>
         Math.Clamp(
-            (Evidence[term] + PriorWeight) / (SquaredWeights[term] + (PriorWeight * InitialVariance(term))),
+            (Evidence[term] + PriorWeight)
+                / (SquaredWeights[term] + (PriorWeight * InitialVariance(term))),
             IsBinary ? 0.04 : 1e-6,
             1e6
         );
 
     // A term is unused until its scale is known, and if it varies too little for the sums' precision.
     private double Deviation(int term) =>
-        Events >= WarmUpEvents && Math.Sqrt(Variances[term]) is var deviation && deviation > 1e-6 * Math.Abs(Means[term])
+        Events >= WarmUpEvents
+        && Math.Sqrt(Variances[term]) is var deviation
+        && deviation > 1e-6 * Math.Abs(Means[term])
             ? deviation
             : 0;
 
     /// <summary>Standardizes a key's sums and an event's terms, which it also limits, and returns the correction and its variance.</summary>
-    private (double Mean, double Variance) Eliminate(double[] sums, Span<double> terms, Span<double> deviations, NormalEquations equations)
+    private (double Mean, double Variance) Eliminate(
+        double[] sums,
+        Span<double> terms,
+        Span<double> deviations,
+        NormalEquations equations
+    )
     {
         var (n, means) = (Terms, Means);
         var responses = sums.AsSpan(Triangle, n);
@@ -173,11 +220,16 @@ internal sealed class MixedEffects
             var start = k * (k + 1) / 2;
             var centered = sums[start] - (mean * sums[0]);
             for (var j = k; j < n; start += ++j)
-                row[j] = (sums[start + k] - (mean * sums[start]) - (means[j] * centered)) * scales[j] * scale;
+                row[j] =
+                    (sums[start + k] - (mean * sums[start]) - (means[j] * centered))
+                    * scales[j]
+                    * scale;
 
             row[n] = (responses[k] - (mean * responses[0])) * scale;
             if (!terms.IsEmpty)
-                row[n + 1] = ((terms[k] = KeyCorrection.Limit(terms[k], mean, deviations[k])) - mean) * scale;
+                row[n + 1] =
+                    ((terms[k] = KeyCorrection.Limit(terms[k], mean, deviations[k])) - mean)
+                    * scale;
         }
 
         return equations.Eliminate(precisions);
@@ -187,9 +239,15 @@ internal sealed class MixedEffects
     /// <param name="uncertainty">The variance of the key's correction, in units of the noise.</param>
     private double UpdateNoise(double error, double uncertainty)
     {
-        if (Events >= WarmUpEvents && Noise > 0 && Math.Sqrt(MaxSquaredDeviations * Noise * (1 + uncertainty)) is var limit)
+        if (
+            Events >= WarmUpEvents
+            && Noise > 0
+            && Math.Sqrt(MaxSquaredDeviations * Noise * (1 + uncertainty)) is var limit
+        )
             error = Math.Clamp(error, -limit, limit);
-        Noise += ((error * error / (1 + uncertainty)) - Noise) / Math.Min(Events + 1, Window(Events, 20_000));
+        Noise +=
+            ((error * error / (1 + uncertainty)) - Noise)
+            / Math.Min(Events + 1, Window(Events, 20_000));
 
         // A young key's error is mostly its offset, which the correction absorbs at once.
         return error / (1 + uncertainty);
@@ -201,7 +259,13 @@ internal sealed class MixedEffects
         SerialCorrelation.Remember(averages, error);
     }
 
-    private void LearnSerial(Span<double> averages, double error, double recent, double predicted, double actual)
+    private void LearnSerial(
+        Span<double> averages,
+        double error,
+        double recent,
+        double predicted,
+        double actual
+    )
     {
         var curvature = Math.Max(predicted * (1 - predicted), 0.01);
         Serial.Learn(averages, curvature, (curvature * recent) + actual - predicted, penalty: 2);
@@ -220,7 +284,10 @@ internal sealed class MixedEffects
 
             var precision = PriorPrecision(j);
             var evidence = Math.Clamp(1 - (equations.VarianceOf(j) * precision), 0, 1);
-            var squared = Math.Min(weights[j] * weights[j] / Noise, MaxSquaredDeviations * evidence / precision);
+            var squared = Math.Min(
+                weights[j] * weights[j] / Noise,
+                MaxSquaredDeviations * evidence / precision
+            );
             SquaredWeights[j] = (retention * SquaredWeights[j]) + squared;
             Evidence[j] = (retention * Evidence[j]) + evidence;
         }

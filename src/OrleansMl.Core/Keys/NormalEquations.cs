@@ -68,11 +68,17 @@ internal readonly ref struct NormalEquations(int size, Span<double> cells)
         return variance;
     }
 
-    private static int StrideOf(int size) => (size + 1 + Vector<double>.Count) / Vector<double>.Count * Vector<double>.Count;
+    private static int StrideOf(int size) =>
+        (size + 1 + Vector<double>.Count) / Vector<double>.Count * Vector<double>.Count;
 
     // It may also change cells before the first, which nothing reads any more.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void Subtract(Span<double> target, ReadOnlySpan<double> row, double factor, int first)
+    private static void Subtract(
+        Span<double> target,
+        ReadOnlySpan<double> row,
+        double factor,
+        int first
+    )
     {
         var targets = MemoryMarshal.Cast<double, Vector<double>>(target);
         var rows = MemoryMarshal.Cast<double, Vector<double>>(row);

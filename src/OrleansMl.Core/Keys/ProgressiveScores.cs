@@ -5,7 +5,14 @@ namespace OrleansMl.Core.Keys;
 /// <summary>The losses of events that were scored before they were learned, summed by the age of their keys. Stored as JSON.</summary>
 internal sealed class ProgressiveScores
 {
-    private static readonly (long From, string Name)[] Ages = [(0, "0"), (1, "1-4"), (5, "5-19"), (20, "20-99"), (100, "100+")];
+    private static readonly (long From, string Name)[] Ages =
+    [
+        (0, "0"),
+        (1, "1-4"),
+        (5, "5-19"),
+        (20, "20-99"),
+        (100, "100+"),
+    ];
 
     public long[] Events { get; init; } = new long[Ages.Length];
 
@@ -17,12 +24,23 @@ internal sealed class ProgressiveScores
     public static List<AgeScore> Combine(IReadOnlyList<ProgressiveScores> parts, bool isBinary)
     {
         var all = Enumerable.Range(0, Ages.Length).ToArray();
-        return [.. all.Select(age => Of(Ages[age].Name, [age])).Prepend(Of("all", all)).Where(score => score.Events > 0)];
+        return
+        [
+            .. all.Select(age => Of(Ages[age].Name, [age]))
+                .Prepend(Of("all", all))
+                .Where(score => score.Events > 0),
+        ];
 
         AgeScore Of(string name, int[] ages)
         {
             var events = parts.Sum(part => ages.Sum(age => part.Events[age]));
-            return new() { Age = name, Events = events, Shared = Mean(part => part.Shared), PerKey = Mean(part => part.PerKey) };
+            return new()
+            {
+                Age = name,
+                Events = events,
+                Shared = Mean(part => part.Shared),
+                PerKey = Mean(part => part.PerKey),
+            };
 
             double Mean(Func<ProgressiveScores, double[]> losses)
             {

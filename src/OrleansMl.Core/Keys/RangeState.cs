@@ -26,22 +26,46 @@ internal sealed class RangeState
 
     public ProgressiveScores Scores { get; init; } = new();
 
-    public static RangeState Parse(string json) => JsonSerializer.Deserialize<RangeState>(json, ContractsJson.Options)!;
+    public static RangeState Parse(string json) =>
+        JsonSerializer.Deserialize<RangeState>(json, ContractsJson.Options)!;
 
     public string ToJson() => JsonSerializer.Serialize(this, ContractsJson.Options);
 
     /// <summary>Scores an event of a model's key, and then learns it.</summary>
-    public void Learn(KeyState key, LoggedEvent logged, Span<double> terms, double shared, double actual, double retention)
+    public void Learn(
+        KeyState key,
+        LoggedEvent logged,
+        Span<double> terms,
+        double shared,
+        double actual,
+        double retention
+    )
     {
         var predicted = Effects!.Learn(key, terms, shared, actual, retention);
-        key.Record(logged, actual, predicted, shared, Scores.Add(key.Events, actual, shared, predicted, Effects.IsBinary));
+        key.Record(
+            logged,
+            actual,
+            predicted,
+            shared,
+            Scores.Add(key.Events, actual, shared, predicted, Effects.IsBinary)
+        );
         Events++;
     }
 
     /// <summary>Scores an event of a detector's key, and then learns it.</summary>
-    public Verdict Observe(KeyState key, LoggedEvent logged, DateTimeOffset time, double value, double falseAlarmRate)
+    public Verdict Observe(
+        KeyState key,
+        LoggedEvent logged,
+        DateTimeOffset time,
+        double value,
+        double falseAlarmRate
+    )
     {
-        var verdict = (key.Detector ??= new()).Observe(time.ToUnixTimeMilliseconds(), value, falseAlarmRate);
+        var verdict = (key.Detector ??= new()).Observe(
+            time.ToUnixTimeMilliseconds(),
+            value,
+            falseAlarmRate
+        );
         key.Record(logged, time, value, verdict);
         Events++;
         Anomalies += verdict.IsAnomaly ? 1 : 0;

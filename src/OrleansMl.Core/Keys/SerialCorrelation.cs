@@ -28,7 +28,12 @@ internal sealed class SerialCorrelation
         (Weights[0] * averages[0]) + (Weights[1] * averages[1]) + (Weights[2] * averages[2]);
 
     /// <summary>Adds an observation. One Gauss-Seidel sweep follows the solution closely, because an event moves it little.</summary>
-    public void Learn(ReadOnlySpan<double> averages, double curvature, double response, double penalty)
+    public void Learn(
+        ReadOnlySpan<double> averages,
+        double curvature,
+        double response,
+        double penalty
+    )
     {
         for (var j = 0; j < Averages; j++)
         {

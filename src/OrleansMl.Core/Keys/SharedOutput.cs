@@ -19,11 +19,23 @@ internal sealed class SharedOutput
     {
         var output = Choose(signature, target);
         if (output is null || signature.Horizon is not null || signature.Objective is not null)
-            throw Unsupported(version, output is null ? "several outputs, of which 'target' names none" : $"the task '{signature.Objective}'");
+            throw Unsupported(
+                version,
+                output is null
+                    ? "several outputs, of which 'target' names none"
+                    : $"the task '{signature.Objective}'"
+            );
 
         Column = output.Column ?? output.Name;
         var isNumber = output.Datatype.StartsWith("FP", StringComparison.Ordinal);
-        if (isNumber && (signature.ClassLabels.Count == 0 || signature.Task == "regression" || signature.Outputs.Any(other => ScoredBy(signature, other) is not null)))
+        if (
+            isNumber
+            && (
+                signature.ClassLabels.Count == 0
+                || signature.Task == "regression"
+                || signature.Outputs.Any(other => ScoredBy(signature, other) is not null)
+            )
+        )
         {
             Name = output.Shape.Skip(1).Any(length => length > 1)
                 ? throw Unsupported(version, "several numbers per row")
@@ -31,12 +43,19 @@ internal sealed class SharedOutput
             return;
         }
 
-        _classes = output.Datatype == "BOOL" && signature.ClassLabels.Count != 2 ? ["false", "true"] : signature.ClassLabels;
+        _classes =
+            output.Datatype == "BOOL" && signature.ClassLabels.Count != 2
+                ? ["false", "true"]
+                : signature.ClassLabels;
         if (_classes.Count != 2)
             throw Unsupported(version, $"{_classes.Count} named classes");
 
-        Name = isNumber ? output.Name : ScoredBy(signature, output) ?? throw Unsupported(version, "a class without probabilities");
-        _positive = output.Threshold?.PositiveIndex ?? (signature.PositiveClass == _classes[0] ? 0 : 1);
+        Name = isNumber
+            ? output.Name
+            : ScoredBy(signature, output)
+                ?? throw Unsupported(version, "a class without probabilities");
+        _positive =
+            output.Threshold?.PositiveIndex ?? (signature.PositiveClass == _classes[0] ? 0 : 1);
         _threshold = output.Threshold?.Value ?? _threshold;
     }
 
@@ -63,7 +82,8 @@ internal sealed class SharedOutput
         if (text == Positive || text == Negative)
             return text == Positive ? 1 : 0;
 
-        return BooleanText.Read(text) is { } given
+        return
+            BooleanText.Read(text) is { } given
             && BooleanText.Read(Positive) is { } positive
             && BooleanText.Read(Negative) == !positive
             ? (given == positive ? 1 : 0)
@@ -77,14 +97,22 @@ internal sealed class SharedOutput
         var tensor = outputs.First(output => output.Name == Name);
         var width = TensorElement.Elements(tensor) / rows;
         if (width != 1 && !(IsBinary && width == 2))
-            throw new InvalidInputException($"The output '{Name}' has {width} values per row: expected one number or two probabilities.");
+            throw new InvalidInputException(
+                $"The output '{Name}' has {width} values per row: expected one number or two probabilities."
+            );
 
         var values = new double[rows];
         for (var row = 0; row < rows; row++)
         {
-            var value = TensorElement.Number(tensor.Datatype, tensor.Data.Span, width == 1 ? row : (2 * row) + _positive);
+            var value = TensorElement.Number(
+                tensor.Datatype,
+                tensor.Data.Span,
+                width == 1 ? row : (2 * row) + _positive
+            );
             if (IsBinary ? value is not (>= -1e-5 and <= 1 + 1e-5) : !(Math.Abs(value) <= 1e18))
-                throw new InvalidInputException($"The shared model's output '{Name}' is {value}: expected {(IsBinary ? "a probability" : "a number between -1e18 and 1e18")}.");
+                throw new InvalidInputException(
+                    $"The shared model's output '{Name}' is {value}: expected {(IsBinary ? "a probability" : "a number between -1e18 and 1e18")}."
+                );
 
             values[row] = width == 1 && _positive == 0 ? 1 - value : value;
         }
@@ -94,17 +122,24 @@ internal sealed class SharedOutput
     private static TensorSignature? Choose(ModelSignature signature, string? target)
     {
         var scores = signature.Outputs.Select(output => ScoredBy(signature, output)).ToHashSet();
-        var candidates = signature.Outputs.Where(output => !output.Auxiliary && !scores.Contains(output.Name)).ToList();
+        var candidates = signature
+            .Outputs.Where(output => !output.Auxiliary && !scores.Contains(output.Name))
+            .ToList();
         return candidates is [var only]
             ? only
-            : candidates.Find(output => output.Name == signature.LabelOutput || (output.Column ?? output.Name) == target);
+            : candidates.Find(output =>
+                output.Name == signature.LabelOutput || (output.Column ?? output.Name) == target
+            );
     }
 
     private static string? ScoredBy(ModelSignature signature, TensorSignature output) =>
         output.Name == signature.LabelOutput
             ? signature.ProbabilitiesOutput
-            : signature.Outputs
-                .FirstOrDefault(other => other.Name == $"{output.Name}_probability" || other.Name == $"{output.Name}_probabilities")
+            : signature
+                .Outputs.FirstOrDefault(other =>
+                    other.Name == $"{output.Name}_probability"
+                    || other.Name == $"{output.Name}_probabilities"
+                )
                 ?.Name;
 
     private static InvalidInputException Unsupported(ModelVersionId version, string found) =>

@@ -22,7 +22,12 @@ internal sealed class PredictionJson : IPredictionJson
         Read(() =>
         {
             // The memory is not returned to the pool, since the caller may keep the tensors indefinitely.
-            var parsed = InstanceReader.Read(utf8.Span, signature, maxInstances, new TensorMemory());
+            var parsed = InstanceReader.Read(
+                utf8.Span,
+                signature,
+                maxInstances,
+                new TensorMemory()
+            );
             unseen?.AddRange(parsed.Unseen);
             return parsed.Inputs;
         });

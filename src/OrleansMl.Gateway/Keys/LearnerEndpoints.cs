@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.OpenApi;
@@ -37,28 +38,56 @@ internal static class LearnerEndpoints
             .Needs(OperationAccess.ControlConsumerGroup)
             .Audited("learner.put", "learner", "learner")
             .WithName("putLearner")
-            .WithSummary("Create or update a learner, which learns a correction or detects anomalies for each key")
+            .WithSummary(
+                "Create or update a learner, which learns a correction or detects anomalies for each key"
+            )
             .Accepts<LearnerSpec>("application/json", "application/yaml");
         learners
-            .MapGet("", (string topic, string learner, ILearners service, HttpContext context) =>
-                service.GetAsync(new(topic, learner), QueryReading.Integer(context.Request, "top", 0, 0, 100), context.RequestAborted))
+            .MapGet(
+                "",
+                (string topic, string learner, ILearners service, HttpContext context) =>
+                    service.GetAsync(
+                        new(topic, learner),
+                        QueryReading.Integer(context.Request, "top", 0, 0, 100),
+                        context.RequestAborted
+                    )
+            )
             .WithName("getLearner")
             .WithSummary("Show a learner's keys, lag and progressive scores")
-            .TakesQuery("top", "How many keys with the largest gain or the most anomalies to list; default 0.", JsonSchemaType.Integer);
+            .TakesQuery(
+                "top",
+                "How many keys with the largest gain or the most anomalies to list; default 0.",
+                JsonSchemaType.Integer
+            );
         learners
-            .MapGet("/keys", (string topic, string learner, ILearnerKeys service, HttpContext context) =>
-                service.GetAsync(new(topic, learner), QueryReading.Text(context.Request, "key") ?? "", context.RequestAborted))
+            .MapGet(
+                "/keys",
+                (string topic, string learner, ILearnerKeys service, HttpContext context) =>
+                    service.GetAsync(
+                        new(topic, learner),
+                        QueryReading.Text(context.Request, "key") ?? "",
+                        context.RequestAborted
+                    )
+            )
             .WithName("getLearnerKey")
             .WithSummary("Show one key's state and recent events")
             .TakesQuery("key", "The key.", isRequired: true);
 
         // As parameters, services would cost each prediction a scope of its own.
         var keys = new Lazy<(ILearnerKeys, InferenceService)>(
-            () => (routes.ServiceProvider.GetRequiredService<ILearnerKeys>(), routes.ServiceProvider.GetRequiredService<InferenceService>()),
+            () =>
+                (
+                    routes.ServiceProvider.GetRequiredService<ILearnerKeys>(),
+                    routes.ServiceProvider.GetRequiredService<InferenceService>()
+                ),
             LazyThreadSafetyMode.PublicationOnly
         );
         learners
-            .MapPost("/predict", (string topic, string learner, HttpContext context) => PredictAsync(new(topic, learner), keys.Value, context))
+            .MapPost(
+                "/predict",
+                (string topic, string learner, HttpContext context) =>
+                    PredictAsync(new(topic, learner), keys.Value, context)
+            )
             .Needs(Permission.Predict, ModelScope.All)
             .WithMetadata(QuickEndpoint.Metadata)
             .WithName("predictForKey")
@@ -79,18 +108,35 @@ internal static class LearnerEndpoints
             .TakesBody(typeof(KeyResetBody));
     }
 
-    private static async Task<ConsumerGroupSnapshot> PutAsync(string topic, string learner, ILearners service, IConsumerGroups groups, HttpContext context)
+    private static async Task<ConsumerGroupSnapshot> PutAsync(
+        string topic,
+        string learner,
+        ILearners service,
+        IConsumerGroups groups,
+        HttpContext context
+    )
     {
-        await service.PutAsync(new(topic, learner), await EventDocuments.ReadAsync<LearnerSpec>(context), context.RequestAborted);
+        await service.PutAsync(
+            new(topic, learner),
+            await EventDocuments.ReadAsync<LearnerSpec>(context),
+            context.RequestAborted
+        );
         return await groups.GetAsync(new(topic, learner), context.RequestAborted);
     }
 
-    private static async Task PredictAsync(GroupId learner, (ILearnerKeys Keys, InferenceService Inference) services, HttpContext context)
+    private static async Task PredictAsync(
+        GroupId learner,
+        (ILearnerKeys Keys, InferenceService Inference) services,
+        HttpContext context
+    )
     {
         if (context.Request.ContentLength is not <= QuickBytes)
             await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
-        var body = await RequestBodies.ReadJsonAsync<KeyPredictBody>(context, context.Options.MaxInferenceBytes);
+        var body = await RequestBodies.ReadJsonAsync<KeyPredictBody>(
+            context,
+            context.Options.MaxInferenceBytes
+        );
         var predictions = await services.Keys.PredictAsync(
             learner,
             KeyOf(body.Key),
@@ -101,29 +147,64 @@ internal static class LearnerEndpoints
         );
 
         var json = JsonSerializer.SerializeToUtf8Bytes(predictions, ContractsJson.Options);
-        (context.Response.ContentType, context.Response.ContentLength) = ("application/json", json.Length);
+        (context.Response.ContentType, context.Response.ContentLength) = (
+            "application/json",
+            json.Length
+        );
         await context.Response.BodyWriter.WriteAsync(json, context.RequestAborted);
     }
 
-    private static async Task<LearnResult> LearnAsync(string topic, string learner, ILearnerKeys keys, HttpContext context)
+    private static async Task<LearnResult> LearnAsync(
+        string topic,
+        string learner,
+        ILearnerKeys keys,
+        HttpContext context
+    )
     {
         var body = await RequestBodies.ReadJsonAsync<KeyLearnBody>(context);
-        return await keys.LearnAsync(new(topic, learner), KeyOf(body.Key), body.Id ?? CommandIds.Take(null), BytesOf(body.Data), context.RequestAborted);
+        return await keys.LearnAsync(
+            new(topic, learner),
+            KeyOf(body.Key),
+            body.Id ?? CommandIds.Take(null),
+            BytesOf(body.Data),
+            context.RequestAborted
+        );
     }
 
-    private static async Task<Microsoft.AspNetCore.Http.HttpResults.NoContent> ResetAsync(string topic, string learner, ILearnerKeys keys, HttpContext context)
+    private static async Task<NoContent> ResetAsync(
+        string topic,
+        string learner,
+        ILearnerKeys keys,
+        HttpContext context
+    )
     {
         var body = await RequestBodies.ReadJsonAsync<KeyResetBody>(context);
-        await keys.ResetAsync(new(topic, learner), KeyOf(body.Key), body.Id ?? CommandIds.Take(null), context.RequestAborted);
+        await keys.ResetAsync(
+            new(topic, learner),
+            KeyOf(body.Key),
+            body.Id ?? CommandIds.Take(null),
+            context.RequestAborted
+        );
         return TypedResults.NoContent();
     }
 
-    private static ReadOnlyMemory<byte> BytesOf(JsonElement value) => JsonMarshal.GetRawUtf8Value(value).ToArray();
+    private static ReadOnlyMemory<byte> BytesOf(JsonElement value) =>
+        JsonMarshal.GetRawUtf8Value(value).ToArray();
 
     private static string KeyOf(JsonElement key)
     {
         var reader = new Utf8JsonReader(JsonMarshal.GetRawUtf8Value(key));
         reader.Read();
-        return EventKeys.Read(ref reader) ?? throw RequestException.Invalid($"key: expected a string or a number, got {key.ValueKind}.");
+        try
+        {
+            return EventKeys.Read(ref reader)
+                ?? throw RequestException.Invalid(
+                    $"key: expected a string or a number, got {key.ValueKind}."
+                );
+        }
+        catch (InvalidOperationException error)
+        {
+            throw new InvalidInputException($"key: expected valid Unicode. {error.Message}", error);
+        }
     }
 }

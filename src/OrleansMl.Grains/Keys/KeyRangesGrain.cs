@@ -12,9 +12,15 @@ namespace OrleansMl.Grains.Keys;
 [Reentrant]
 internal sealed class KeyRangesGrain(KeyRanges ranges) : Grain, IKeyRangesGrain
 {
-    public Task<KeyView> ReadAsync(RangeAddress range, KeyQuery query, CancellationToken cancellationToken) =>
-        ranges.Get(range).ReadAsync(query, cancellationToken).AsTask();
+    public Task<KeyView> ReadAsync(
+        RangeAddress range,
+        KeyQuery query,
+        CancellationToken cancellationToken
+    ) => ranges.Get(range).ReadAsync(query, cancellationToken).AsTask();
 
-    public Task<RangeReport> ReportAsync(RangeAddress range, int top, CancellationToken cancellationToken) =>
-        Task.Run(() => ranges.Get(range).ReportAsync(top, cancellationToken), cancellationToken);
+    public Task<RangeReport> ReportAsync(
+        RangeAddress range,
+        int top,
+        CancellationToken cancellationToken
+    ) => Task.Run(() => ranges.Get(range).ReportAsync(top, cancellationToken), cancellationToken);
 }

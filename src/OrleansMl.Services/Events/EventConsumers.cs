@@ -150,8 +150,10 @@ internal sealed partial class EventConsumers : BackgroundService
     {
         foreach (var (lease, running) in _running)
         {
+            // A group that was deleted and created again repeats the revisions and fencing tokens.
             var isCurrent =
-                wanted.TryGetValue(lease, out var now) && now.Group.Revision == running.Revision;
+                wanted.TryGetValue(lease, out var now)
+                && (now.Group.CreatedAt, now.Group.Revision) == running.Revision;
             if (isCurrent && !running.Work.IsCompleted)
                 continue;
             // Not awaited: a hung call would let the other leases expire. Late commits are rejected.
@@ -163,9 +165,11 @@ internal sealed partial class EventConsumers : BackgroundService
             if (_running.ContainsKey(lease))
                 continue;
             var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            var consumer = handler is null ? _stateful!.Create(lease, group) : new PartitionConsumer(lease, group, handler, _services);
+            var consumer = handler is null
+                ? _stateful!.Create(lease, group)
+                : new PartitionConsumer(lease, group, handler, _services);
             var work = Task.Run(() => consumer.RunAsync(stop.Token), CancellationToken.None);
-            _running[lease] = new Running(group.Revision, consumer, stop, work);
+            _running[lease] = new Running((group.CreatedAt, group.Revision), consumer, stop, work);
         }
     }
 
@@ -194,7 +198,7 @@ internal sealed partial class EventConsumers : BackgroundService
     }
 
     private sealed record Running(
-        long Revision,
+        (DateTimeOffset CreatedAt, long Number) Revision,
         IPartitionConsumer Consumer,
         CancellationTokenSource Stop,
         Task Work

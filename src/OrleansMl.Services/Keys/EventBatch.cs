@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Events;
@@ -27,7 +28,13 @@ internal sealed class EventBatch
 
     public List<Item> Items { get; }
 
-    public static async Task<EventBatch> PrepareAsync(IReadOnlyList<LoggedEvent> events, LearnerBinding binding, int partitions, RangeServices services, CancellationToken cancellationToken)
+    public static async Task<EventBatch> PrepareAsync(
+        IReadOnlyList<LoggedEvent> events,
+        LearnerBinding binding,
+        int partitions,
+        RangeServices services,
+        CancellationToken cancellationToken
+    )
     {
         var batch = new EventBatch(events);
         foreach (var logged in events)
@@ -45,8 +52,13 @@ internal sealed class EventBatch
         try
         {
             var (json, start) = (logged.Message.Data, _inputs.WrittenCount);
-            item.Row = item.IsReset ? reader.Read(json.Span, _inputs) : reader.ReadEvent(json.Span, _inputs, logged.PublishedAt);
-            if (item.Row.Key is not { } key || EventPartitions.Of(key, partitions) != logged.Partition)
+            item.Row = item.IsReset
+                ? reader.Read(json.Span, _inputs)
+                : reader.ReadEvent(json.Span, _inputs, logged.PublishedAt);
+            if (
+                item.Row.Key is not { } key
+                || EventPartitions.Of(key, partitions) != logged.Partition
+            )
                 throw new InvalidInputException(
                     $"The event was published with another key than '{item.Row.Key}', the value of its field '{reader.KeyField}'. Publish it again with that key, or without one."
                 );
@@ -63,14 +75,27 @@ internal sealed class EventBatch
     }
 
     // Halves a rejected batch until the invalid events are isolated.
-    private async Task ScoreAsync(int first, int count, SharedModel model, RangeServices services, CancellationToken cancellationToken)
+    private async Task ScoreAsync(
+        int first,
+        int count,
+        SharedModel model,
+        RangeServices services,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            var inputs = model.ToTensors(services.Json, _inputs, System.Runtime.InteropServices.CollectionsMarshal.AsSpan(_rows).Slice(first, count));
+            var inputs = model.ToTensors(
+                services.Json,
+                _inputs,
+                CollectionsMarshal.AsSpan(_rows).Slice(first, count)
+            );
             var terms = model.Terms.Read(inputs, count);
             var response = await services.Models.PredictAsync(
-                model.Call with { IsUnmonitored = true },
+                model.Call with
+                {
+                    IsUnmonitored = true,
+                },
                 new InferenceRequest { Inputs = inputs, Parameters = LowestPriority },
                 cancellationToken
             );
@@ -78,16 +103,29 @@ internal sealed class EventBatch
             response.Release();
 
             for (var i = 0; i < count; i++)
-                (_scored[first + i].Shared, _scored[first + i].Terms) = (shared[i], terms.AsMemory(i * model.Terms.Count, model.Terms.Count));
+                (_scored[first + i].Shared, _scored[first + i].Terms) = (
+                    shared[i],
+                    terms.AsMemory(i * model.Terms.Count, model.Terms.Count)
+                );
         }
         catch (InvalidInputException error) when (count == 1)
         {
-            _scored[first].Error = error.Message.Replace("instances[0]", "data", StringComparison.Ordinal);
+            _scored[first].Error = error.Message.Replace(
+                "instances[0]",
+                "data",
+                StringComparison.Ordinal
+            );
         }
         catch (InvalidInputException)
         {
             await ScoreAsync(first, count / 2, model, services, cancellationToken);
-            await ScoreAsync(first + (count / 2), count - (count / 2), model, services, cancellationToken);
+            await ScoreAsync(
+                first + (count / 2),
+                count - (count / 2),
+                model,
+                services,
+                cancellationToken
+            );
         }
     }
 

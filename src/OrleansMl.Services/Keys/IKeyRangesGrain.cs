@@ -8,7 +8,11 @@ internal interface IKeyRangesGrain : IGrainWithStringKey
 {
     /// <exception cref="UnavailableException">The silo does not own the partition, or it is not ready.</exception>
     [Alias("Read")]
-    Task<KeyView> ReadAsync(RangeAddress range, KeyQuery query, CancellationToken cancellationToken);
+    Task<KeyView> ReadAsync(
+        RangeAddress range,
+        KeyQuery query,
+        CancellationToken cancellationToken
+    );
 
     /// <exception cref="UnavailableException">The silo does not own the partition.</exception>
     [Alias("Report")]

@@ -10,7 +10,13 @@ public interface ILearnerKeys
 {
     Task<KeySnapshot> GetAsync(GroupId learner, string key, CancellationToken cancellationToken);
 
-    Task<LearnResult> LearnAsync(GroupId learner, string key, string id, ReadOnlyMemory<byte> row, CancellationToken cancellationToken);
+    Task<LearnResult> LearnAsync(
+        GroupId learner,
+        string key,
+        string id,
+        ReadOnlyMemory<byte> row,
+        CancellationToken cancellationToken
+    );
 
     /// <param name="run">Runs the shared model with the caller's limits and metrics; null runs it directly.</param>
     ValueTask<KeyPredictions> PredictAsync(

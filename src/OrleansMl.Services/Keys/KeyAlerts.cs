@@ -12,7 +12,11 @@ namespace OrleansMl.Services.Keys;
 /// Publishes the alerts of a detector's partition. Their IDs follow from the events, so the output topic drops those of a replay.
 /// Only the range's loop uses it.
 /// </summary>
-internal sealed class KeyAlerts(PartitionLease lease, ConsumerGroupSnapshot group, RangeServices services)
+internal sealed class KeyAlerts(
+    PartitionLease lease,
+    ConsumerGroupSnapshot group,
+    RangeServices services
+)
 {
     private const int KeysPerCheck = 1_000;
 
@@ -28,7 +32,9 @@ internal sealed class KeyAlerts(PartitionLease lease, ConsumerGroupSnapshot grou
     public TimeSpan? UntilSilence =>
         _settings?.SilentAfterSeconds is null || _earliestArrival == long.MaxValue
             ? null
-            : new DateTimeOffset(_earliestArrival, TimeSpan.Zero) + Silence - services.Time.GetUtcNow();
+            : new DateTimeOffset(_earliestArrival, TimeSpan.Zero)
+                + Silence
+                - services.Time.GetUtcNow();
 
     public void Add(EventBatch.Item item, Verdict verdict)
     {
@@ -36,35 +42,62 @@ internal sealed class KeyAlerts(PartitionLease lease, ConsumerGroupSnapshot grou
         if (!verdict.IsAnomaly || _settings!.Output is null)
             return;
 
-        Add("anomaly", item.Event.Message.Id, item.Row.Key!, writer =>
-        {
-            writer.WriteString("event", item.Event.Message.Id);
-            writer.WriteString("time", item.Row.Time!.Value);
-            writer.WriteNumber("value", item.Row.Actual!.Value);
-            writer.WriteNumber("expected", verdict.Expected);
-            writer.WriteNumber("lower", verdict.Lower);
-            writer.WriteNumber("upper", verdict.Upper);
-            writer.WriteNumber("score", verdict.Score);
-        });
+        Add(
+            "anomaly",
+            item.Event.Message.Id,
+            item.Row.Key!,
+            writer =>
+            {
+                writer.WriteString("event", item.Event.Message.Id);
+                writer.WriteString("time", item.Row.Time!.Value);
+                writer.WriteNumber("value", item.Row.Actual!.Value);
+                writer.WriteNumber("expected", verdict.Expected);
+                writer.WriteNumber("lower", verdict.Lower);
+                writer.WriteNumber("upper", verdict.Upper);
+                writer.WriteNumber("score", verdict.Score);
+            }
+        );
     }
 
     /// <summary>Adds an alert for each key that has fallen silent since a time, and returns the time up to which keys were checked.</summary>
-    public async Task<long> CheckSilenceAsync(long checkedTicks, KeyCache keys, CancellationToken cancellationToken)
+    public async Task<long> CheckSilenceAsync(
+        long checkedTicks,
+        KeyCache keys,
+        CancellationToken cancellationToken
+    )
     {
-        var stored = await services.Store.ListByArrivalAsync(lease, checkedTicks, KeysPerCheck, cancellationToken);
+        var stored = await services.Store.ListByArrivalAsync(
+            lease,
+            checkedTicks,
+            KeysPerCheck,
+            cancellationToken
+        );
         var known = stored.Count == KeysPerCheck ? stored[^1].ArrivalTicks : long.MaxValue;
         var cutoff = Math.Min(known, (services.Time.GetUtcNow() - Silence).UtcTicks);
 
         List<StoredKey> waiting;
         lock (keys.Gate)
-            waiting = [.. stored.Where(key => !keys.IsChanged(key.Key)), .. keys.Changed.Where(key => key.ArrivalTicks > checkedTicks)];
+            waiting =
+            [
+                .. stored.Where(key => !keys.IsChanged(key.Key)),
+                .. keys.Changed.Where(key => key.ArrivalTicks > checkedTicks),
+            ];
         foreach (var key in waiting.Where(key => key.ArrivalTicks <= cutoff))
         {
             var arrival = new DateTimeOffset(key.ArrivalTicks, TimeSpan.Zero);
-            Add("silence", $"silence-{lease.Partition}-{key.ArrivalTicks}", key.Key, writer => writer.WriteString("lastEventAt", arrival));
+            Add(
+                "silence",
+                $"silence-{lease.Partition}-{key.ArrivalTicks}",
+                key.Key,
+                writer => writer.WriteString("lastEventAt", arrival)
+            );
         }
 
-        _earliestArrival = waiting.Select(key => key.ArrivalTicks).Where(ticks => ticks > cutoff).Append(known).Min();
+        _earliestArrival = waiting
+            .Select(key => key.ArrivalTicks)
+            .Where(ticks => ticks > cutoff)
+            .Append(known)
+            .Min();
         return Math.Max(checkedTicks, cutoff);
     }
 
@@ -73,7 +106,11 @@ internal sealed class KeyAlerts(PartitionLease lease, ConsumerGroupSnapshot grou
         while (_pending.Count > 0)
         {
             var count = Math.Min(_pending.Count, EventChecks.MaxBatch);
-            await services.Log.PublishAsync(_settings!.Output!, _pending[..count], cancellationToken);
+            await services.Log.PublishAsync(
+                _settings!.Output!,
+                _pending[..count],
+                cancellationToken
+            );
             _pending.RemoveRange(0, count);
         }
     }
@@ -95,6 +132,14 @@ internal sealed class KeyAlerts(PartitionLease lease, ConsumerGroupSnapshot grou
         }
 
         // Learners of different topics may share a name and an output topic.
-        _pending.Add(new() { Id = EventJson.GetPredictionId(group, $"{group.Topic}:{cause}"), Key = key, Type = type, Data = data.WrittenMemory });
+        _pending.Add(
+            new()
+            {
+                Id = EventJson.GetPredictionId(group, $"{group.Topic}:{cause}"),
+                Key = key,
+                Type = type,
+                Data = data.WrittenMemory,
+            }
+        );
     }
 }

@@ -61,14 +61,23 @@ internal sealed class KeyCache(RangeSession session, IKeyStore store, bool isEmp
         HashSet<string> missing;
         long evictions;
         lock (Gate)
-            (missing, evictions) = (_isComplete ? [] : [.. keys.Where(key => !_entries.ContainsKey(key))], _evictions);
+            (missing, evictions) = (
+                _isComplete ? [] : [.. keys.Where(key => !_entries.ContainsKey(key))],
+                _evictions
+            );
         if (missing.Count == 0)
             return;
 
         // The embedded database blocks its caller, which may be a socket's thread.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var stored = await store.LoadAsync(session, missing, cancellationToken);
-        List<Entry> loaded = [.. missing.Select(key => new Entry(key) { State = stored.TryGetValue(key, out var bytes) ? KeyState.Read(bytes) : new() })];
+        List<Entry> loaded =
+        [
+            .. missing.Select(key => new Entry(key)
+            {
+                State = stored.TryGetValue(key, out var bytes) ? KeyState.Read(bytes) : new(),
+            }),
+        ];
         lock (Gate)
         {
             // Meanwhile, such a key may have been changed, stored and evicted, which makes the row that was read obsolete.
@@ -85,7 +94,11 @@ internal sealed class KeyCache(RangeSession session, IKeyStore store, bool isEmp
 
     /// <summary>Serializes the changed keys, sorted so that the database writes neighboring pages. The loop calls it without the lock.</summary>
     public List<(StoredKey Row, byte[] State)> Serialize() =>
-        [.. _changed.OrderBy(entry => entry.Key, StringComparer.Ordinal).Select(entry => (entry.Row, entry.State.ToBytes()))];
+        [
+            .. _changed
+                .OrderBy(entry => entry.Key, StringComparer.Ordinal)
+                .Select(entry => (entry.Row, entry.State.ToBytes())),
+        ];
 
     public void MarkStored()
     {
@@ -98,7 +111,9 @@ internal sealed class KeyCache(RangeSession session, IKeyStore store, bool isEmp
     /// <summary>Evicts the stored keys that were last used before a timestamp, and then the least recently used ones down to a size.</summary>
     public void Evict(long usedBefore, long maxBytes)
     {
-        var candidates = _entries.Values.Where(entry => !entry.IsChanged && (Bytes > maxBytes || entry.UsedAt < usedBefore));
+        var candidates = _entries.Values.Where(entry =>
+            !entry.IsChanged && (Bytes > maxBytes || entry.UsedAt < usedBefore)
+        );
         foreach (var entry in candidates.OrderBy(entry => entry.UsedAt).ToList())
         {
             if (entry.UsedAt >= usedBefore && Bytes <= maxBytes)

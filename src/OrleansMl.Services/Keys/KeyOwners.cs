@@ -26,7 +26,11 @@ internal sealed class KeyOwners(
 
     /// <summary>Returns a key, and the learner's settings that it was read with.</summary>
     /// <exception cref="UnavailableException">No owner responded in time.</exception>
-    public ValueTask<(KeyView, LearnerEntry)> ReadAsync(LearnerEntry entry, KeyQuery query, CancellationToken cancellationToken) =>
+    public ValueTask<(KeyView, LearnerEntry)> ReadAsync(
+        LearnerEntry entry,
+        KeyQuery query,
+        CancellationToken cancellationToken
+    ) =>
         CallAsync(
             entry,
             entry.PartitionOf(query.Key),
@@ -36,7 +40,12 @@ internal sealed class KeyOwners(
         );
 
     /// <exception cref="UnavailableException">No owner responded in time.</exception>
-    public async Task<RangeReport> ReportAsync(LearnerEntry entry, int partition, int top, CancellationToken cancellationToken)
+    public async Task<RangeReport> ReportAsync(
+        LearnerEntry entry,
+        int partition,
+        int top,
+        CancellationToken cancellationToken
+    )
     {
         var (report, _) = await CallAsync(
             entry,
@@ -61,26 +70,48 @@ internal sealed class KeyOwners(
         {
             var group = entry.Group;
             if (group.Paused && attempt > 1)
-                throw new ConflictException($"The learner '{group.Group}' is paused, so no silo serves its keys. Resume it.");
+                throw new ConflictException(
+                    $"The learner '{group.Group}' is paused, so no silo serves its keys. Resume it."
+                );
 
             try
             {
-                var range = new RangeAddress(group.Topic, group.Group, partition, group.Revision);
+                var range = new RangeAddress(
+                    group.Topic,
+                    group.Group,
+                    partition,
+                    group.CreatedAt,
+                    group.Revision
+                );
                 var owner = group.Partitions.ElementAtOrDefault(partition)?.Owner;
                 return (
-                    owner == _member ? await here(local.Get(range)) : await elsewhere(Find(owner), range).WaitAsync(CallTimeout, time, cancellationToken),
+                    owner == _member
+                        ? await here(local.Get(range))
+                        : await elsewhere(Find(owner), range)
+                            .WaitAsync(CallTimeout, time, cancellationToken),
                     entry
                 );
             }
-            catch (Exception error) when (error is UnavailableException or StaleAttemptException or OrleansException or TimeoutException)
+            catch (Exception error)
+                when (error
+                        is UnavailableException
+                            or StaleAttemptException
+                            or OrleansException
+                            or TimeoutException
+                )
             {
                 if (time.GetElapsedTime(started) > RetryTimeout)
-                    throw new UnavailableException($"The learner '{group.Group}' of topic '{group.Topic}' is not available. {error.Message}", error);
+                    throw new UnavailableException(
+                        $"The learner '{group.Group}' of topic '{group.Topic}' is not available. {error.Message}",
+                        error
+                    );
             }
 
             if (attempt > 1)
                 await Task.Delay(RetryDelay, time, cancellationToken);
-            entry = await directory.Refresh(GroupLeases.IdOf(group)).Task.WaitAsync(cancellationToken);
+            entry = await directory
+                .Refresh(GroupLeases.IdOf(group))
+                .Task.WaitAsync(cancellationToken);
         }
     }
 
@@ -88,10 +119,16 @@ internal sealed class KeyOwners(
     {
         foreach (var member in membership.CurrentSnapshot.Members.Values)
         {
-            if (member.Status is SiloStatus.Active && EventConsumers.MemberOf(member.Name, member.SiloAddress) == owner && metadata.NameOf(member.SiloAddress) is { } name)
+            if (
+                member.Status is SiloStatus.Active
+                && EventConsumers.MemberOf(member.Name, member.SiloAddress) == owner
+                && metadata.NameOf(member.SiloAddress) is { } name
+            )
                 return grains.GetGrain<IKeyRangesGrain>(name);
         }
 
-        throw new UnavailableException("No running silo with the role 'serve' owns one of its partitions.");
+        throw new UnavailableException(
+            "No running silo with the role 'serve' owns one of its partitions."
+        );
     }
 }

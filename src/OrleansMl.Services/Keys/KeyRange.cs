@@ -8,7 +8,12 @@ using OrleansMl.Services.Events;
 namespace OrleansMl.Services.Keys;
 
 /// <summary>Owns the keys of one leased partition: learns its events in order, follows the shared version, and serves reads.</summary>
-internal sealed partial class KeyRange(PartitionLease lease, ConsumerGroupSnapshot group, KeyRanges ranges, RangeServices services) : IPartitionConsumer
+internal sealed partial class KeyRange(
+    PartitionLease lease,
+    ConsumerGroupSnapshot group,
+    KeyRanges ranges,
+    RangeServices services
+) : IPartitionConsumer
 {
     private const string Woken = "woken";
     private const string Advanced = "advanced";
@@ -29,7 +34,8 @@ internal sealed partial class KeyRange(PartitionLease lease, ConsumerGroupSnapsh
 
     public PartitionLease Lease => lease;
 
-    public long Revision => group.Revision;
+    public bool IsCurrentFor(RangeAddress address) =>
+        group.CreatedAt == address.CreatedAt && group.Revision >= address.Revision;
 
     public void Wake() => _signals.Raise(Woken);
 
@@ -73,18 +79,36 @@ internal sealed partial class KeyRange(PartitionLease lease, ConsumerGroupSnapsh
 
         return problem is null
             ? throw new UnavailableException($"Partition {lease.Partition} is being opened.")
-            : new(Version: null, group.Partitions[lease.Partition].Position, Keys: 0, Dead: 0, State: null, [], []) { Problem = problem };
+            : new(
+                Version: null,
+                group.Partitions[lease.Partition].Position,
+                Keys: 0,
+                Dead: 0,
+                State: null,
+                [],
+                []
+            )
+            {
+                Problem = problem,
+            };
     }
 
     private RangeKeys? FindReady(KeyQuery query) =>
         !_hasEnded
         && _keys is { IsDamaged: false } keys
         && keys.Position > query.After
-        && (keys.Behind == 0 || query.After >= 0 || services.Time.GetElapsedTime(keys.OpenedAt) > ReplayWait)
+        && (
+            keys.Behind == 0
+            || query.After >= 0
+            || services.Time.GetElapsedTime(keys.OpenedAt) > ReplayWait
+        )
             ? keys
             : null;
 
-    private async Task<RangeKeys> WaitUntilReadyAsync(KeyQuery query, CancellationToken cancellationToken)
+    private async Task<RangeKeys> WaitUntilReadyAsync(
+        KeyQuery query,
+        CancellationToken cancellationToken
+    )
     {
         var started = services.Time.GetTimestamp();
         Wake();
@@ -96,7 +120,10 @@ internal sealed partial class KeyRange(PartitionLease lease, ConsumerGroupSnapsh
 
             var left = ReadWait - services.Time.GetElapsedTime(started);
             if (_hasEnded || left <= TimeSpan.Zero)
-                throw new UnavailableException(_problem ?? $"Partition {lease.Partition} is moving, or is still learning earlier events.");
+                throw new UnavailableException(
+                    _problem
+                        ?? $"Partition {lease.Partition} is moving, or is still learning earlier events."
+                );
             await TimedWait.ForAsync(advanced, left, services.Time, cancellationToken);
         }
     }
@@ -109,9 +136,15 @@ internal sealed partial class KeyRange(PartitionLease lease, ConsumerGroupSnapsh
             cancellationToken.ThrowIfCancellationRequested();
             try
             {
-                await RunStepsAsync(() => (_problem, pause) = (null, _options.RetryDelay), cancellationToken);
+                await RunStepsAsync(
+                    () => (_problem, pause) = (null, _options.RetryDelay),
+                    cancellationToken
+                );
             }
-            catch (Exception error) when (error is not StaleAttemptException && !cancellationToken.IsCancellationRequested)
+            catch (Exception error)
+                when (error is not StaleAttemptException
+                    && !cancellationToken.IsCancellationRequested
+                )
             {
                 _problem = error.Message;
                 _keys = _keys is { IsDamaged: false } intact ? intact : null;
@@ -119,7 +152,12 @@ internal sealed partial class KeyRange(PartitionLease lease, ConsumerGroupSnapsh
 
                 // A waiting caller ends the pause early, once the shortest one is over.
                 await Task.Delay(_options.RetryDelay, services.Time, cancellationToken);
-                await TimedWait.ForAsync(_signals.NextAsync(Woken), pause - _options.RetryDelay, services.Time, cancellationToken);
+                await TimedWait.ForAsync(
+                    _signals.NextAsync(Woken),
+                    pause - _options.RetryDelay,
+                    services.Time,
+                    cancellationToken
+                );
                 pause = TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, _options.MaxRetryDelay.Ticks));
             }
             catch (Exception) when (cancellationToken.IsCancellationRequested)
@@ -139,7 +177,13 @@ internal sealed partial class KeyRange(PartitionLease lease, ConsumerGroupSnapsh
             var version = await services.ResolveAsync(group.Learner!, cancellationToken);
             if (_keys is not { } keys || keys.Version != version)
             {
-                _keys = keys = await RangeKeys.OpenAsync(lease, group, version, services, cancellationToken);
+                _keys = keys = await RangeKeys.OpenAsync(
+                    lease,
+                    group,
+                    version,
+                    services,
+                    cancellationToken
+                );
                 signals = [Task.CompletedTask];
             }
 
@@ -147,7 +191,11 @@ internal sealed partial class KeyRange(PartitionLease lease, ConsumerGroupSnapsh
             var isSilenceDue = keys.Alerts.UntilSilence <= TimeSpan.Zero;
             if (isSilenceDue || Array.Exists(signals, signal => signal.IsCompleted))
             {
-                signals = [services.Signals.NextAsync(lease.Group.Topic), _signals.NextAsync(Woken)];
+                signals =
+                [
+                    services.Signals.NextAsync(lease.Group.Topic),
+                    _signals.NextAsync(Woken),
+                ];
                 if (await keys.LearnNextAsync(cancellationToken))
                     signals = [Task.CompletedTask];
                 else if (isSilenceDue)
@@ -158,9 +206,21 @@ internal sealed partial class KeyRange(PartitionLease lease, ConsumerGroupSnapsh
             }
 
             succeeded();
-            var sleep = new[] { _options.RenewPeriod, keys.UntilCheckpoint, keys.Alerts.UntilSilence }.Min()!.Value;
+            var sleep = new[]
+            {
+                _options.RenewPeriod,
+                keys.UntilCheckpoint,
+                keys.Alerts.UntilSilence,
+            }
+                .Min()!
+                .Value;
             if (!signals[0].IsCompleted)
-                await TimedWait.ForAnyAsync(signals, sleep > ShortestSleep ? sleep : ShortestSleep, services.Time, cancellationToken);
+                await TimedWait.ForAnyAsync(
+                    signals,
+                    sleep > ShortestSleep ? sleep : ShortestSleep,
+                    services.Time,
+                    cancellationToken
+                );
 
             // Neither the embedded database nor a small model yields the thread.
             await Task.Yield();
@@ -188,9 +248,20 @@ internal sealed partial class KeyRange(PartitionLease lease, ConsumerGroupSnapsh
         }
     }
 
-    [LoggerMessage(LogLevel.Information, "Partition {Partition} of learner {Learner} will resume from its last checkpoint: {Reason}")]
+    [LoggerMessage(
+        LogLevel.Information,
+        "Partition {Partition} of learner {Learner} will resume from its last checkpoint: {Reason}"
+    )]
     private partial void LogEnded(GroupId learner, int partition, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "Learner {Learner} can't make progress in partition {Partition}; retrying in {Pause}.")]
-    private partial void LogRetrying(Exception error, GroupId learner, int partition, TimeSpan pause);
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Learner {Learner} can't make progress in partition {Partition}; retrying in {Pause}."
+    )]
+    private partial void LogRetrying(
+        Exception error,
+        GroupId learner,
+        int partition,
+        TimeSpan pause
+    );
 }

@@ -15,9 +15,11 @@ internal sealed class KeyRanges(RangeServices services, ILocalPredictor local) :
 
     public long BytesPerRange => services.Options.Value.KeyMemoryBytes / _count;
 
-    public bool Handles(ConsumerGroupSnapshot group) => group.Learner is not null && local.Available;
+    public bool Handles(ConsumerGroupSnapshot group) =>
+        group.Learner is not null && local.Available;
 
-    public IPartitionConsumer Create(PartitionLease lease, ConsumerGroupSnapshot group) => new KeyRange(lease, group, this, services);
+    public IPartitionConsumer Create(PartitionLease lease, ConsumerGroupSnapshot group) =>
+        new KeyRange(lease, group, this, services);
 
     public void Add(KeyRange range)
     {
@@ -34,11 +36,18 @@ internal sealed class KeyRanges(RangeServices services, ILocalPredictor local) :
     /// <exception cref="UnavailableException">This silo does not own the partition, or not with the caller's settings yet.</exception>
     public KeyRange Get(RangeAddress address)
     {
-        if (_ranges.TryGetValue((new(address.Topic, address.Learner), address.Partition), out var range) && range.Revision >= address.Revision)
+        if (
+            _ranges.TryGetValue(
+                (new(address.Topic, address.Learner), address.Partition),
+                out var range
+            ) && range.IsCurrentFor(address)
+        )
             return range;
 
         // This silo may not have seen the change yet.
         services.Signals.Raise(EventSignals.Groups);
-        throw new UnavailableException($"Partition {address.Partition} is moving to another silo or restarting.");
+        throw new UnavailableException(
+            $"Partition {address.Partition} is moving to another silo or restarting."
+        );
     }
 }

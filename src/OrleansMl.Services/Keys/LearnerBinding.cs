@@ -15,7 +15,12 @@ internal sealed class LearnerBinding
     /// <exception cref="InvalidInputException">The version cannot be corrected per key.</exception>
     public LearnerBinding(LearnerSpec spec, ModelVersionId version, ModelSignature signature)
     {
-        Model = new(version, signature, new SharedOutput(version, signature, spec.Target), new CorrectionTerms(signature, spec.Online.PerKey));
+        Model = new(
+            version,
+            signature,
+            new SharedOutput(version, signature, spec.Target),
+            new CorrectionTerms(signature, spec.Online.PerKey)
+        );
         Reader = new(spec, signature, Model.Output);
     }
 
@@ -24,7 +29,12 @@ internal sealed class LearnerBinding
     /// <summary>Null for a detector.</summary>
     public SharedModel? Model { get; }
 
-    public static async ValueTask<LearnerBinding> CreateAsync(LearnerSpec spec, int? version, ModelSignatures signatures, CancellationToken cancellationToken)
+    public static async ValueTask<LearnerBinding> CreateAsync(
+        LearnerSpec spec,
+        int? version,
+        ModelSignatures signatures,
+        CancellationToken cancellationToken
+    )
     {
         if (spec.Model is null)
             return new(spec);

@@ -8,7 +8,11 @@ using OrleansMl.Services.Events;
 namespace OrleansMl.Services.Keys;
 
 /// <summary>Caches the settings and owners of the learners that this silo's callers use. Thread-safe.</summary>
-internal sealed class LearnerDirectory(IConsumerGroups groups, IOptions<EventConsumerOptions> options, TimeProvider time)
+internal sealed class LearnerDirectory(
+    IConsumerGroups groups,
+    IOptions<EventConsumerOptions> options,
+    TimeProvider time
+)
 {
     // While the database does not respond, callers continue with the owners that they know.
     private static readonly TimeSpan RefreshWait = TimeSpan.FromSeconds(1);
@@ -18,7 +22,10 @@ internal sealed class LearnerDirectory(IConsumerGroups groups, IOptions<EventCon
     private readonly Lock _gate = new();
 
     /// <exception cref="NotFoundException">No such learner.</exception>
-    public async ValueTask<LearnerEntry> GetAsync(GroupId learner, CancellationToken cancellationToken)
+    public async ValueTask<LearnerEntry> GetAsync(
+        GroupId learner,
+        CancellationToken cancellationToken
+    )
     {
         if (!_entries.TryGetValue(learner, out var known))
             return await Refresh(learner).Task.WaitAsync(cancellationToken);
@@ -29,7 +36,11 @@ internal sealed class LearnerDirectory(IConsumerGroups groups, IOptions<EventCon
         var left = RefreshWait - time.GetElapsedTime(startedAt);
         if (left > TimeSpan.Zero)
             await TimedWait.ForAsync(refresh, left, time, cancellationToken);
-        return refresh.IsCompletedSuccessfully || refresh.Exception?.InnerException is NotFoundException ? await refresh : known;
+        return
+            refresh.IsCompletedSuccessfully
+            || refresh.Exception?.InnerException is NotFoundException
+            ? await refresh
+            : known;
     }
 
     /// <summary>Reads a learner from the database.</summary>
@@ -40,15 +51,23 @@ internal sealed class LearnerDirectory(IConsumerGroups groups, IOptions<EventCon
         EventChecks.Name(learner.Name, "learner");
         var started = time.GetTimestamp();
         var siblings = await groups.ListAsync(learner.Topic, cancellationToken);
-        if (siblings.FirstOrDefault(group => group.Group == learner.Name && group.Learner is not null) is { } found)
+        if (
+            siblings.FirstOrDefault(group =>
+                group.Group == learner.Name && group.Learner is not null
+            ) is
+            { } found
+        )
             return _entries[learner] = new(found, started);
 
         _entries.TryRemove(learner, out _);
-        throw new NotFoundException($"Topic '{learner.Topic}' has no learner '{learner.Name}'. Create it with 'oml learner create'.");
+        throw new NotFoundException(
+            $"Topic '{learner.Topic}' has no learner '{learner.Name}'. Create it with 'oml learner create'."
+        );
     }
 
     /// <summary>Whether the owners were read so long ago that another silo may have taken over.</summary>
-    public bool IsOutdated(LearnerEntry entry) => time.GetElapsedTime(entry.ReadAt) > options.Value.LeaseExpiry;
+    public bool IsOutdated(LearnerEntry entry) =>
+        time.GetElapsedTime(entry.ReadAt) > options.Value.LeaseExpiry;
 
     /// <summary>Returns the running read of a learner, or starts one. It continues if its callers give up.</summary>
     public (Task<LearnerEntry> Task, long StartedAt) Refresh(GroupId learner)

@@ -19,8 +19,17 @@ internal sealed class LearnerEntry(ConsumerGroupSnapshot group, long readAt)
 
     public int PartitionOf(string key) => EventPartitions.Of(key, group.Partitions.Count);
 
-    public async ValueTask<LearnerBinding> BindAsync(int? version, ModelSignatures signatures, CancellationToken cancellationToken) =>
+    public async ValueTask<LearnerBinding> BindAsync(
+        int? version,
+        ModelSignatures signatures,
+        CancellationToken cancellationToken
+    ) =>
         _binding is { } binding && binding.Model?.Version.Version == version
             ? binding
-            : _binding = await LearnerBinding.CreateAsync(Spec, version, signatures, cancellationToken);
+            : _binding = await LearnerBinding.CreateAsync(
+                Spec,
+                version,
+                signatures,
+                cancellationToken
+            );
 }

@@ -15,27 +15,52 @@ using OrleansMl.Updates.Values;
 namespace OrleansMl.Services.Keys;
 
 /// <inheritdoc cref="ILearnerKeys"/>
-internal sealed class LearnerKeys(LearnerDirectory directory, KeyOwners owners, RangeServices services) : ILearnerKeys
+internal sealed class LearnerKeys(
+    LearnerDirectory directory,
+    KeyOwners owners,
+    RangeServices services
+) : ILearnerKeys
 {
     private const int MaxNamedFields = 10;
 
     public static string DescribeIgnored(IReadOnlyCollection<string> fields) =>
         $"These fields are not used: {string.Join(", ", fields.Take(MaxNamedFields))}{(fields.Count > MaxNamedFields ? ", …" : ".")}";
 
-    public async Task<KeySnapshot> GetAsync(GroupId learner, string key, CancellationToken cancellationToken)
+    public async Task<KeySnapshot> GetAsync(
+        GroupId learner,
+        string key,
+        CancellationToken cancellationToken
+    )
     {
         key = ToKey(key);
         var entry = await directory.GetAsync(learner, cancellationToken);
-        var (view, _) = await owners.ReadAsync(entry, new(key, After: -1, WithState: true), cancellationToken);
+        var (view, _) = await owners.ReadAsync(
+            entry,
+            new(key, After: -1, WithState: true),
+            cancellationToken
+        );
         var state = KeyState.Read(view.State!);
-        return RangeKeys.Describe(key, state.Events, state.Gain, view.Version) with { Recent = state.ListRecent() };
+        return RangeKeys.Describe(key, state.Events, state.Gain, view.Version) with
+        {
+            Recent = state.ListRecent(),
+        };
     }
 
-    public async Task<LearnResult> LearnAsync(GroupId learner, string key, string id, ReadOnlyMemory<byte> row, CancellationToken cancellationToken)
+    public async Task<LearnResult> LearnAsync(
+        GroupId learner,
+        string key,
+        string id,
+        ReadOnlyMemory<byte> row,
+        CancellationToken cancellationToken
+    )
     {
         key = ToKey(key);
         var entry = await directory.GetAsync(learner, cancellationToken);
-        var binding = await entry.BindAsync(await services.ResolveAsync(entry.Spec, cancellationToken), services.Signatures, cancellationToken);
+        var binding = await entry.BindAsync(
+            await services.ResolveAsync(entry.Spec, cancellationToken),
+            services.Signatures,
+            cancellationToken
+        );
 
         // An invalid row is rejected here, instead of becoming a dead letter.
         row = binding.Reader.WithKey(row, key);
@@ -43,22 +68,57 @@ internal sealed class LearnerKeys(LearnerDirectory directory, KeyOwners owners, 
         binding.Reader.ReadEvent(row.Span, inputs, services.Time.GetUtcNow());
         binding.Model?.ToTensors(services.Json, inputs, [Range.All]);
 
-        var (receipt, state) = await PublishAsync(entry, new() { Id = id, Key = key, Data = row }, cancellationToken);
+        var (receipt, state) = await PublishAsync(
+            entry,
+            new()
+            {
+                Id = id,
+                Key = key,
+                Data = row,
+            },
+            cancellationToken
+        );
         var recent = state.ListRecent();
         var scored = recent.Find(each => each.Position == receipt.Position);
-        if (scored is null && receipt is { Duplicate: false, Suppressed: false } && recent.TrueForAll(each => each.Position < receipt.Position))
+        if (
+            scored is null
+            && receipt is { Duplicate: false, Suppressed: false }
+            && recent.TrueForAll(each => each.Position < receipt.Position)
+        )
             throw new ConflictException(
                 $"The event '{id}' is stored, but the key does not have it. It was rejected, or the key was reset meanwhile. List the dead letters: oml topic dead {learner.Topic} {learner.Name}"
             );
-        return new() { Receipt = receipt, Events = state.Events, Event = scored };
+        return new()
+        {
+            Receipt = receipt,
+            Events = state.Events,
+            Event = scored,
+        };
     }
 
-    public async Task ResetAsync(GroupId learner, string key, string id, CancellationToken cancellationToken)
+    public async Task ResetAsync(
+        GroupId learner,
+        string key,
+        string id,
+        CancellationToken cancellationToken
+    )
     {
         key = ToKey(key);
         var entry = await directory.GetAsync(learner, cancellationToken);
-        var data = JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, string> { [entry.Spec.Online.PerKey] = key });
-        await PublishAsync(entry, new() { Id = id, Key = key, Type = EventBatch.ResetType, Data = data }, cancellationToken);
+        var data = JsonSerializer.SerializeToUtf8Bytes(
+            new Dictionary<string, string> { [entry.Spec.Online.PerKey] = key }
+        );
+        await PublishAsync(
+            entry,
+            new()
+            {
+                Id = id,
+                Key = key,
+                Type = EventBatch.ResetType,
+                Data = data,
+            },
+            cancellationToken
+        );
     }
 
     public async ValueTask<KeyPredictions> PredictAsync(
@@ -71,13 +131,21 @@ internal sealed class LearnerKeys(LearnerDirectory directory, KeyOwners owners, 
     )
     {
         if (rows is not { Count: > 0 and <= EventChecks.MaxBatch })
-            throw new InvalidInputException($"instances: expected 1 to {EventChecks.MaxBatch} rows, got {rows?.Count ?? 0}.");
+            throw new InvalidInputException(
+                $"instances: expected 1 to {EventChecks.MaxBatch} rows, got {rows?.Count ?? 0}."
+            );
 
         key = ToKey(key);
         var entry = await directory.GetAsync(learner, cancellationToken);
-        (var view, entry) = await owners.ReadAsync(entry, new(key, After: -1, WithState: false), cancellationToken);
+        (var view, entry) = await owners.ReadAsync(
+            entry,
+            new(key, After: -1, WithState: false),
+            cancellationToken
+        );
         if (view.Version is null != entry.Spec.Model is null)
-            throw new UnavailableException($"The learner '{learner.Name}' is being changed. Try again.");
+            throw new UnavailableException(
+                $"The learner '{learner.Name}' is being changed. Try again."
+            );
 
         // The owner's version is used, not the newest one, because the correction belongs to it.
         var binding = await entry.BindAsync(view.Version, services.Signatures, cancellationToken);
@@ -86,28 +154,55 @@ internal sealed class LearnerKeys(LearnerDirectory directory, KeyOwners owners, 
         for (var i = 0; i < rows.Count; i++)
         {
             var start = inputs.WrittenCount;
-            parsed[i] = binding.Reader.Read(binding.Reader.WithKey(rows[i], key).Span, inputs, ignored);
+            parsed[i] = binding.Reader.Read(
+                binding.Reader.WithKey(rows[i], key).Span,
+                inputs,
+                ignored
+            );
             written[i] = start..inputs.WrittenCount;
         }
 
         var warnings = Warn(entry, view, ignored);
         if (binding.Model is not { } model)
-            return new() { Predictions = Detect(view, entry.Spec.Anomalies!, parsed, explain, warnings) };
+            return new()
+            {
+                Predictions = Detect(view, entry.Spec.Anomalies!, parsed, explain, warnings),
+            };
 
         services.Projects.Require(learner.Topic, ResourceUses.Of(entry.Spec));
         List<CellNote> unseen = [];
-        var request = new InferenceRequest { Inputs = model.ToTensors(services.Json, inputs, written, unseen) };
+        var request = new InferenceRequest
+        {
+            Inputs = model.ToTensors(services.Json, inputs, written, unseen),
+        };
         var terms = model.Terms.Read(request.Inputs, rows.Count);
         var route = await services.Models.RouteAsync(model.Call, cancellationToken);
-        var response = await (run?.Invoke(route, request) ?? services.Models.PredictAsync(route, request, cancellationToken));
+        var response = await (
+            run?.Invoke(route, request)
+            ?? services.Models.PredictAsync(route, request, cancellationToken)
+        );
         var shared = model.Output.Read(response.Outputs, rows.Count);
         response.Release();
 
         var predictions = new KeyPrediction[rows.Count];
         for (var i = 0; i < predictions.Length; i++)
-            predictions[i] = Correct(model, view, shared[i], terms.AsSpan(i * model.Terms.Count, model.Terms.Count), explain, warnings);
+            predictions[i] = Correct(
+                model,
+                view,
+                shared[i],
+                terms.AsSpan(i * model.Terms.Count, model.Terms.Count),
+                explain,
+                warnings
+            );
         foreach (var (row, column, text) in unseen)
-            predictions[row] = predictions[row] with { Warnings = (string[])[.. predictions[row].Warnings ?? [], $"Training never saw '{text}' in '{column}'."] };
+            predictions[row] = predictions[row] with
+            {
+                Warnings = (string[])
+                    [
+                        .. predictions[row].Warnings ?? [],
+                        $"Training never saw '{text}' in '{column}'.",
+                    ],
+            };
         return new() { Predictions = predictions };
     }
 
@@ -118,10 +213,19 @@ internal sealed class LearnerKeys(LearnerDirectory directory, KeyOwners owners, 
         return key;
     }
 
-    private static KeyPrediction Correct(SharedModel model, KeyView view, double shared, Span<double> terms, bool explain, string[]? warnings)
+    private static KeyPrediction Correct(
+        SharedModel model,
+        KeyView view,
+        double shared,
+        Span<double> terms,
+        bool explain,
+        string[]? warnings
+    )
     {
         var score = terms[1] = KeyCorrection.ToScore(shared, model.Output.IsBinary);
-        var contributions = explain ? new Dictionary<string, double> { ["shared model"] = score } : null;
+        var contributions = explain
+            ? new Dictionary<string, double> { ["shared model"] = score }
+            : null;
         var value = shared;
         if (view.Correction is [var weights, var means, var deviations, [var recent]])
         {
@@ -132,7 +236,8 @@ internal sealed class LearnerKeys(LearnerDirectory directory, KeyOwners owners, 
             {
                 var part = correction.Of(term, terms[term]);
                 score += part;
-                contributions?[model.Terms.Names[term]] = part + contributions.GetValueOrDefault(model.Terms.Names[term]);
+                contributions?[model.Terms.Names[term]] =
+                    part + contributions.GetValueOrDefault(model.Terms.Names[term]);
             }
             value = KeyCorrection.ToValue(score, model.Output.IsBinary);
         }
@@ -149,69 +254,109 @@ internal sealed class LearnerKeys(LearnerDirectory directory, KeyOwners owners, 
         };
     }
 
-    private KeyPrediction[] Detect(KeyView view, AnomalySettings settings, KeyRow[] rows, bool explain, string[]? warnings)
+    private KeyPrediction[] Detect(
+        KeyView view,
+        AnomalySettings settings,
+        KeyRow[] rows,
+        bool explain,
+        string[]? warnings
+    )
     {
         var detector = KeyState.Read(view.State!).Detector ?? new SeriesDetector();
-        return Array.ConvertAll(rows, row =>
-        {
-            var time = (row.Time ?? services.Time.GetUtcNow()).ToUnixTimeMilliseconds();
-            var verdict = detector.Score(time, row.Actual, settings.FalseAlarmRate);
-            return new KeyPrediction
+        return Array.ConvertAll(
+            rows,
+            row =>
             {
-                Value = verdict.Expected,
-                Events = view.Events,
-                Anomaly = new()
+                var time = (row.Time ?? services.Time.GetUtcNow()).ToUnixTimeMilliseconds();
+                var verdict = detector.Score(time, row.Actual, settings.FalseAlarmRate);
+                return new KeyPrediction
                 {
-                    Lower = verdict.Lower,
-                    Upper = verdict.Upper,
-                    Score = verdict.Score,
-                    IsAnomaly = verdict.IsAnomaly,
-                    IsWarmingUp = verdict.IsWarmingUp,
-                },
-                Contributions = explain && detector.Explain(time) is var parts
-                    ? new Dictionary<string, double> { ["level"] = parts.Level, ["daily"] = parts.Daily, ["weekly"] = parts.Weekly }
-                    : null,
-                Warnings = warnings,
-            };
-        });
+                    Value = verdict.Expected,
+                    Events = view.Events,
+                    Anomaly = new()
+                    {
+                        Lower = verdict.Lower,
+                        Upper = verdict.Upper,
+                        Score = verdict.Score,
+                        IsAnomaly = verdict.IsAnomaly,
+                        IsWarmingUp = verdict.IsWarmingUp,
+                    },
+                    Contributions =
+                        explain && detector.Explain(time) is var parts
+                            ? new Dictionary<string, double>
+                            {
+                                ["level"] = parts.Level,
+                                ["daily"] = parts.Daily,
+                                ["weekly"] = parts.Weekly,
+                            }
+                            : null,
+                    Warnings = warnings,
+                };
+            }
+        );
     }
 
     private string[]? Warn(LearnerEntry entry, KeyView view, HashSet<string> ignored)
     {
         List<string> warnings = [];
         if (view.Behind > 0)
-            warnings.Add($"The key may lack events, because its partition has {view.Behind} events to replay.");
+            warnings.Add(
+                $"The key may lack events, because its partition has {view.Behind} events to replay."
+            );
         if (directory.IsOutdated(entry))
-            warnings.Add("The key may lack recent events, because this silo cannot reach the database.");
+            warnings.Add(
+                "The key may lack recent events, because this silo cannot reach the database."
+            );
         if (ignored.Count > 0)
             warnings.Add(DescribeIgnored(ignored));
         return warnings.Count == 0 ? null : [.. warnings];
     }
 
     // The topic is the write-ahead log, and puts this event in order with those that are published directly.
-    private async Task<(EventReceipt, KeyState)> PublishAsync(LearnerEntry entry, EventMessage message, CancellationToken cancellationToken)
+    private async Task<(EventReceipt, KeyState)> PublishAsync(
+        LearnerEntry entry,
+        EventMessage message,
+        CancellationToken cancellationToken
+    )
     {
         EventChecks.Text(message.Id, 1, "id");
         var (topic, key) = (entry.Group.Topic, message.Key!);
         var receipt = (await services.Log.PublishAsync(topic, [message], cancellationToken))[0];
         if (receipt.Suppressed)
             return (receipt, new());
-        if (receipt.Duplicate && await services.Log.FindAsync(topic, message.Id, cancellationToken) is { Message: var first } && (first.Key != key || first.Type != message.Type))
-            throw new ConflictException($"id: topic '{topic}' already has another event with the ID '{message.Id}'.");
+        if (
+            receipt.Duplicate
+            && await services.Log.FindAsync(topic, message.Id, cancellationToken)
+                is { Message: var first }
+            && (first.Key != key || first.Type != message.Type)
+        )
+            throw new ConflictException(
+                $"id: topic '{topic}' already has another event with the ID '{message.Id}'."
+            );
 
         try
         {
             var after = receipt.Partition == entry.PartitionOf(key) ? receipt.Position : -1;
-            var (view, _) = await owners.ReadAsync(entry, new(key, after, WithState: true), cancellationToken);
+            var (view, _) = await owners.ReadAsync(
+                entry,
+                new(key, after, WithState: true),
+                cancellationToken
+            );
             return (receipt, KeyState.Read(view.State!));
         }
         catch (UnavailableException error)
         {
-            throw new UnavailableException($"The event '{message.Id}' is stored and will be learned. To wait for that, repeat the call with the same ID. {error.Message}", error);
+            throw new UnavailableException(
+                $"The event '{message.Id}' is stored and will be learned. To wait for that, repeat the call with the same ID. {error.Message}",
+                error
+            );
         }
         catch (ConflictException error)
         {
-            throw new ConflictException($"The event '{message.Id}' is stored and will be learned. {error.Message}", error);
+            throw new ConflictException(
+                $"The event '{message.Id}' is stored and will be learned. {error.Message}",
+                error
+            );
         }
     }
 }

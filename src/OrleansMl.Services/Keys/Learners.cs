@@ -9,77 +9,163 @@ using OrleansMl.Core.Security;
 namespace OrleansMl.Services.Keys;
 
 /// <inheritdoc cref="ILearners"/>
-internal sealed class Learners(IConsumerGroups groups, LearnerDirectory directory, KeyOwners owners, IClusterUpgrade upgrade, RangeServices services) : ILearners
+internal sealed class Learners(
+    IConsumerGroups groups,
+    LearnerDirectory directory,
+    KeyOwners owners,
+    IClusterUpgrade upgrade,
+    RangeServices services
+) : ILearners
 {
     private const int MaxTop = 100;
 
     // Below this, a worse score may be chance.
     private const int MinEventsToJudge = 1_000;
 
-    public async Task PutAsync(GroupId learner, LearnerSpec spec, CancellationToken cancellationToken)
+    public async Task PutAsync(
+        GroupId learner,
+        LearnerSpec spec,
+        CancellationToken cancellationToken
+    )
     {
         spec = LearnerChecks.Check(learner.Topic, learner.Name, spec);
         services.Projects.Require(learner.Topic, ResourceUses.Of(spec));
         if (await upgrade.IsOpenAsync(cancellationToken))
-            throw new ConflictException("Silos of the previous release cannot run learners. Finish the rolling upgrade first: oml upgrade finish");
-        await LearnerBinding.CreateAsync(spec, await services.ResolveAsync(spec, cancellationToken), services.Signatures, cancellationToken);
+            throw new ConflictException(
+                "Silos of the previous release cannot run learners. Finish the rolling upgrade first: oml upgrade finish"
+            );
+        await LearnerBinding.CreateAsync(
+            spec,
+            await services.ResolveAsync(spec, cancellationToken),
+            services.Signatures,
+            cancellationToken
+        );
 
         foreach (var topic in new[] { learner.Topic, spec.Anomalies?.Output }.OfType<string>())
             await services.Log.EnsureTopicAsync(topic, TopicSpec.Default, cancellationToken);
 
         // Clients of earlier releases fail on a kind that they do not know.
-        var definition = new GroupDocument(GroupKind.Subscription, new() { Start = spec.Online.From, MaxTries = 1 }) { Learner = spec };
+        var definition = new GroupDocument(
+            GroupKind.Subscription,
+            new() { Start = spec.Online.From, MaxTries = 1 }
+        )
+        {
+            Learner = spec,
+        };
 
         // Applications call this at each startup, and any update would make the owners reload their keys.
-        if (!(await groups.ListAsync(learner.Topic, cancellationToken)).Any(group => group.Group == learner.Name && group.Learner == spec))
+        if (
+            !(await groups.ListAsync(learner.Topic, cancellationToken)).Any(group =>
+                group.Group == learner.Name && group.Learner == spec
+            )
+        )
             await groups.PutAsync(learner, definition, cancellationToken);
         await directory.ReadAsync(learner, cancellationToken);
     }
 
-    public async Task<LearnerSnapshot> GetAsync(GroupId learner, int top, CancellationToken cancellationToken)
+    public async Task<LearnerSnapshot> GetAsync(
+        GroupId learner,
+        int top,
+        CancellationToken cancellationToken
+    )
     {
         if (top is < 0 or > MaxTop)
             throw new InvalidInputException($"top: expected 0 to {MaxTop}, got {top}.");
 
         var entry = await directory.ReadAsync(learner, cancellationToken);
         var group = entry.Group;
-        var snapshot = new LearnerSnapshot { Topic = learner.Topic, Name = learner.Name, Spec = entry.Spec, Lag = group.Lag, Dead = group.Dead };
+        var snapshot = new LearnerSnapshot
+        {
+            Topic = learner.Topic,
+            Name = learner.Name,
+            Spec = entry.Spec,
+            Lag = group.Lag,
+            Dead = group.Dead,
+        };
         if (group.Paused)
-            return snapshot with { IsStalled = true, Warnings = new[] { "The learner is paused, so its keys and scores are not available." } };
+            return snapshot with
+            {
+                IsStalled = true,
+                Warnings = new[]
+                {
+                    "The learner is paused, so its keys and scores are not available.",
+                },
+            };
 
-        var reports = await Task.WhenAll(group.Partitions.Select(each => owners.ReportAsync(entry, each.Partition, top, cancellationToken)));
-        var states = reports.Select(report => report.State).OfType<string>().Select(RangeState.Parse).ToList();
+        var reports = await Task.WhenAll(
+            group.Partitions.Select(each =>
+                owners.ReportAsync(entry, each.Partition, top, cancellationToken)
+            )
+        );
+        var states = reports
+            .Select(report => report.State)
+            .OfType<string>()
+            .Select(RangeState.Parse)
+            .ToList();
         var version = reports.Max(report => report.Version);
-        var model = version is null ? null : (await entry.BindAsync(version, services.Signatures, cancellationToken)).Model;
-        var scores = ProgressiveScores.Combine(states.ConvertAll(state => state.Scores), model?.Output.IsBinary is true);
+        var model = version is null
+            ? null
+            : (await entry.BindAsync(version, services.Signatures, cancellationToken)).Model;
+        var scores = ProgressiveScores.Combine(
+            states.ConvertAll(state => state.Scores),
+            model?.Output.IsBinary is true
+        );
         return snapshot with
         {
             Version = version,
             Keys = reports.Sum(report => report.Keys),
             Events = states.Sum(state => state.Events),
-            Lag = group.Partitions.Sum(each => Math.Max(0, each.Position + each.Lag - reports[each.Partition].Position)),
+            Lag = group.Partitions.Sum(each =>
+                Math.Max(0, each.Position + each.Lag - reports[each.Partition].Position)
+            ),
             Dead = group.Dead + reports.Sum(report => report.Dead),
             Anomalies = entry.Spec.Anomalies is null ? null : states.Sum(state => state.Anomalies),
-            Metric = model is null ? null : model.Output.IsBinary ? "log_loss" : "rmse",
+            Metric =
+                model is null ? null
+                : model.Output.IsBinary ? "log_loss"
+                : "rmse",
             Scores = scores,
             Terms = model?.Terms.Names.ToArray() ?? [],
-            TopKeys = reports.SelectMany(report => report.Top).OrderByDescending(key => key.Gain ?? key.Anomalies).Take(top).ToArray(),
+            TopKeys = reports
+                .SelectMany(report => report.Top)
+                .OrderByDescending(key => key.Gain ?? key.Anomalies)
+                .Take(top)
+                .ToArray(),
             IsStalled = Array.Exists(reports, report => report.Problem is not null),
             Warnings = Warn(entry.Spec, reports, scores).ToArray(),
         };
     }
 
-    private static IEnumerable<string> Warn(LearnerSpec spec, RangeReport[] reports, List<AgeScore> scores)
+    private static IEnumerable<string> Warn(
+        LearnerSpec spec,
+        RangeReport[] reports,
+        List<AgeScore> scores
+    )
     {
-        foreach (var problem in reports.Select(report => report.Problem).OfType<string>().Distinct())
+        foreach (
+            var problem in reports.Select(report => report.Problem).OfType<string>().Distinct()
+        )
             yield return $"A partition makes no progress: {problem}";
-        if (reports.Where(report => report.State is not null).DistinctBy(report => report.Version).Skip(1).Any())
+        if (
+            reports
+                .Where(report => report.State is not null)
+                .DistinctBy(report => report.Version)
+                .Skip(1)
+                .Any()
+        )
             yield return "The keys are being rebuilt for another version, so the scores mix two versions.";
         if (scores is [{ Events: >= MinEventsToJudge } all, ..] && all.PerKey >= all.Shared)
             yield return "The keys' corrections do not improve on the shared model.";
         if (spec.Anomalies is { FalseAlarmRate: < 0.001 })
             yield return "A false alarm rate below 0.001 holds only for keys with tens of thousands of events. Expect more false alarms until then.";
-        if (reports.SelectMany(report => report.Ignored).Distinct().Order(StringComparer.Ordinal).ToList() is [_, ..] ignored)
+        if (
+            reports
+                .SelectMany(report => report.Ignored)
+                .Distinct()
+                .Order(StringComparer.Ordinal)
+                .ToList()
+            is [_, ..] ignored
+        )
             yield return LearnerKeys.DescribeIgnored(ignored);
     }
 }

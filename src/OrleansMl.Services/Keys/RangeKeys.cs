@@ -35,12 +35,33 @@ internal sealed class RangeKeys
     private long _sweptAt;
     private int _pageSize = MinPageSize;
 
-    private RangeKeys(RangeSession session, ConsumerGroupSnapshot group, LearnerBinding binding, RangeCheckpoint checkpoint, TopicSpec topic, RangeServices services)
+    private RangeKeys(
+        RangeSession session,
+        ConsumerGroupSnapshot group,
+        LearnerBinding binding,
+        RangeCheckpoint checkpoint,
+        TopicSpec topic,
+        RangeServices services
+    )
     {
-        (_session, _spec, _services, _topic, Binding) = (session, group.Learner!, services, topic, binding);
-        (Position, _stored, _replayEnd, _keys) = (checkpoint.Position, checkpoint.Position, checkpoint.End, checkpoint.Keys);
+        (_session, _spec, _services, _topic, Binding) = (
+            session,
+            group.Learner!,
+            services,
+            topic,
+            binding
+        );
+        (Position, _stored, _replayEnd, _keys) = (
+            checkpoint.Position,
+            checkpoint.Position,
+            checkpoint.End,
+            checkpoint.Keys
+        );
         _state = RangeState.Parse(checkpoint.State!);
-        _cache = new(session, services.Store, isEmpty: checkpoint.Keys == 0) { Now = services.Time.GetTimestamp() };
+        _cache = new(session, services.Store, isEmpty: checkpoint.Keys == 0)
+        {
+            Now = services.Time.GetTimestamp(),
+        };
         (OpenedAt, _sweptAt) = (_cache.Now, _cache.Now);
         Alerts = new(session.Lease, group, services);
     }
@@ -67,17 +88,33 @@ internal sealed class RangeKeys
     public long Bytes => _cache.Bytes;
 
     /// <summary>Opens the stored keys. If they were learned for other fields or another version, they are rebuilt from the retained events.</summary>
-    public static async Task<RangeKeys> OpenAsync(PartitionLease lease, ConsumerGroupSnapshot group, int? version, RangeServices services, CancellationToken cancellationToken)
+    public static async Task<RangeKeys> OpenAsync(
+        PartitionLease lease,
+        ConsumerGroupSnapshot group,
+        int? version,
+        RangeServices services,
+        CancellationToken cancellationToken
+    )
     {
         var spec = group.Learner!;
-        var binding = await LearnerBinding.CreateAsync(spec, version, services.Signatures, cancellationToken);
+        var binding = await LearnerBinding.CreateAsync(
+            spec,
+            version,
+            services.Signatures,
+            cancellationToken
+        );
         var model = binding.Model;
-        var record = model is null ? null : await services.Versions.FindVersionAsync(model.Version, cancellationToken);
+        var record = model is null
+            ? null
+            : await services.Versions.FindVersionAsync(model.Version, cancellationToken);
         var topic = await services.Log.GetTopicAsync(group.Topic, cancellationToken);
 
         // The file's hash tells apart the versions of a model that was deleted and trained again.
-        var fields = EventKeys.Fold($"{spec.Online.PerKey}|{binding.Reader.ActualField}|{spec.Anomalies?.Time}");
-        var fingerprint = $"{fields}|{model?.Version}|{record?.Onnx}|{string.Join(',', model?.Terms.Names ?? [])}";
+        var fields = EventKeys.Fold(
+            $"{spec.Online.PerKey}|{binding.Reader.ActualField}|{spec.Anomalies?.Time}"
+        );
+        var fingerprint =
+            $"{fields}|{model?.Version}|{record?.Onnx}|{string.Join(',', model?.Terms.Names ?? [])}";
 
         var session = new RangeSession(lease, Guid.NewGuid().ToString("N"));
         var checkpoint = await services.Store.OpenAsync(session, cancellationToken);
@@ -88,9 +125,16 @@ internal sealed class RangeKeys
             {
                 Fingerprint = fingerprint,
                 Start = before?.Start ?? checkpoint.Position,
-                Effects = model is null ? null : MixedEffects.Create(model.Terms.Count, model.Output.IsBinary),
+                Effects = model is null
+                    ? null
+                    : MixedEffects.Create(model.Terms.Count, model.Output.IsBinary),
             };
-            checkpoint = await services.Store.RestartAsync(session, state.Start, state.ToJson(), cancellationToken);
+            checkpoint = await services.Store.RestartAsync(
+                session,
+                state.Start,
+                state.ToJson(),
+                cancellationToken
+            );
         }
 
         return new(session, group, binding, checkpoint, topic.Spec, services);
@@ -99,12 +143,23 @@ internal sealed class RangeKeys
     /// <summary>Learns the next events, and returns whether there may be more.</summary>
     public async Task<bool> LearnNextAsync(CancellationToken cancellationToken)
     {
-        var page = await _services.Store.FetchAsync(_session, Position, _pageSize, withIds: Version is null, cancellationToken);
+        var page = await _services.Store.FetchAsync(
+            _session,
+            Position,
+            _pageSize,
+            withIds: Version is null,
+            cancellationToken
+        );
 
         // Larger pages would fill the large object heap, or be cut off after the database has sent them.
         var bytes = page.Events.Sum(logged => logged.Message.Data.Length + 1);
         if (bytes > 0)
-            _pageSize = (int)Math.Clamp((long)PageBytes * page.Events.Count / bytes, MinPageSize, EventChecks.MaxBatch);
+            _pageSize = (int)
+                Math.Clamp(
+                    (long)PageBytes * page.Events.Count / bytes,
+                    MinPageSize,
+                    EventChecks.MaxBatch
+                );
 
         var isRetry = page.Retried.Count > 0;
         if ((isRetry ? page.Retried : page.Events) is not [.., var last] events)
@@ -115,8 +170,17 @@ internal sealed class RangeKeys
         }
 
         _services.Projects.Require(_session.Lease.Group.Topic, ResourceUses.Of(_spec));
-        var batch = await EventBatch.PrepareAsync(events, Binding, _topic.Partitions, _services, cancellationToken);
-        await _cache.LoadAsync(batch.Items.Where(item => item.Error is null).Select(item => item.Row.Key!), cancellationToken);
+        var batch = await EventBatch.PrepareAsync(
+            events,
+            Binding,
+            _topic.Partitions,
+            _services,
+            cancellationToken
+        );
+        await _cache.LoadAsync(
+            batch.Items.Where(item => item.Error is null).Select(item => item.Row.Key!),
+            cancellationToken
+        );
         lock (_cache.Gate)
         {
             IsDamaged = true;
@@ -127,13 +191,19 @@ internal sealed class RangeKeys
 
         // A dead letter stays marked for retry until the checkpoint, so the next fetch must not come first.
         if (isRetry || _dead.Count > 0)
-            ScheduleCheckpoint(isRetry || _dead.Count >= MaxUnstoredDead ? TimeSpan.MinValue : DeadLetterDelay);
+            ScheduleCheckpoint(
+                isRetry || _dead.Count >= MaxUnstoredDead ? TimeSpan.MinValue : DeadLetterDelay
+            );
         return isRetry || Position < page.End;
     }
 
     public async Task CheckSilenceAsync(CancellationToken cancellationToken)
     {
-        _state.SilenceTicks = await Alerts.CheckSilenceAsync(_state.SilenceTicks, _cache, cancellationToken);
+        _state.SilenceTicks = await Alerts.CheckSilenceAsync(
+            _state.SilenceTicks,
+            _cache,
+            cancellationToken
+        );
         ScheduleCheckpoint(_services.Options.Value.CheckpointPeriod);
     }
 
@@ -146,7 +216,8 @@ internal sealed class RangeKeys
         if (
             UntilCheckpoint <= TimeSpan.Zero
             || _cache.ChangedBytes > Math.Min(maxBytes / 2, MaxChangedBytes)
-            || Position - _stored > Math.Min(_topic.MaxBacklog / (2 * _topic.Partitions), MaxUnstoredEvents)
+            || Position - _stored
+                > Math.Min(_topic.MaxBacklog / (2 * _topic.Partitions), MaxUnstoredEvents)
         )
             await CheckpointAsync(cancellationToken);
 
@@ -157,7 +228,10 @@ internal sealed class RangeKeys
 
         _sweptAt = now;
         lock (_cache.Gate)
-            _cache.Evict(now - (long)(idle.TotalSeconds * time.TimestampFrequency), _cache.Bytes > maxBytes ? maxBytes * 3 / 4 : maxBytes);
+            _cache.Evict(
+                now - (long)(idle.TotalSeconds * time.TimestampFrequency),
+                _cache.Bytes > maxBytes ? maxBytes * 3 / 4 : maxBytes
+            );
     }
 
     public async Task CheckpointAsync(CancellationToken cancellationToken)
@@ -167,8 +241,18 @@ internal sealed class RangeKeys
 
         // Once the position is stored, nothing would repeat these alerts.
         await Alerts.PublishAsync(cancellationToken);
-        var commit = new EventCommit(_stored, Position) { Dead = [.. _dead], Retried = [.. _retried] };
-        await _services.Store.CommitAsync(_session, commit, _state.ToJson(), _cache.Serialize(), cancellationToken);
+        var commit = new EventCommit(_stored, Position)
+        {
+            Dead = [.. _dead],
+            Retried = [.. _retried],
+        };
+        await _services.Store.CommitAsync(
+            _session,
+            commit,
+            _state.ToJson(),
+            _cache.Serialize(),
+            cancellationToken
+        );
         lock (_cache.Gate)
         {
             _cache.MarkStored();
@@ -185,11 +269,17 @@ internal sealed class RangeKeys
             lock (_cache.Gate)
             {
                 if (_cache.Find(query.Key) is { } key)
-                    return new(Version, key.Events, query.WithState || Version is null ? key.ToBytes() : null, Behind)
+                    return new(
+                        Version,
+                        key.Events,
+                        query.WithState || Version is null ? key.ToBytes() : null,
+                        Behind
+                    )
                     {
-                        Correction = key.Sums is not null && _state.Effects!.Solve(key.Sums) is var solved
-                            ? [solved.Weights, solved.Means, solved.Deviations, [solved.Recent]]
-                            : null,
+                        Correction =
+                            key.Sums is not null && _state.Effects!.Solve(key.Sums) is var solved
+                                ? [solved.Weights, solved.Means, solved.Deviations, [solved.Recent]]
+                                : null,
                     };
             }
 
@@ -200,10 +290,17 @@ internal sealed class RangeKeys
     public async Task<RangeReport> ReportAsync(int top, CancellationToken cancellationToken)
     {
         // Some of the best stored keys may have fallen behind since the checkpoint.
-        var stored = top == 0 ? [] : await _services.Store.ListTopAsync(_session.Lease, 4 * top, cancellationToken);
+        var stored =
+            top == 0
+                ? []
+                : await _services.Store.ListTopAsync(_session.Lease, 4 * top, cancellationToken);
         lock (_cache.Gate)
         {
-            var best = stored.Where(key => !_cache.IsChanged(key.Key)).Concat(_cache.Changed).Where(key => key.Gain > 0).OrderByDescending(key => key.Gain);
+            var best = stored
+                .Where(key => !_cache.IsChanged(key.Key))
+                .Concat(_cache.Changed)
+                .Where(key => key.Gain > 0)
+                .OrderByDescending(key => key.Gain);
             return new(
                 Version,
                 Position,
@@ -217,7 +314,14 @@ internal sealed class RangeKeys
     }
 
     public static KeySnapshot Describe(string key, long events, double gain, int? version) =>
-        new() { Key = key, Events = events, Version = version, Gain = version is null ? null : gain, Anomalies = version is null ? (long)gain : null };
+        new()
+        {
+            Key = key,
+            Events = events,
+            Version = version,
+            Gain = version is null ? null : gain,
+            Anomalies = version is null ? (long)gain : null,
+        };
 
     private void Learn(EventBatch batch, bool isRetry)
     {
@@ -248,7 +352,16 @@ internal sealed class RangeKeys
 
         _keys += 1 - Math.Sign(key.Events);
         if (_spec.Anomalies is { } anomalies)
-            Alerts.Add(item, _state.Observe(key, item.Event, time!.Value, actual!.Value, anomalies.FalseAlarmRate));
+            Alerts.Add(
+                item,
+                _state.Observe(
+                    key,
+                    item.Event,
+                    time!.Value,
+                    actual!.Value,
+                    anomalies.FalseAlarmRate
+                )
+            );
         else
             _state.Learn(key, item.Event, item.Terms.Span, item.Shared, actual!.Value, retention);
         _cache.Change(name!, key);
@@ -266,7 +379,8 @@ internal sealed class RangeKeys
 
     private void ScheduleCheckpoint(TimeSpan delay)
     {
-        var at = delay < TimeSpan.Zero ? DateTimeOffset.MinValue : _services.Time.GetUtcNow() + delay;
+        var at =
+            delay < TimeSpan.Zero ? DateTimeOffset.MinValue : _services.Time.GetUtcNow() + delay;
         if (_checkpointAt is null || at < _checkpointAt)
             _checkpointAt = at;
     }

@@ -8,7 +8,15 @@ namespace OrleansMl.Services.Keys;
 /// <param name="Dead">Dead letters that the next checkpoint will store.</param>
 [GenerateSerializer, Immutable]
 [Alias("oml.RangeReport")]
-internal sealed record RangeReport(int? Version, long Position, long Keys, int Dead, string? State, KeySnapshot[] Top, string[] Ignored)
+internal sealed record RangeReport(
+    int? Version,
+    long Position,
+    long Keys,
+    int Dead,
+    string? State,
+    KeySnapshot[] Top,
+    string[] Ignored
+)
 {
     /// <summary>Why the partition makes no progress; null if it does.</summary>
     [Id(0)]

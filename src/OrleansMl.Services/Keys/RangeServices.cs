@@ -30,8 +30,13 @@ internal sealed record RangeServices(
 {
     /// <summary>Returns the version that a learner's reference stands for now; null for a detector.</summary>
     /// <exception cref="NotFoundException">No such model or version.</exception>
-    public async ValueTask<int?> ResolveAsync(LearnerSpec spec, CancellationToken cancellationToken) =>
+    public async ValueTask<int?> ResolveAsync(
+        LearnerSpec spec,
+        CancellationToken cancellationToken
+    ) =>
         spec.Model is null
             ? null
-            : ModelRoutes.Resolve((await Routes.GetAsync(spec.Model, cancellationToken)).Model, spec.Version).Version;
+            : ModelRoutes
+                .Resolve((await Routes.GetAsync(spec.Model, cancellationToken)).Model, spec.Version)
+                .Version;
 }

@@ -12,14 +12,29 @@ namespace OrleansMl.Services.Keys;
 
 /// <summary>The version that a learner's keys correct.</summary>
 /// <param name="Signature">What its callers send.</param>
-internal sealed record SharedModel(ModelVersionId Version, ModelSignature Signature, SharedOutput Output, CorrectionTerms Terms)
+internal sealed record SharedModel(
+    ModelVersionId Version,
+    ModelSignature Signature,
+    SharedOutput Output,
+    CorrectionTerms Terms
+)
 {
     /// <summary>A call that names the version, so that no traffic split can choose another.</summary>
-    public InferenceCall Call { get; } = new(Version.Name, Version.Version.ToString(CultureInfo.InvariantCulture), Caller: "learner");
+    public InferenceCall Call { get; } =
+        new(
+            Version.Name,
+            Version.Version.ToString(CultureInfo.InvariantCulture),
+            Caller: "learner"
+        );
 
     /// <summary>Converts the inputs that a <see cref="KeyRowReader"/> has written, one JSON object per row, to tensors.</summary>
     /// <exception cref="InvalidInputException">A row does not fit the version.</exception>
-    public IReadOnlyList<InferenceTensor> ToTensors(IPredictionJson json, ArrayBufferWriter<byte> inputs, ReadOnlySpan<Range> rows, List<CellNote>? unseen = null)
+    public IReadOnlyList<InferenceTensor> ToTensors(
+        IPredictionJson json,
+        ArrayBufferWriter<byte> inputs,
+        ReadOnlySpan<Range> rows,
+        List<CellNote>? unseen = null
+    )
     {
         var written = inputs.WrittenSpan;
         var size = 32 + rows.Length;

@@ -38,7 +38,11 @@ internal sealed class EventSearch(Database database, EventRows rows, string topi
 
         var detail = Plurals.Count(found.Count, "event");
         return new(
-            new("topic", topic, keys == 0 ? detail : $"{detail}, {Plurals.Count(keys, "learned key")}"),
+            new(
+                "topic",
+                topic,
+                keys == 0 ? detail : $"{detail}, {Plurals.Count(keys, "learned key")}"
+            ),
             async token =>
             {
                 await DeleteAsync(found, token);

@@ -9,12 +9,18 @@ namespace OrleansMl.Storage.Erasure;
 /// <summary>Finds and deletes the keys of erased entities in a topic's learners.</summary>
 internal sealed class LearnerKeySearch(Database database, string topic, ErasedValues values)
 {
-    public async Task<List<(string Group, int Partition, string Key)>> FindAsync(CancellationToken cancellationToken)
+    public async Task<List<(string Group, int Partition, string Key)>> FindAsync(
+        CancellationToken cancellationToken
+    )
     {
         var learners = await database.QueryAsync(
             "list learners",
             "SELECT grp, learner FROM oml_event_group WHERE topic = @topic AND learner IS NOT NULL",
-            row => (Name: row.GetString(0), Field: DatabaseText.Parse<LearnerSpec>(row.GetString(1)).Online.PerKey),
+            row =>
+                (
+                    Name: row.GetString(0),
+                    Field: DatabaseText.Parse<LearnerSpec>(row.GetString(1)).Online.PerKey
+                ),
             cancellationToken,
             ("topic", topic)
         );
@@ -49,7 +55,17 @@ internal sealed class LearnerKeySearch(Database database, string topic, ErasedVa
             (connection, token) =>
                 connection.RunManyAsync(
                     "DELETE FROM oml_learner_key WHERE topic = @topic AND grp = @grp AND part = @part AND entity = @entity",
-                    [.. keys.Select((string, object?)[] (key) => [("topic", topic), ("grp", key.Group), ("part", key.Partition), ("entity", key.Key)])],
+                    [
+                        .. keys.Select(
+                            (string, object?)[] (key) =>
+                                [
+                                    ("topic", topic),
+                                    ("grp", key.Group),
+                                    ("part", key.Partition),
+                                    ("entity", key.Key),
+                                ]
+                        ),
+                    ],
                     token
                 ),
             cancellationToken
@@ -60,13 +76,21 @@ internal sealed class LearnerKeySearch(Database database, string topic, ErasedVa
     // A key does not show whether its events held it as a string or as a number.
     private bool Concerns(string key, string field) =>
         values.Identifies(key, field, [])
-        || (long.TryParse(key, CultureInfo.InvariantCulture, out _) && values.Identifies(key, field, [], ColumnKind.Integer))
+        || (
+            long.TryParse(key, CultureInfo.InvariantCulture, out _)
+            && values.Identifies(key, field, [], ColumnKind.Integer)
+        )
         || values.OccursIn(key);
 
     // Ends the sessions. The new revision makes the owners discard their memory within one renewal of their leases.
     private async Task ReloadAsync(CancellationToken cancellationToken)
     {
-        await database.RunAsync("end a learner's sessions", "UPDATE oml_learner_range SET session = '' WHERE topic = @topic", cancellationToken, ("topic", topic));
+        await database.RunAsync(
+            "end a learner's sessions",
+            "UPDATE oml_learner_range SET session = '' WHERE topic = @topic",
+            cancellationToken,
+            ("topic", topic)
+        );
         await database.RunAsync(
             "restart a topic's learners",
             "UPDATE oml_event_group SET revision = revision + 1 WHERE topic = @topic AND learner IS NOT NULL",

@@ -145,7 +145,12 @@ internal sealed class EventRows(Database database, TimeProvider time)
         );
 
     // A learner needs all events of a key in one partition, so an event without a key gets that of its payload.
-    private static async Task<IReadOnlyList<EventMessage>> WithKeysAsync(DbConnection connection, string topic, IReadOnlyList<EventMessage> events, CancellationToken token)
+    private static async Task<IReadOnlyList<EventMessage>> WithKeysAsync(
+        DbConnection connection,
+        string topic,
+        IReadOnlyList<EventMessage> events,
+        CancellationToken token
+    )
     {
         if (
             events.All(message => message.Key is not null)
@@ -153,7 +158,8 @@ internal sealed class EventRows(Database database, TimeProvider time)
                 "SELECT learner FROM oml_event_group WHERE topic = @topic AND learner IS NOT NULL ORDER BY grp LIMIT 1",
                 token,
                 ("topic", topic)
-            ) is not string learner
+            )
+                is not string learner
         )
             return events;
 

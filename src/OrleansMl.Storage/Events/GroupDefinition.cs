@@ -14,8 +14,18 @@ internal sealed record GroupDefinition(GroupId Group, string Kind, string? Outpu
     /// <summary>The kind for messages, in which a learner differs from a subscription.</summary>
     public string Purpose => KeyField is null ? Kind : "Learner";
 
-    public static GroupDefinition Of(GroupId group, string kind, SubscriptionSpec? subscription, LearnerSpec? learner) =>
-        new(group, kind, subscription?.Output ?? learner?.Anomalies?.Output, learner?.Online.PerKey);
+    public static GroupDefinition Of(
+        GroupId group,
+        string kind,
+        SubscriptionSpec? subscription,
+        LearnerSpec? learner
+    ) =>
+        new(
+            group,
+            kind,
+            subscription?.Output ?? learner?.Anomalies?.Output,
+            learner?.Online.PerKey
+        );
 
     public static Task<List<GroupDefinition>> ListAsync(
         DbConnection connection,
@@ -23,30 +33,47 @@ internal sealed record GroupDefinition(GroupId Group, string Kind, string? Outpu
     ) =>
         connection.QueryAsync(
             "SELECT topic, grp, kind, subscription, learner FROM oml_event_group ORDER BY topic, grp",
-            row => Of(
-                new GroupId(row.GetString(0), row.GetString(1)),
-                row.GetString(2),
-                row.IsDBNull(3)
-                    ? null
-                    : DatabaseText.Parse<SubscriptionSpec>(row.GetString(3)),
-                row.IsDBNull(4) ? null : DatabaseText.Parse<LearnerSpec>(row.GetString(4))
-            ),
+            row =>
+                Of(
+                    new GroupId(row.GetString(0), row.GetString(1)),
+                    row.GetString(2),
+                    row.IsDBNull(3) ? null : DatabaseText.Parse<SubscriptionSpec>(row.GetString(3)),
+                    row.IsDBNull(4) ? null : DatabaseText.Parse<LearnerSpec>(row.GetString(4))
+                ),
             token
         );
 
     /// <summary>Checks that each key's events are in one partition, as far as that can be known in advance.</summary>
-    public static async Task RequireKeyedAsync(DbConnection connection, GroupId group, LearnerSpec learner, List<GroupDefinition> definitions, CancellationToken token)
+    public static async Task RequireKeyedAsync(
+        DbConnection connection,
+        GroupId group,
+        LearnerSpec learner,
+        List<GroupDefinition> definitions,
+        CancellationToken token
+    )
     {
         var field = learner.Online.PerKey;
-        var siblings = definitions.FindAll(other => other.Group.Topic == group.Topic && other.KeyField is not null);
-        if (siblings.Find(other => EventKeys.Fold(other.KeyField!) != EventKeys.Fold(field)) is { } other)
+        var siblings = definitions.FindAll(other =>
+            other.Group.Topic == group.Topic && other.KeyField is not null
+        );
+        if (
+            siblings.Find(other => EventKeys.Fold(other.KeyField!) != EventKeys.Fold(field)) is
+            { } other
+        )
             throw new ConflictException(
                 $"online.per_key: topic '{group.Topic}' is partitioned by '{other.KeyField}' for the learner '{other.Group.Name}', but '{field}' was requested. Use another topic."
             );
         if (siblings.Count > 0 || learner.Online.From != "earliest")
             return;
 
-        if (await connection.ScalarAsync("SELECT 1 FROM oml_event WHERE topic = @topic AND event_key IS NULL LIMIT 1", token, ("topic", group.Topic)) is not null)
+        if (
+            await connection.ScalarAsync(
+                "SELECT 1 FROM oml_event WHERE topic = @topic AND event_key IS NULL LIMIT 1",
+                token,
+                ("topic", group.Topic)
+            )
+            is not null
+        )
             throw new ConflictException(
                 $"Topic '{group.Topic}' has events without a key, so the events of one '{field}' are spread over its partitions. Set 'online.from: latest', or use a new topic. Once the learner exists, new events get their key from that field."
             );

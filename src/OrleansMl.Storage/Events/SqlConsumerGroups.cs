@@ -50,13 +50,24 @@ internal sealed partial class SqlConsumerGroups(
                 var others = await GroupDefinition.ListAsync(connection, token);
                 var kind = definition.Kind.ToString();
                 var existing = others.Find(other => other.Group == group);
-                var requested = GroupDefinition.Of(group, kind, definition.Subscription, definition.Learner);
+                var requested = GroupDefinition.Of(
+                    group,
+                    kind,
+                    definition.Subscription,
+                    definition.Learner
+                );
                 if (existing is not null && existing.Purpose != requested.Purpose)
                     throw new ConflictException(
                         $"Topic '{group.Topic}' already has a group '{group.Name}' of kind {existing.Purpose}, but kind {requested.Purpose} was requested. Choose another name, or delete the group first."
                     );
                 if (definition.Learner is { } learner && topic.Partitions > 1)
-                    await GroupDefinition.RequireKeyedAsync(connection, group, learner, others, token);
+                    await GroupDefinition.RequireKeyedAsync(
+                        connection,
+                        group,
+                        learner,
+                        others,
+                        token
+                    );
                 if (requested.Output is { } output)
                 {
                     await EventRows.SpecAsync(connection, output, token);
@@ -73,7 +84,10 @@ internal sealed partial class SqlConsumerGroups(
                             ? null
                             : DatabaseText.Json(definition.Subscription)
                     ),
-                    ("learner", definition.Learner is null ? null : DatabaseText.Json(definition.Learner)),
+                    (
+                        "learner",
+                        definition.Learner is null ? null : DatabaseText.Json(definition.Learner)
+                    ),
                 ];
                 if (existing is not null)
                     return await connection.RunAsync(

@@ -105,7 +105,9 @@ internal sealed class SqlEventLog(
                     ("topic", topic)
                 );
                 await rows.LockAllAsync(connection, topic, token);
-                foreach (var (group, _, output, _) in await GroupDefinition.ListAsync(connection, token))
+                foreach (
+                    var (group, _, output, _) in await GroupDefinition.ListAsync(connection, token)
+                )
                 {
                     if (group.Topic == topic || output == topic)
                         throw new ConflictException(

@@ -16,13 +16,21 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
 
     private readonly PartitionCursors _cursors = new(database);
 
-    public Task<RangeCheckpoint> OpenAsync(RangeSession session, CancellationToken cancellationToken) =>
+    public Task<RangeCheckpoint> OpenAsync(
+        RangeSession session,
+        CancellationToken cancellationToken
+    ) =>
         database.TransactAsync(
             "open a learner's keys",
             async (connection, token) =>
             {
                 var range = RangeOf(session.Lease);
-                var (position, _) = await _cursors.ReadAsync(connection, session.Lease, locked: true, token);
+                var (position, _) = await _cursors.ReadAsync(
+                    connection,
+                    session.Lease,
+                    locked: true,
+                    token
+                );
                 await connection.RunAsync(
                     "INSERT INTO oml_learner_range (topic, grp, part, session, position) VALUES (@topic, @grp, @part, @session, -1) ON CONFLICT (topic, grp, part) DO UPDATE SET session = excluded.session",
                     token,
@@ -34,14 +42,23 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
                     token,
                     [.. range, ("position", position)]
                 );
-                var keys = await connection.ScalarAsync($"SELECT count(*) FROM oml_learner_key WHERE {InRange}", token, range);
+                var keys = await connection.ScalarAsync(
+                    $"SELECT count(*) FROM oml_learner_key WHERE {InRange}",
+                    token,
+                    range
+                );
                 var (_, end, _) = await RequireAsync(connection, session, token);
                 return new RangeCheckpoint(position, end, state as string, Convert.ToInt64(keys));
             },
             cancellationToken
         );
 
-    public Task<RangeCheckpoint> RestartAsync(RangeSession session, long position, string state, CancellationToken cancellationToken) =>
+    public Task<RangeCheckpoint> RestartAsync(
+        RangeSession session,
+        long position,
+        string state,
+        CancellationToken cancellationToken
+    ) =>
         database.TransactAsync(
             "restart a learner",
             async (connection, token) =>
@@ -63,7 +80,13 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
             cancellationToken
         );
 
-    public Task<RangePage> FetchAsync(RangeSession session, long from, int max, bool withIds, CancellationToken cancellationToken) =>
+    public Task<RangePage> FetchAsync(
+        RangeSession session,
+        long from,
+        int max,
+        bool withIds,
+        CancellationToken cancellationToken
+    ) =>
         database.ExecuteAsync(
             "fetch a learner's events",
             async (connection, token) =>
@@ -84,14 +107,20 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
 
                 return new RangePage(
                     end,
-                    end > from ? await ReadEventsAsync(connection, lease, from, max, withIds, token) : [],
+                    end > from
+                        ? await ReadEventsAsync(connection, lease, from, max, withIds, token)
+                        : [],
                     []
                 );
             },
             cancellationToken
         );
 
-    public Task<IReadOnlyDictionary<string, byte[]>> LoadAsync(RangeSession session, IReadOnlyCollection<string> keys, CancellationToken cancellationToken) =>
+    public Task<IReadOnlyDictionary<string, byte[]>> LoadAsync(
+        RangeSession session,
+        IReadOnlyCollection<string> keys,
+        CancellationToken cancellationToken
+    ) =>
         database.ExecuteAsync<IReadOnlyDictionary<string, byte[]>>(
             "load a learner's keys",
             async (connection, token) =>
@@ -110,7 +139,13 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
             cancellationToken
         );
 
-    public Task CommitAsync(RangeSession session, EventCommit commit, string state, IReadOnlyList<(StoredKey Row, byte[] State)> keys, CancellationToken cancellationToken) =>
+    public Task CommitAsync(
+        RangeSession session,
+        EventCommit commit,
+        string state,
+        IReadOnlyList<(StoredKey Row, byte[] State)> keys,
+        CancellationToken cancellationToken
+    ) =>
         database.TransactAsync(
             "store a learner's checkpoint",
             async (connection, token) =>
@@ -120,7 +155,17 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
                 await MoveAsync(connection, session, commit.Next, state, token);
                 await DeadLetterRows.ResolveRetriedAsync(connection, lease, commit, from, token);
                 var dead = await CompleteAsync(connection, lease, commit.Dead, token);
-                await DeadLetterRows.InsertAsync(connection, lease, commit with { Dead = dead }, from, time.GetUtcNow(), token);
+                await DeadLetterRows.InsertAsync(
+                    connection,
+                    lease,
+                    commit with
+                    {
+                        Dead = dead,
+                    },
+                    from,
+                    time.GetUtcNow(),
+                    token
+                );
 
                 foreach (var batch in keys.Chunk(KeysPerBatch))
                     await WriteAsync(connection, RangeOf(lease), batch, token);
@@ -129,21 +174,42 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
             cancellationToken
         );
 
-    public Task<IReadOnlyList<StoredKey>> ListTopAsync(PartitionLease lease, int max, CancellationToken cancellationToken) =>
-        ListAsync("gain > 0 ORDER BY gain DESC", [.. RangeOf(lease), ("max", max)], cancellationToken);
+    public Task<IReadOnlyList<StoredKey>> ListTopAsync(
+        PartitionLease lease,
+        int max,
+        CancellationToken cancellationToken
+    ) =>
+        ListAsync(
+            "gain > 0 ORDER BY gain DESC",
+            [.. RangeOf(lease), ("max", max)],
+            cancellationToken
+        );
 
     // The first condition lets the database use the partial index.
-    public Task<IReadOnlyList<StoredKey>> ListByArrivalAsync(PartitionLease lease, long afterTicks, int max, CancellationToken cancellationToken) =>
+    public Task<IReadOnlyList<StoredKey>> ListByArrivalAsync(
+        PartitionLease lease,
+        long afterTicks,
+        int max,
+        CancellationToken cancellationToken
+    ) =>
         ListAsync(
             "arrival_ticks > 0 AND arrival_ticks > @after ORDER BY arrival_ticks",
             [.. RangeOf(lease), ("after", afterTicks), ("max", max)],
             cancellationToken
         );
 
-    private static (string, object?)[] RangeOf(PartitionLease lease) => [.. GroupRows.Key(lease.Group), ("part", lease.Partition)];
+    private static (string, object?)[] RangeOf(PartitionLease lease) =>
+        [.. GroupRows.Key(lease.Group), ("part", lease.Partition)];
 
     // Reading is a large part of a learner's CPU time, and grows with each column.
-    private static async Task<List<LoggedEvent>> ReadEventsAsync(DbConnection connection, PartitionLease lease, long from, int max, bool withIds, CancellationToken token)
+    private static async Task<List<LoggedEvent>> ReadEventsAsync(
+        DbConnection connection,
+        PartitionLease lease,
+        long from,
+        int max,
+        bool withIds,
+        CancellationToken token
+    )
     {
         await using var command = connection.CreateCommand(
             $"SELECT position, published_ticks, payload, event_type{(withIds ? ", event_id" : "")} FROM oml_event WHERE topic = @topic AND part = @part AND position >= @position ORDER BY position LIMIT @max",
@@ -155,31 +221,66 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
         await using var row = await command.ExecuteReaderAsync(token);
 
         List<LoggedEvent> events = [];
-        for (var bytes = 0; bytes < EventRows.MaxReadBytes && await row.ReadAsync(token); bytes += events[^1].Message.Data.Length)
+        for (
+            var bytes = 0;
+            bytes < EventRows.MaxReadBytes && await row.ReadAsync(token);
+            bytes += events[^1].Message.Data.Length
+        )
         {
-            var message = new EventMessage { Id = withIds ? row.GetString(4) : "", Type = row.GetString(3), Data = (byte[])row.GetValue(2) };
-            events.Add(new(lease.Partition, row.GetInt64(0), EventRows.Time(row.GetInt64(1)), message));
+            var message = new EventMessage
+            {
+                Id = withIds ? row.GetString(4) : "",
+                Type = row.GetString(3),
+                Data = (byte[])row.GetValue(2),
+            };
+            events.Add(
+                new(lease.Partition, row.GetInt64(0), EventRows.Time(row.GetInt64(1)), message)
+            );
         }
         return events;
     }
 
     // A fetched event lacks columns that its dead letter needs. It is gone if it was erased meanwhile.
-    private static async Task<List<FailedEvent>> CompleteAsync(DbConnection connection, PartitionLease lease, IEnumerable<FailedEvent> dead, CancellationToken token)
+    private static async Task<List<FailedEvent>> CompleteAsync(
+        DbConnection connection,
+        PartitionLease lease,
+        IEnumerable<FailedEvent> dead,
+        CancellationToken token
+    )
     {
         List<FailedEvent> complete = [];
         foreach (var failed in dead)
         {
-            if (await EventRows.PageAsync(connection, lease.Group.Topic, lease.Partition, failed.Event.Position, max: 1, token) is [var stored] && stored.Position == failed.Event.Position)
+            if (
+                await EventRows.PageAsync(
+                    connection,
+                    lease.Group.Topic,
+                    lease.Partition,
+                    failed.Event.Position,
+                    max: 1,
+                    token
+                )
+                    is [var stored]
+                && stored.Position == failed.Event.Position
+            )
                 complete.Add(failed with { Event = stored });
         }
         return complete;
     }
 
-    private static async Task WriteAsync(DbConnection connection, (string, object?)[] range, (StoredKey Row, byte[] State)[] keys, CancellationToken token)
+    private static async Task WriteAsync(
+        DbConnection connection,
+        (string, object?)[] range,
+        (StoredKey Row, byte[] State)[] keys,
+        CancellationToken token
+    )
     {
         await connection.RunManyAsync(
             $"DELETE FROM oml_learner_key WHERE {InRange} AND entity = @entity",
-            [.. keys.Where(key => key.Row.Events == 0).Select((string, object?)[] (key) => [.. range, ("entity", key.Row.Key)])],
+            [
+                .. keys.Where(key => key.Row.Events == 0)
+                    .Select((string, object?)[] (key) => [.. range, ("entity", key.Row.Key)]),
+            ],
             token
         );
         await connection.RunManyAsync(
@@ -189,15 +290,30 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
             """,
             [
                 .. keys.Where(key => key.Row.Events > 0)
-                    .Select((string, object?)[] (key) =>
-                        [.. range, ("entity", key.Row.Key), ("events", key.Row.Events), ("gain", key.Row.Gain), ("arrival", key.Row.ArrivalTicks), ("state", key.State)]),
+                    .Select(
+                        (string, object?)[] (key) =>
+                            [
+                                .. range,
+                                ("entity", key.Row.Key),
+                                ("events", key.Row.Events),
+                                ("gain", key.Row.Gain),
+                                ("arrival", key.Row.ArrivalTicks),
+                                ("state", key.State),
+                            ]
+                    ),
             ],
             token
         );
     }
 
     // The update locks the range's row, so an erasure either sees this transaction's keys or makes it fail.
-    private static async Task MoveAsync(DbConnection connection, RangeSession session, long position, string state, CancellationToken token)
+    private static async Task MoveAsync(
+        DbConnection connection,
+        RangeSession session,
+        long position,
+        string state,
+        CancellationToken token
+    )
     {
         (string, object?)[] values = [.. RangeOf(session.Lease), ("position", position)];
         var moved = await connection.RunAsync(
@@ -208,10 +324,18 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
         if (moved == 0)
             throw Ended(session);
 
-        await connection.RunAsync($"UPDATE oml_event_cursor SET position = @position WHERE {InRange}", token, values);
+        await connection.RunAsync(
+            $"UPDATE oml_event_cursor SET position = @position WHERE {InRange}",
+            token,
+            values
+        );
     }
 
-    private static async Task<(long First, long End, bool HasRetries)> RequireAsync(DbConnection connection, RangeSession session, CancellationToken token) =>
+    private static async Task<(long First, long End, bool HasRetries)> RequireAsync(
+        DbConnection connection,
+        RangeSession session,
+        CancellationToken token
+    ) =>
         await connection.QueryAsync(
             """
             SELECT p.first_position, p.next_position, EXISTS (SELECT 1 FROM oml_event_dead d WHERE d.topic = c.topic AND d.grp = c.grp AND d.part = c.part AND d.retrying)
@@ -223,18 +347,30 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
             row => (row.GetInt64(0), row.GetInt64(1), row.GetBoolean(2)),
             token,
             [.. RangeOf(session.Lease), ("fence", session.Lease.Fence), ("session", session.Id)]
-        ) is [var found]
+        )
+            is [var found]
             ? found
             : throw Ended(session);
 
     private static StaleAttemptException Ended(RangeSession session) =>
-        new($"The keys in partition {session.Lease.Partition} of learner '{session.Lease.Group}' were reassigned, repositioned or erased.");
+        new(
+            $"The keys in partition {session.Lease.Partition} of learner '{session.Lease.Group}' were reassigned, repositioned or erased."
+        );
 
-    private async Task<IReadOnlyList<StoredKey>> ListAsync(string selection, (string, object?)[] parameters, CancellationToken cancellationToken) =>
+    private async Task<IReadOnlyList<StoredKey>> ListAsync(
+        string selection,
+        (string, object?)[] parameters,
+        CancellationToken cancellationToken
+    ) =>
         await database.QueryAsync(
             "list a learner's keys",
             $"SELECT entity, events, gain, arrival_ticks FROM oml_learner_key WHERE {InRange} AND {selection} LIMIT @max",
-            row => new StoredKey(row.GetString(0), row.GetInt64(1), row.GetDouble(2), row.GetInt64(3)),
+            row => new StoredKey(
+                row.GetString(0),
+                row.GetInt64(1),
+                row.GetDouble(2),
+                row.GetInt64(3)
+            ),
             cancellationToken,
             parameters
         );

@@ -9,14 +9,26 @@ namespace OrleansMl.Benchmarks.Serving;
 /// Measures a learner on one silo: learning beside River, a key's prediction beside a plain one, and the memory for a million keys.
 /// <c>--only</c> is <c>learn</c>, <c>predict</c> or <c>memory</c>.
 /// </summary>
-internal sealed class KeysBench(BenchOptions options, BenchSilo silo, OrleansMlClient client, CancellationToken cancellationToken)
+internal sealed class KeysBench(
+    BenchOptions options,
+    BenchSilo silo,
+    OrleansMlClient client,
+    CancellationToken cancellationToken
+)
 {
     private const string Model = "keyed";
     private const int Callers = 8;
 
-    private static readonly LearnerSpec Spec = new() { Model = Model, Online = new() { PerKey = "key" } };
+    private static readonly LearnerSpec Spec = new()
+    {
+        Model = Model,
+        Online = new() { PerKey = "key" },
+    };
 
-    public static async Task<BenchReport> RunAsync(BenchOptions options, CancellationToken cancellationToken)
+    public static async Task<BenchReport> RunAsync(
+        BenchOptions options,
+        CancellationToken cancellationToken
+    )
     {
         await using var silo = await BenchSilo.StartAsync(BenchSilo.AllRoles, cancellationToken);
         using var client = new OrleansMlClient(silo.Url.ToString());
@@ -35,7 +47,10 @@ internal sealed class KeysBench(BenchOptions options, BenchSilo silo, OrleansMlC
 
     private async Task TrainAsync()
     {
-        var (rows, run) = (Path.Combine(silo.Folder, "keyed.csv"), Path.Combine(silo.Folder, "keyed.yaml"));
+        var (rows, run) = (
+            Path.Combine(silo.Folder, "keyed.csv"),
+            Path.Combine(silo.Folder, "keyed.yaml")
+        );
         new KeyEvents(2_000, keys: 2_000).WriteCsv(rows);
         await File.WriteAllTextAsync(
             run,
@@ -50,7 +65,8 @@ internal sealed class KeysBench(BenchOptions options, BenchSilo silo, OrleansMlC
     {
         var keys = options.Scaled(30_000);
         var events = new KeyEvents(10 * keys, keys);
-        var name = $"{events.Count:N0} events of {keys:N0} keys, from a topic to the last checkpoint";
+        var name =
+            $"{events.Count:N0} events of {keys:N0} keys, from a topic to the last checkpoint";
         if (await PythonPeer.FindProblemAsync(options, ["river"], cancellationToken) is { } problem)
             return [BenchRow.Skipped(name, problem)];
 
@@ -66,15 +82,31 @@ internal sealed class KeysBench(BenchOptions options, BenchSilo silo, OrleansMlC
             await client.Topics.Group("learn", "keys").DeleteAsync(cancellationToken);
             ours.Add(events.Count / await MeasureAsync(() => LearnAllAsync("learn")));
 
-            var result = await PythonPeer.RunAsync(options, "keys_river.py", [file], cancellationToken);
+            var result = await PythonPeer.RunAsync(
+                options,
+                "keys_river.py",
+                [file],
+                cancellationToken
+            );
             peer.Add(events.Count / result.GetProperty("seconds").GetDouble());
             version = result.GetProperty("version").GetString();
         }
 
         return
         [
-            BenchRow.Against($"{name}, beside River {version} in memory", "events/CPU s", ours, peer, largerIsBetter: true, limit: 2),
-            BenchRow.Measured("Publishing those events over HTTP", "events/CPU s", events.Count / publishing),
+            BenchRow.Against(
+                $"{name}, beside River {version} in memory",
+                "events/CPU s",
+                ours,
+                peer,
+                largerIsBetter: true,
+                limit: 2
+            ),
+            BenchRow.Measured(
+                "Publishing those events over HTTP",
+                "events/CPU s",
+                events.Count / publishing
+            ),
         ];
     }
 
@@ -88,11 +120,35 @@ internal sealed class KeysBench(BenchOptions options, BenchSilo silo, OrleansMlC
         var (keyed, plain) = (new List<double>(), new List<double>());
         for (var round = -1; round < options.Rounds; round++)
         {
-            keyed.Add(1e6 / requests * await MeasureAsync(() => PredictForKeysAsync("predict", requests, Keys)));
-            plain.Add(1e6 / requests * await MeasureAsync(() => PostAsync($"models/{Model}/predict", requests, _ => $"{{\"instances\":[{KeyEvents.Instance}]}}")));
+            keyed.Add(
+                1e6
+                    / requests
+                    * await MeasureAsync(() => PredictForKeysAsync("predict", requests, Keys))
+            );
+            plain.Add(
+                1e6
+                    / requests
+                    * await MeasureAsync(() =>
+                        PostAsync(
+                            $"models/{Model}/predict",
+                            requests,
+                            _ => $"{{\"instances\":[{KeyEvents.Instance}]}}"
+                        )
+                    )
+            );
         }
 
-        return [BenchRow.Against("An HTTP prediction for an active key, beside one without a key", "CPU µs", keyed[1..], plain[1..], largerIsBetter: false, limit: 1.5)];
+        return
+        [
+            BenchRow.Against(
+                "An HTTP prediction for an active key, beside one without a key",
+                "CPU µs",
+                keyed[1..],
+                plain[1..],
+                largerIsBetter: false,
+                limit: 1.5
+            ),
+        ];
     }
 
     private async Task<BenchRow[]> HoldAsync()
@@ -103,11 +159,22 @@ internal sealed class KeysBench(BenchOptions options, BenchSilo silo, OrleansMlC
         while (!work.IsCompleted)
         {
             peak = Math.Max(peak, silo.ResidentBytes);
-            await Task.WhenAny(work, Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, cancellationToken));
+            await Task.WhenAny(
+                work,
+                Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, cancellationToken)
+            );
         }
 
         await work;
-        return [BenchRow.AtMost($"The silo's peak memory while it learns and serves {keys:N0} keys", "MiB", peak >> 20, 1_024)];
+        return
+        [
+            BenchRow.AtMost(
+                $"The silo's peak memory while it learns and serves {keys:N0} keys",
+                "MiB",
+                peak >> 20,
+                1_024
+            ),
+        ];
 
         async Task WorkAsync()
         {
@@ -129,11 +196,21 @@ internal sealed class KeysBench(BenchOptions options, BenchSilo silo, OrleansMlC
     {
         var learner = client.Topics.Learner(topic, "keys");
         await learner.PutAsync(Spec, cancellationToken);
-        while (await learner.GetAsync(top: 0, cancellationToken) is ({ Lag: > 0 } or { Dead: > 0 }) and var status)
+        while (
+            await learner.GetAsync(top: 0, cancellationToken)
+                is ({ Lag: > 0 } or { Dead: > 0 })
+                    and var status
+        )
         {
             if (status.IsStalled || status.Dead > 0)
-                throw new InvalidOperationException($"The learner has {status.Dead} dead letters. {string.Join(' ', status.Warnings)}");
-            await Task.Delay(TimeSpan.FromMilliseconds(500), TimeProvider.System, cancellationToken);
+                throw new InvalidOperationException(
+                    $"The learner has {status.Dead} dead letters. {string.Join(' ', status.Warnings)}"
+                );
+            await Task.Delay(
+                TimeSpan.FromMilliseconds(500),
+                TimeProvider.System,
+                cancellationToken
+            );
         }
     }
 
@@ -144,11 +221,19 @@ internal sealed class KeysBench(BenchOptions options, BenchSilo silo, OrleansMlC
         var group = client.Topics.Group(topic, "keys");
         await group.PauseAsync(cancellationToken: cancellationToken);
         while ((await group.GetAsync(cancellationToken)).Lag > 0)
-            await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, cancellationToken);
+            await Task.Delay(
+                TimeSpan.FromMilliseconds(200),
+                TimeProvider.System,
+                cancellationToken
+            );
     }
 
     private Task PredictForKeysAsync(string topic, int requests, int keys) =>
-        PostAsync($"topics/{topic}/learners/keys/predict", requests, i => $"{{\"key\":\"{i * 7_919L % keys}\",\"instances\":[{KeyEvents.Instance}]}}");
+        PostAsync(
+            $"topics/{topic}/learners/keys/predict",
+            requests,
+            i => $"{{\"key\":\"{i * 7_919L % keys}\",\"instances\":[{KeyEvents.Instance}]}}"
+        );
 
     private async Task PostAsync(string path, int requests, Func<int, string> body)
     {
@@ -157,7 +242,11 @@ internal sealed class KeysBench(BenchOptions options, BenchSilo silo, OrleansMlC
         await Parallel.ForAsync(
             0,
             requests,
-            new ParallelOptions { MaxDegreeOfParallelism = Callers, CancellationToken = cancellationToken },
+            new ParallelOptions
+            {
+                MaxDegreeOfParallelism = Callers,
+                CancellationToken = cancellationToken,
+            },
             async (i, token) =>
             {
                 using var content = new StringContent(body(i), Encoding.UTF8, "application/json");

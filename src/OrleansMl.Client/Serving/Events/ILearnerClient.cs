@@ -8,7 +8,10 @@ namespace OrleansMl.Client.Serving.Events;
 public interface ILearnerClient
 {
     /// <inheritdoc cref="LearnerClient.PutAsync"/>
-    Task<ConsumerGroupSnapshot> PutAsync(LearnerSpec spec, CancellationToken cancellationToken = default);
+    Task<ConsumerGroupSnapshot> PutAsync(
+        LearnerSpec spec,
+        CancellationToken cancellationToken = default
+    );
 
     /// <inheritdoc cref="LearnerClient.GetAsync"/>
     Task<LearnerSnapshot> GetAsync(int top = 0, CancellationToken cancellationToken = default);
@@ -17,10 +20,20 @@ public interface ILearnerClient
     Task<KeySnapshot> GetKeyAsync(string key, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="LearnerClient.LearnAsync"/>
-    Task<LearnResult> LearnAsync(string key, JsonElement row, string? id = null, CancellationToken cancellationToken = default);
+    Task<LearnResult> LearnAsync(
+        string key,
+        JsonElement row,
+        string? id = null,
+        CancellationToken cancellationToken = default
+    );
 
     /// <inheritdoc cref="LearnerClient.PredictAsync"/>
-    Task<KeyPredictions> PredictAsync(string key, IReadOnlyList<JsonElement> rows, bool explain = false, CancellationToken cancellationToken = default);
+    Task<KeyPredictions> PredictAsync(
+        string key,
+        IReadOnlyList<JsonElement> rows,
+        bool explain = false,
+        CancellationToken cancellationToken = default
+    );
 
     /// <inheritdoc cref="LearnerClient.ResetAsync"/>
     Task ResetAsync(string key, CancellationToken cancellationToken = default);

@@ -29,13 +29,25 @@ public interface ILearnerGrain : IGrainWithStringKey
     /// <exception cref="UnavailableException">The event may be stored, but was not learned in time. Repeat the call with the same ID.</exception>
     [Alias("Learn")]
     [ClientAccess(Permission.Predict, OwnerOnly = true)]
-    Task<LearnResult> LearnAsync(string learner, string key, string id, ReadOnlyMemory<byte> row, CancellationToken cancellationToken);
+    Task<LearnResult> LearnAsync(
+        string learner,
+        string key,
+        string id,
+        ReadOnlyMemory<byte> row,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Predicts 1 to 1,000 rows for a key, without learning them.</summary>
     /// <exception cref="InvalidInputException">A row does not fit the learner.</exception>
     [Alias("Predict")]
     [ClientAccess(Permission.Predict, OwnerOnly = true)]
-    Task<KeyPredictions> PredictAsync(string learner, string key, IReadOnlyList<ReadOnlyMemory<byte>> rows, bool explain, CancellationToken cancellationToken);
+    Task<KeyPredictions> PredictAsync(
+        string learner,
+        string key,
+        IReadOnlyList<ReadOnlyMemory<byte>> rows,
+        bool explain,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Makes a key forget its events. Repeating the call with the same ID has no further effect.</summary>
     /// <exception cref="NotFoundException">No such learner.</exception>

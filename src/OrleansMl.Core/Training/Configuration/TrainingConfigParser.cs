@@ -39,8 +39,20 @@ public static class TrainingConfigParser
         );
 
         // A learner's file looks like the start of an online run's, and would get an error for each key that it lacks.
-        if (errors.FirstOrDefault(error => error.Message.StartsWith("unknown key 'per_key'", StringComparison.Ordinal)) is { } perKey)
-            errors = [perKey with { Message = "'per_key' defines a learner, which needs no training run. Use 'oml learner create NAME FILE'." }];
+        if (
+            errors.FirstOrDefault(error =>
+                error.Message.StartsWith("unknown key 'per_key'", StringComparison.Ordinal)
+            ) is
+            { } perKey
+        )
+            errors =
+            [
+                perKey with
+                {
+                    Message =
+                        "'per_key' defines a learner, which needs no training run. Use 'oml learner create NAME FILE'.",
+                },
+            ];
         return isValid;
     }
 }

@@ -272,7 +272,10 @@ internal sealed class ResourceUsers(
                 );
             if (group.Learner is { Model: not null } learner)
                 yield return new(
-                    new($"learner '{group.Group}' of topic '{group.Topic}'", new(DeletionKinds.Topic, group.Topic)),
+                    new(
+                        $"learner '{group.Group}' of topic '{group.Topic}'",
+                        new(DeletionKinds.Topic, group.Topic)
+                    ),
                     ResourceKind.Model,
                     $"{learner.Model}@{learner.Version}"
                 );

@@ -87,7 +87,8 @@ internal sealed class TopicRule(
     ) =>
         [
             .. (await groups.ListAsync(topic: null, cancellationToken)).Where(group =>
-                group.Topic == topic.Name || (group.Subscription?.Output ?? group.Learner?.Anomalies?.Output) == topic.Name
+                group.Topic == topic.Name
+                || (group.Subscription?.Output ?? group.Learner?.Anomalies?.Output) == topic.Name
             ),
         ];
 }
