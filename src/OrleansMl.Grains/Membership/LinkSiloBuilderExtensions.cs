@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using OrleansMl.Services.Membership;
 
@@ -35,7 +36,37 @@ public static class LinkSiloBuilderExtensions
             ActivatorUtilities.CreateInstance<DuplicateActivations>(provider, TimeProvider.System)
         ));
 
-        // It reads what the peer sends, so it must follow any middleware that decrypts.
+        AddRestartedPeerCheck(services);
+        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, LinkLifecycle>();
+        services.AddSingleton<IIncomingGrainCallFilter>(provider =>
+            ActivatorUtilities.CreateInstance<MembershipGate>(
+                provider,
+                typeof(LinkService).Assembly
+            )
+        );
+        builder.AddOutgoingGrainCallFilter<OutageCallFilter>();
+        return builder.AddGrainService<LinkService>().AddGrainService<RelayService>();
+    }
+
+    private static void AddRestartedPeerCheck(IServiceCollection services)
+    {
+        // Middleware runs in the order of its registration, and TLS may already be registered.
+        services.Insert(
+            0,
+            ServiceDescriptor.Singleton<IConfigureOptions<SiloConnectionOptions>>(
+                new ConfigureOptions<SiloConnectionOptions>(connections =>
+                    connections.ConfigureSiloOutboundConnection(outbound =>
+                        outbound.Use(
+                            RestartedPeerCheck.RecordView(
+                                outbound.ApplicationServices.GetRequiredService<IClusterMembershipService>()
+                            )
+                        )
+                    )
+                )
+            )
+        );
+
+        // The check reads what the peer sends, so it must follow any middleware that decrypts.
         services.PostConfigure<SiloConnectionOptions>(connections =>
             connections.ConfigureSiloOutboundConnection(outbound =>
                 outbound.UseMiddleware(
@@ -46,15 +77,5 @@ public static class LinkSiloBuilderExtensions
                 )
             )
         );
-
-        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, LinkLifecycle>();
-        services.AddSingleton<IIncomingGrainCallFilter>(provider =>
-            ActivatorUtilities.CreateInstance<MembershipGate>(
-                provider,
-                typeof(LinkService).Assembly
-            )
-        );
-        builder.AddOutgoingGrainCallFilter<OutageCallFilter>();
-        return builder.AddGrainService<LinkService>().AddGrainService<RelayService>();
     }
 }

@@ -19,10 +19,23 @@ internal sealed partial class RestartedPeerCheck(
     ILogger<RestartedPeerCheck> logger
 ) : IConnectionMiddleware
 {
+    /// <summary>
+    /// Returns a middleware that must precede this one and any handshake. It records the view in which Orleans chose the address, because the
+    /// news of the death often arrives before the successor responds.
+    /// </summary>
+    public static Func<ConnectionDelegate, ConnectionDelegate> RecordView(
+        IClusterMembershipService membership
+    ) =>
+        next =>
+            context =>
+            {
+                context.Features.Set(membership.CurrentSnapshot);
+                return next(context);
+            };
+
     public async Task OnConnectionAsync(ConnectionContext context, ConnectionDelegate next)
     {
-        // The view in which Orleans chose the address counts. The news of the death often arrives before the successor responds.
-        var members = membership.CurrentSnapshot.Members.Values;
+        var members = context.Features.Get<ClusterMembershipSnapshot>()!.Members.Values;
 
         // The peer uses a connection once it has this silo's preamble, so a later rejection could lose its messages too.
         if (

@@ -38,10 +38,12 @@ public sealed class RestartedPeerCheckTests : IDisposable
     public async Task A_connection_that_reaches_a_successor_is_rejected_and_the_membership_is_reloaded()
     {
         _membership.Publish((Former, SiloStatus.Active), (Other, SiloStatus.Active));
-        var connecting = ConnectAsync();
+        var handshake = new TaskCompletionSource();
+        var connecting = ConnectAsync(handshake.Task);
 
         // Orleans has already chosen the former address, so this news comes too late.
         _membership.Publish((Former, SiloStatus.Dead), (Successor, SiloStatus.Joining));
+        handshake.SetResult();
         await SendAsync(await PreambleOfAsync(Successor));
 
         await Assert.ThrowsAsync<ConnectionAbortedException>(() => connecting);
@@ -87,7 +89,7 @@ public sealed class RestartedPeerCheckTests : IDisposable
     private static DefaultConnectionContext Connection(PipeReader input, PipeWriter output) =>
         new() { Transport = new Transport(input, output) };
 
-    private async Task ConnectAsync()
+    private async Task ConnectAsync(Task? handshake = null)
     {
         var check = new RestartedPeerCheck(
             _membership,
@@ -97,10 +99,14 @@ public sealed class RestartedPeerCheckTests : IDisposable
             NullLogger<RestartedPeerCheck>.Instance
         );
         await using var connection = Connection(_fromPeer.Reader, new Pipe().Writer);
-        await check.OnConnectionAsync(
-            connection,
-            async next => _passedOn = (await next.Transport.Input.ReadAsync(Token)).Buffer.ToArray()
-        );
+        await RestartedPeerCheck.RecordView(_membership)(async context =>
+        {
+            await (handshake ?? Task.CompletedTask);
+            await check.OnConnectionAsync(context, ReadAsync);
+        })(connection);
+
+        async Task ReadAsync(ConnectionContext context) =>
+            _passedOn = (await context.Transport.Input.ReadAsync(Token)).Buffer.ToArray();
     }
 
     // TCP may split the bytes anywhere.
