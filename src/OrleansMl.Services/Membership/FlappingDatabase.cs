@@ -29,8 +29,16 @@ internal sealed class FlappingDatabase(TimeSpan memory, TimeProvider time)
             _breaks[silo] = new(time.GetTimestamp(), HasEnded: false, isRepeated);
         }
 
-        return reports.Keys.FirstOrDefault(silo => _breaks.GetValueOrDefault(silo).IsRepeated);
+        return reports.Keys.FirstOrDefault(silo =>
+            IsFlapping(silo) || reports[silo].IsDatabaseFlapping
+        );
     }
+
+    /// <summary>Returns whether the recorded reports have shown repeated breaks of a silo's link.</summary>
+    public bool IsFlapping(SiloAddress silo) =>
+        _breaks.TryGetValue(silo, out var last)
+        && last.IsRepeated
+        && time.GetElapsedTime(last.SeenAt) <= memory;
 
     private readonly record struct Break(long SeenAt, bool HasEnded, bool IsRepeated);
 }

@@ -38,6 +38,10 @@ internal sealed record LinkReport
     [Id(7)]
     public bool KnowsOfFault { get; init; }
 
+    /// <summary>Whether the silo's database link keeps breaking. Other silos can miss a break that shows only between two of their probes.</summary>
+    [Id(8)]
+    public bool IsDatabaseFlapping { get; init; }
+
     /// <summary>Like <see cref="SuspectsFault"/>, but also for a silo of release 0.5, which reports only failed probes.</summary>
     public bool ShowsFault =>
         SuspectsFault || DatabaseDown > TimeSpan.Zero || Unreachable.Count > 0;

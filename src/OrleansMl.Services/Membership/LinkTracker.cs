@@ -72,6 +72,7 @@ internal sealed class LinkTracker(
             {
                 DatabaseUp = _database.Up,
                 DatabaseDown = _database.Down,
+                IsDatabaseFlapping = _flapping.IsFlapping(self),
                 Reached = knowsOfFault ? CurrentPeers.Select(peer => peer.Silo).ToArray() : [],
                 Unreachable = _peers
                     .Values.Where(peer => peer.Link.Down > TimeSpan.Zero)
