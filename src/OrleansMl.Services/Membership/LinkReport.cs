@@ -42,6 +42,10 @@ internal sealed record LinkReport
     [Id(8)]
     public bool IsDatabaseFlapping { get; init; }
 
+    /// <summary>Whether the silo's database link was broken so recently that pooled connections may still be stuck.</summary>
+    [Id(9)]
+    public bool IsReconnecting { get; init; }
+
     /// <summary>Like <see cref="SuspectsFault"/>, but also for a silo of release 0.5, which reports only failed probes.</summary>
     public bool ShowsFault =>
         SuspectsFault || DatabaseDown > TimeSpan.Zero || Unreachable.Count > 0;

@@ -73,6 +73,7 @@ internal sealed class LinkTracker(
                 DatabaseUp = _database.Up,
                 DatabaseDown = _database.Down,
                 IsDatabaseFlapping = _flapping.IsFlapping(self),
+                IsReconnecting = IsReconnecting,
                 Reached = knowsOfFault ? CurrentPeers.Select(peer => peer.Silo).ToArray() : [],
                 Unreachable = _peers
                     .Values.Where(peer => peer.Link.Down > TimeSpan.Zero)
@@ -84,6 +85,9 @@ internal sealed class LinkTracker(
             };
         }
     }
+
+    private bool IsReconnecting =>
+        _databaseBrokenAt is { } at && time.GetElapsedTime(at) < ReconnectionTime;
 
     private IEnumerable<Peer> CurrentPeers => _peers.Values.Where(peer => peer.Link.IsCurrent);
 
@@ -191,13 +195,19 @@ internal sealed class LinkTracker(
         var blocking = view.Broken.Where(fault =>
             fault.Peer is not null || fault.Silo.Equals(self) || !suspended.Contains(fault.Silo)
         );
-        var flapping = _flapping.Update(
-            reports.Where(report => !suspended.Contains(report.Key)).ToDictionary()
-        );
+        var serving = reports.Where(report => !suspended.Contains(report.Key)).ToDictionary();
+        var flapping = _flapping.Update(serving);
+        var reconnecting = IsReconnecting
+            ? self
+            : serving.FirstOrDefault(report => report.Value.IsReconnecting).Key;
         return new LinkStatus
         {
             Broken = [.. view.Broken.Select(fault => Describe(fault))],
-            Outage = ExplainOutage([.. blocking.Select(fault => Describe(fault))], flapping),
+            Outage = ExplainOutage(
+                [.. blocking.Select(fault => Describe(fault))],
+                flapping,
+                reconnecting
+            ),
             Suspended = suspended,
             IsSuspended = Suspensions.IsSuspended,
             Evictions = [.. _evictions.Values.Select(eviction => eviction.Link)],
@@ -246,16 +256,20 @@ internal sealed class LinkTracker(
     private bool IsRecent(long? timestamp) =>
         timestamp is { } at && time.GetElapsedTime(at) < LinkHistory.Validity;
 
-    private string? ExplainOutage(List<BrokenLink> broken, SiloAddress? flapping)
+    private string? ExplainOutage(
+        List<BrokenLink> broken,
+        SiloAddress? flapping,
+        SiloAddress? reconnecting
+    )
     {
         if (broken.Count > 0)
             return string.Join(' ', broken.Select(link => link.Description));
         if (flapping is not null)
             return $"Silo {_names[flapping]} keeps losing the database.";
 
-        return _databaseBrokenAt is { } at && time.GetElapsedTime(at) < ReconnectionTime
-            ? $"Silo {_names[self]} is still reconnecting to the database."
-            : null;
+        return reconnecting is null
+            ? null
+            : $"Silo {_names[reconnecting]} is still reconnecting to the database.";
     }
 
     private string? ExplainCutOff(LinkView view, LinkReport own)

@@ -4,25 +4,30 @@ using OrleansMl.Services.Membership;
 
 namespace OrleansMl.Grains.Tests.Membership;
 
-public sealed class FlappingDatabaseTests
+public sealed class ReportedDatabaseFaultTests
 {
     private static readonly SiloAddress Flapping = SiloAddress.New(IPAddress.Loopback, 1, 1);
     private static readonly SiloAddress Observer = SiloAddress.New(IPAddress.Loopback, 2, 1);
 
     private readonly FakeTimeProvider _time = new();
 
-    [Fact]
-    public void A_silo_learns_of_a_flapping_link_whose_breaks_fell_between_its_probes()
+    [Theory]
+    [InlineData("+--+--+", "Silo a keeps losing the database.")]
+    [InlineData("+-------+", "Silo a is still reconnecting to the database.")]
+    public void A_silo_learns_of_database_faults_that_fell_between_its_probes(
+        string probes,
+        string outage
+    )
     {
         var (flapping, observer) = (Start(Flapping), Start(Observer));
 
-        foreach (var isFenced in (bool?[])[false, null, null, false, null, null, false])
+        foreach (var probe in probes)
         {
             _time.Advance(LinkHistory.Period);
-            flapping.RecordDatabase(_time.GetTimestamp(), isFenced);
+            flapping.RecordDatabase(_time.GetTimestamp(), probe == '+' ? false : null);
             flapping.Evaluate();
         }
-        Assert.Equal("Silo a keeps losing the database.", Observe());
+        Assert.Equal(outage, Observe());
 
         _time.Advance(TimeSpan.FromSeconds(20));
         flapping.RecordDatabase(_time.GetTimestamp(), isFenced: false);
