@@ -18,7 +18,7 @@ public interface IPredictionJson
         ReadOnlyMemory<byte> utf8,
         ModelSignature signature,
         int maxInstances,
-        List<CellNote>? unseen = null
+        ICollection<CellNote>? unseen = null
     );
 
     /// <summary>Writes a <c>/predict</c> response.</summary>

@@ -17,7 +17,7 @@ internal sealed class PredictionJson : IPredictionJson
         ReadOnlyMemory<byte> utf8,
         ModelSignature signature,
         int maxInstances,
-        List<CellNote>? unseen = null
+        ICollection<CellNote>? unseen = null
     ) =>
         Read(() =>
         {
@@ -28,7 +28,8 @@ internal sealed class PredictionJson : IPredictionJson
                 maxInstances,
                 new TensorMemory()
             );
-            unseen?.AddRange(parsed.Unseen);
+            foreach (var note in parsed.Unseen)
+                unseen?.Add(note);
             return parsed.Inputs;
         });
 
