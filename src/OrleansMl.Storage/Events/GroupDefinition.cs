@@ -12,7 +12,7 @@ namespace OrleansMl.Storage.Events;
 internal sealed record GroupDefinition(GroupId Group, string Kind, string? Output, string? KeyField)
 {
     /// <summary>The kind for messages, in which a learner differs from a subscription.</summary>
-    public string Purpose => KeyField is null ? Kind : "Learner";
+    private string Purpose => KeyField is null ? Kind : "Learner";
 
     public static GroupDefinition Of(
         GroupId group,
@@ -79,7 +79,29 @@ internal sealed record GroupDefinition(GroupId Group, string Kind, string? Outpu
             );
     }
 
-    public static void RequireNoCycle(
+    public void RequireSameKind(GroupDefinition requested)
+    {
+        if (Purpose != requested.Purpose)
+            throw new ConflictException(
+                $"Topic '{Group.Topic}' already has a group '{Group.Name}' of kind {Purpose}, but kind {requested.Purpose} was requested. Choose another name, or delete the group first."
+            );
+    }
+
+    /// <summary>Checks that the output topic, if there is one, exists and does not lead back to the group.</summary>
+    public async Task RequireOutputAsync(
+        DbConnection connection,
+        List<GroupDefinition> definitions,
+        CancellationToken token
+    )
+    {
+        if (Output is null)
+            return;
+
+        await EventRows.SpecAsync(connection, Output, token);
+        RequireNoCycle(Group, Output, definitions);
+    }
+
+    private static void RequireNoCycle(
         GroupId group,
         string output,
         List<GroupDefinition> definitions

@@ -56,10 +56,7 @@ internal sealed partial class SqlConsumerGroups(
                     definition.Subscription,
                     definition.Learner
                 );
-                if (existing is not null && existing.Purpose != requested.Purpose)
-                    throw new ConflictException(
-                        $"Topic '{group.Topic}' already has a group '{group.Name}' of kind {existing.Purpose}, but kind {requested.Purpose} was requested. Choose another name, or delete the group first."
-                    );
+                existing?.RequireSameKind(requested);
                 if (definition.Learner is { } learner && topic.Partitions > 1)
                     await GroupDefinition.RequireKeyedAsync(
                         connection,
@@ -68,11 +65,7 @@ internal sealed partial class SqlConsumerGroups(
                         others,
                         token
                     );
-                if (requested.Output is { } output)
-                {
-                    await EventRows.SpecAsync(connection, output, token);
-                    GroupDefinition.RequireNoCycle(group, output, others);
-                }
+                await requested.RequireOutputAsync(connection, others, token);
                 (string, object?)[] values =
                 [
                     ("topic", group.Topic),

@@ -50,10 +50,10 @@ public sealed class UserGrainTests
         for (var user = 0; user < 12; user++)
         {
             var grain = cluster.GrainFactory.GetGrain<IUserGrain>($"user/{user}");
-            Assert.Equal(expected, await grain.PredictAsync(movie), 1e-6);
+            Assert.Equal(expected, await grain.PredictAsync(movie, Cancel), 1e-6);
 
-            await grain.RateAsync($"rating-{user}", movie with { Rating = 1 });
-            await grain.RateAsync($"rating-{user}", movie with { Rating = 1 });
+            await grain.RateAsync($"rating-{user}", movie with { Rating = 1 }, Cancel);
+            await grain.RateAsync($"rating-{user}", movie with { Rating = 1 }, Cancel);
             foreach (var context in contexts)
             {
                 var explained = await context
@@ -101,14 +101,17 @@ public sealed class UserGrainTests
     private static string PathOf(string file, [CallerFilePath] string here = "") =>
         Path.Combine(Path.GetDirectoryName(here)!, "..", "..", "..", file);
 
-    [GenerateSerializer]
+    [GenerateSerializer, Alias("viewing")]
     public sealed record Viewing(string Genre, int Minutes, double? Rating = null);
 
+    [Alias("user")]
     public interface IUserGrain : IGrainWithStringKey
     {
-        Task RateAsync(string ratingId, Viewing viewing);
+        [Alias("rate")]
+        Task RateAsync(string ratingId, Viewing viewing, CancellationToken token);
 
-        Task<double> PredictAsync(Viewing viewing);
+        [Alias("predict")]
+        Task<double> PredictAsync(Viewing viewing, CancellationToken token);
     }
 
     public sealed class UserGrain(OrleansMlContext ml) : Grain, IUserGrain
@@ -116,10 +119,10 @@ public sealed class UserGrainTests
         private IKeyModel<Viewing> Taste =>
             ml.Learner<Viewing>("ratings", "personal").ForKey(this.GetPrimaryKeyString());
 
-        public Task RateAsync(string ratingId, Viewing viewing) =>
-            Taste.LearnAsync(viewing, ratingId);
+        public Task RateAsync(string ratingId, Viewing viewing, CancellationToken token) =>
+            Taste.LearnAsync(viewing, ratingId, token);
 
-        public async Task<double> PredictAsync(Viewing viewing) =>
-            (await Taste.PredictAsync(viewing)).Value;
+        public async Task<double> PredictAsync(Viewing viewing, CancellationToken token) =>
+            (await Taste.PredictAsync(viewing, token)).Value;
     }
 }
