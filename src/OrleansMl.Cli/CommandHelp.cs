@@ -42,7 +42,6 @@ internal sealed class CommandHelp(HelpAction standard) : SynchronousCommandLineA
     {
         output.WriteLine("Usage: oml NOUN VERB [options]");
         output.WriteLine("Common verbs are list, show, create, delete, watch and cancel.");
-        output.WriteLine();
         output.WriteLine("Commands:");
         output.WriteLine(" Get started");
         foreach (var (line, summary) in CommandCatalog.CommonPath)

@@ -214,6 +214,9 @@ def test_a_detector_alerts_once_and_an_erasure_removes_a_key(start_silo):
     assert learner.predict(5, pd.DataFrame({"at": ["2026-01-17T16:00Z"]})).value[0] == pytest.approx(500, abs=2)
     page = silo.http("GET", "/api/v1/topics/power/learners/usage?top=100")[1]
     assert sum(key["anomalies"] for key in page["topKeys"]) == len(found)
+    console = silo.http("GET", "/console/topics/power/groups/usage?key=5")[1].decode()
+    assert "5: the last 100 of 400 events" in console
+    assert 'r="5"' in console
 
     # A replay publishes no alert twice.
     silo.http("POST", "/api/v1/topics/power/groups/usage/seek", {"position": "earliest"})

@@ -19,6 +19,7 @@ internal static class LearnerCommand
         )
         {
             Create(),
+            List(),
             Show(),
             Key(),
             Predict(),
@@ -60,6 +61,21 @@ internal static class LearnerCommand
                 group,
                 $"learner {group.Group} learns from topic {topic} per {spec.Online.PerKey}"
             );
+        });
+    }
+
+    private static Command List()
+    {
+        var command = new Command("list", "List a topic's learners.");
+        var topic = TopicCommand.Topic(command);
+        command.Examples("oml learner list ratings");
+        return command.Runs(async session =>
+        {
+            var groups = await session
+                .Client.Topics.Group(session.Get(topic), "all")
+                .SiblingsAsync(session.Stopping);
+            var learners = groups.Where(group => group.Learner is not null).ToList();
+            session.Result(learners, () => GroupText.Table(session, learners));
         });
     }
 

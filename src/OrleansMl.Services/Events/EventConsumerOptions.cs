@@ -56,9 +56,9 @@ public sealed class EventConsumerOptions : ICheckedOptions
     [Range(0.1, 3_600)]
     public TimeSpan CheckpointPeriod { get; set; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>The memory for the keys of all learners on this silo. Other keys are read from the database when needed. Default 256 MiB.</summary>
+    /// <summary>The memory for the keys of all learners on this silo. Other keys are read from the database when needed. Default 128 MiB.</summary>
     [Range(1 << 16, 1L << 40)]
-    public long KeyMemoryBytes { get; set; } = 256 << 20;
+    public long KeyMemoryBytes { get; set; } = 128 << 20;
 
     /// <summary>How long an unused key of a learner stays in memory. Default 15 min.</summary>
     [Range(1, 604_800)]
