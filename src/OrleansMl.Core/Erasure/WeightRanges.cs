@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
 using System.Text.Json;
 using OrleansMl.Core.Graphs.Ir;
-using OrleansMl.Core.Protobuf;
-using static Google.Protobuf.WireFormat;
+using OrleansMl.Core.OnnxFiles;
 using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 
 namespace OrleansMl.Core.Erasure;
@@ -12,16 +11,6 @@ public static class WeightRanges
 {
     private const int MinBytes = 1 << 10;
     private const int MaxHeaderBytes = 100_000_000;
-    private const int MaxDepth = 100;
-
-    private enum Message
-    {
-        Model,
-        Graph,
-        Node,
-        Attribute,
-        Tensor,
-    }
 
     /// <summary>Returns the tensors' positions in ascending order; none for a damaged file or another format. Blocks.</summary>
     public static IReadOnlyList<(long Start, long End)> Find(Stream file)
@@ -38,10 +27,7 @@ public static class WeightRanges
             if (head[^1] == '{' && header > 0 && header < Math.Min(MaxHeaderBytes, file.Length))
                 AddSafetensors(file, (int)header, ranges);
             else if (head[0] == ModelProto.IrVersionFieldNumber << 3)
-            {
-                file.Position = 0;
-                AddOnnx(file, Message.Model, file.Length, depth: 0, ranges);
-            }
+                ranges.AddRange(OnnxField.ModelOf(file).Tensors().SelectMany(FindNumbers));
         }
         catch (Exception error)
             when (error
@@ -87,55 +73,15 @@ public static class WeightRanges
         }
     }
 
-    private static void AddOnnx(
-        Stream file,
-        Message message,
-        long end,
-        int depth,
-        List<(long, long)> ranges
-    )
+    private static IEnumerable<(long, long)> FindNumbers(OnnxField source)
     {
-        if (depth > MaxDepth)
-            return;
-
-        var type = DataType.Undefined;
-        ProtobufStreamReader.Walk(
-            file,
-            end,
-            (field, wire, fieldEnd) =>
-            {
-                if (
-                    (message, field, wire) is
-                    (Message.Tensor, TensorProto.DataTypeFieldNumber, WireType.Varint)
-                )
-                    type = (DataType)ProtobufStreamReader.ReadVarint(file);
-                if (wire is not WireType.LengthDelimited)
-                    return;
-
-                if (ChildOf(message, field) is { } child)
-                    AddOnnx(file, child, fieldEnd, depth + 1, ranges);
-                else if (message is Message.Tensor && HoldsNumbers(field, type))
-                    ranges.Add((file.Position, fieldEnd));
-            }
-        );
+        var tensor = new OnnxTensor(source);
+        var mayBeText =
+            (DataType)tensor.Type is DataType.Undefined or DataType.Uint8 or DataType.String;
+        return tensor
+            .Data.Where(data =>
+                data.IsDelimited && !(mayBeText && data.Number == TensorProto.RawDataFieldNumber)
+            )
+            .Select(data => (data.Offset, data.End));
     }
-
-    private static Message? ChildOf(Message parent, int field) =>
-        (parent, field) switch
-        {
-            (Message.Model, ModelProto.GraphFieldNumber) => Message.Graph,
-            (Message.Graph, GraphProto.NodeFieldNumber) => Message.Node,
-            (Message.Graph, GraphProto.InitializerFieldNumber) => Message.Tensor,
-            (Message.Node, NodeProto.AttributeFieldNumber) => Message.Attribute,
-            (Message.Attribute, AttributeProto.TFieldNumber) => Message.Tensor,
-            (Message.Attribute, AttributeProto.GFieldNumber) => Message.Graph,
-            _ => null,
-        };
-
-    private static bool HoldsNumbers(int field, DataType type) =>
-        field is TensorProto.FloatDataFieldNumber or TensorProto.DoubleDataFieldNumber
-        || (
-            field is TensorProto.RawDataFieldNumber
-            && type is not (DataType.Undefined or DataType.Uint8 or DataType.String)
-        );
 }

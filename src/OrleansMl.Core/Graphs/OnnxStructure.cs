@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Core.Protobuf;
-using static Google.Protobuf.WireFormat;
 
 namespace OrleansMl.Core.Graphs;
 
@@ -26,25 +26,9 @@ internal sealed class OnnxStructure
 
     private const int MaxDepth = 32;
 
-    private readonly Stream _file;
     private long _bytes;
 
-    private OnnxStructure(Stream file) => _file = file;
-
-    private enum Message
-    {
-        None,
-        Model,
-        Graph,
-        Node,
-        Attribute,
-        Tensor,
-        Value,
-        Type,
-        TensorType,
-        Shape,
-        Leaf,
-    }
+    private OnnxStructure() { }
 
     /// <summary>Parses a file.</summary>
     /// <exception cref="InvalidDataException">The file is malformed or exceeds a limit.</exception>
@@ -52,7 +36,7 @@ internal sealed class OnnxStructure
     {
         try
         {
-            using var copy = new OnnxStructure(file).Copy(Message.Model, file.Length, depth: 0);
+            using var copy = new OnnxStructure().Copy(OnnxField.ModelOf(file));
             return ModelProto.Parser.ParseFrom(copy.GetBuffer(), 0, (int)copy.Length);
         }
         catch (InvalidProtocolBufferException error)
@@ -61,115 +45,67 @@ internal sealed class OnnxStructure
         }
     }
 
-    private static Message ChildOf(Message parent, int field) =>
-        (parent, field) switch
-        {
-            (Message.Model, ModelProto.GraphFieldNumber) => Message.Graph,
-            (Message.Graph, GraphProto.NodeFieldNumber) => Message.Node,
-            (Message.Graph, GraphProto.InitializerFieldNumber) => Message.Tensor,
-            (
-                Message.Graph,
-                >= GraphProto.InputFieldNumber
-                    and <= GraphProto.ValueInfoFieldNumber
-            ) => Message.Value,
-            (Message.Node, NodeProto.AttributeFieldNumber) => Message.Attribute,
-            (Message.Attribute, AttributeProto.TFieldNumber) => Message.Tensor,
-            (Message.Attribute, AttributeProto.GFieldNumber) => Message.Graph,
-            (Message.Value, ValueInfoProto.TypeFieldNumber) => Message.Type,
-            (Message.Type, TypeProto.TensorTypeFieldNumber) => Message.TensorType,
-            (Message.TensorType, TypeProto.Types.Tensor.ShapeFieldNumber) => Message.Shape,
-
-
-            (
-                Message.Model,
-                ModelProto.OpsetImportFieldNumber
-                    or ModelProto.MetadataPropsFieldNumber
-            )
-            or
-            (Message.Node, NodeProto.MetadataPropsFieldNumber)
-            or
-            (Message.Tensor, TensorProto.ExternalDataFieldNumber)
-            or (Message.Shape, TensorShapeProto.DimFieldNumber) => Message.Leaf,
-            _ => Message.None,
-        };
-
-    // Packed floats and doubles have the same bytes as raw data.
-    private static bool IsTensorData(Message parent, int field) =>
-        parent is Message.Tensor
-        && field
-            is TensorProto.RawDataFieldNumber
-                or TensorProto.FloatDataFieldNumber
-                or TensorProto.DoubleDataFieldNumber;
-
     /// <summary>Returns the bytes that each number of a packed list takes once parsed; 0 for other fields.</summary>
-    private static int PackedSizeOf(Message parent, int field) =>
+    private static int PackedSizeOf(OnnxMessage parent, int field) =>
         (parent, field) switch
         {
-            (Message.Tensor, TensorProto.Int32DataFieldNumber) => sizeof(int),
+            (OnnxMessage.Tensor, TensorProto.Int32DataFieldNumber) => sizeof(int),
             (
-                Message.Tensor,
+                OnnxMessage.Tensor,
                 TensorProto.DimsFieldNumber
                     or TensorProto.Int64DataFieldNumber
                     or TensorProto.Uint64DataFieldNumber
             )
-            or (Message.Attribute, AttributeProto.IntsFieldNumber) => sizeof(long),
+            or (OnnxMessage.Attribute, AttributeProto.IntsFieldNumber) => sizeof(long),
             _ => 0,
         };
 
-    private MemoryStream Copy(Message message, long end, int depth)
+    private MemoryStream Copy(OnnxField message)
     {
-        if (depth > MaxDepth)
+        if (message.Depth > MaxDepth)
             throw new InvalidDataException("its subgraphs are nested too deeply.");
 
         var copy = new MemoryStream();
-        ProtobufStreamReader.Walk(
-            _file,
-            end,
-            (field, wire, fieldEnd) =>
-            {
-                Count(field is > 0 and <= MaxKnownField ? FieldBytes : LargeObjectBytes);
-                if (wire is WireType.LengthDelimited)
-                    CopyBytes(message, field, fieldEnd, depth, copy);
-                else
-                    CopyNumber(field, wire, fieldEnd, copy);
-            }
-        );
+        foreach (var field in message.Fields())
+        {
+            Count(field.Number <= MaxKnownField ? FieldBytes : LargeObjectBytes);
+            if (field.IsDelimited)
+                CopyBytes(message.Message, field, copy);
+            else
+                copy.Write([.. ProtobufWriter.Tag(field.Number, field.Wire), .. field.ReadBytes()]);
+        }
         return copy;
     }
 
-    private void CopyNumber(int field, WireType wire, long end, MemoryStream copy)
+    private void CopyBytes(OnnxMessage parent, OnnxField content, MemoryStream copy)
     {
-        if (wire is WireType.Varint)
-            copy.Write(ProtobufWriter.Integer(field, ProtobufStreamReader.ReadVarint(_file)));
-        else
-            copy.Write([.. ProtobufWriter.Tag(field, wire), .. ReadUntil(end)]);
-    }
-
-    private void CopyBytes(Message parent, int field, long end, int depth, MemoryStream copy)
-    {
-        var length = end - _file.Position;
-        if (IsTensorData(parent, field) && length > MaxInlineBytes)
+        var (field, length) = (content.Number, content.Length);
+        if (parent is OnnxMessage.Tensor && OnnxTensor.IsData(field) && length > MaxInlineBytes)
         {
             Count(LargeObjectBytes);
-            var reference = new StoredData(_file.Position, length, Type: null).ToEntry();
+            var reference = new StoredData(content.Offset, length, Type: null).ToEntry();
             ProtobufWriter.Write(
                 copy,
                 TensorProto.ExternalDataFieldNumber,
                 reference.ToByteArray()
             );
         }
-        else if (ChildOf(parent, field) is not Message.None and var child)
+        else if (OnnxSchema.DeclaredChildOf(parent, field) is not OnnxMessage.None and var child)
         {
             Count(
-                child is Message.Graph or Message.Node or Message.Attribute or Message.Tensor
+                child
+                    is OnnxMessage.Graph
+                        or OnnxMessage.Node
+                        or OnnxMessage.Attribute
+                        or OnnxMessage.Tensor
                     ? LargeObjectBytes
                     : SmallObjectBytes
             );
-            using var inner = Copy(child, end, depth + 1);
+            using var inner = Copy(content);
 
             // A reference into the file is trusted, so the file must not bring its own.
             if (
-                parent is Message.Tensor
+                parent is OnnxMessage.Tensor
                 && StoredData.IsReference(StringStringEntryProto.Parser.ParseFrom(inner.ToArray()))
             )
                 throw new InvalidDataException("a tensor has an invalid external data entry.");
@@ -179,18 +115,11 @@ internal sealed class OnnxStructure
         else
         {
             Count(length);
-            var bytes = ReadUntil(end);
+            var bytes = content.ReadBytes();
             if (PackedSizeOf(parent, field) is > 0 and var size)
                 Count(Math.Max(0, ((long)bytes.Count(part => part < 0x80) * size) - length));
             ProtobufWriter.Write(copy, field, bytes);
         }
-    }
-
-    private byte[] ReadUntil(long end)
-    {
-        var bytes = new byte[end - _file.Position];
-        _file.ReadExactly(bytes);
-        return bytes;
     }
 
     private void Count(long bytes)

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using OrleansMl.Core.Graphs.Ir;
-using OrleansMl.Core.Protobuf;
+using OrleansMl.Core.OnnxFiles;
 
 namespace OrleansMl.Core.Graphs;
 
@@ -22,14 +22,17 @@ public static class OnnxWriter
             Inline(model, tensor);
 
         // Repeated fields may be interleaved, so the constants need not be part of the serialized graph. They precede their consumers.
-        Piece[] pieces =
+        FilePiece[] pieces =
         [
             .. initializers[true].Select(tensor => Literal(model, tensor)),
-            Piece.Of(graph),
+            FilePiece.Of(graph),
             .. initializers[false]
                 .Select(tensor => Tensor(model, tensor).In(GraphProto.InitializerFieldNumber)),
         ];
-        var whole = Piece.Join(Piece.Of(proto), Piece.Join(pieces).In(ModelProto.GraphFieldNumber));
+        var whole = FilePiece.Join(
+            FilePiece.Of(proto),
+            FilePiece.Join(pieces).In(ModelProto.GraphFieldNumber)
+        );
         if (whole.Length > int.MaxValue)
             throw new InvalidDataException(
                 $"it takes {whole.Length:N0} bytes, but one ONNX file holds at most {int.MaxValue:N0}."
@@ -48,7 +51,7 @@ public static class OnnxWriter
         tensor.ExternalData.Clear();
     }
 
-    private static Piece Literal(OnnxModel model, TensorProto tensor)
+    private static FilePiece Literal(OnnxModel model, TensorProto tensor)
     {
         var node = new NodeProto { OpType = "Constant", Output = { tensor.Name } };
         var attribute = new AttributeProto
@@ -56,52 +59,26 @@ public static class OnnxWriter
             Name = "value",
             Type = AttributeProto.Types.AttributeType.Tensor,
         };
-        var value = Piece.Join(
-            Piece.Of(attribute),
+        var value = FilePiece.Join(
+            FilePiece.Of(attribute),
             Tensor(model, tensor).In(AttributeProto.TFieldNumber)
         );
-        return Piece
-            .Join(Piece.Of(node), value.In(NodeProto.AttributeFieldNumber))
+        return FilePiece
+            .Join(FilePiece.Of(node), value.In(NodeProto.AttributeFieldNumber))
             .In(GraphProto.NodeFieldNumber);
     }
 
-    private static Piece Tensor(OnnxModel model, TensorProto tensor)
+    private static FilePiece Tensor(OnnxModel model, TensorProto tensor)
     {
         if (StoredData.Of(tensor) is not { } stored)
-            return Piece.Of(tensor);
+            return FilePiece.Of(tensor);
 
         var header = tensor.Clone();
         header.ExternalData.Clear();
-        var data = new Piece(
+        var data = new FilePiece(
             stored.Type is null ? stored.Length : OnnxModel.LengthOf(tensor),
             stream => model.CopyStored(stored, stream)
         );
-        return Piece.Join(Piece.Of(header), data.In(TensorProto.RawDataFieldNumber));
-    }
-
-    /// <summary>Bytes whose length is known before they are produced.</summary>
-    private sealed record Piece(long Length, Action<Stream> Write)
-    {
-        public static Piece Of(IMessage message) =>
-            new(message.CalculateSize(), stream => message.WriteTo(stream));
-
-        public static Piece Join(params Piece[] pieces) =>
-            new(
-                pieces.Sum(piece => piece.Length),
-                stream => Array.ForEach(pieces, piece => piece.Write(stream))
-            );
-
-        /// <summary>Returns these bytes as a field of the enclosing message.</summary>
-        public Piece In(int field) =>
-            new(
-                CodedOutputStream.ComputeTagSize(field)
-                    + CodedOutputStream.ComputeInt64Size(Length)
-                    + Length,
-                stream =>
-                {
-                    stream.Write(ProtobufWriter.Head(field, Length));
-                    Write(stream);
-                }
-            );
+        return FilePiece.Join(FilePiece.Of(header), data.In(TensorProto.RawDataFieldNumber));
     }
 }

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Graphs;
-using OrleansMl.Core.Models;
+using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Core.ModelImport;

@@ -1,71 +1,56 @@
 using System.Globalization;
-using System.Text;
-using OrleansMl.Core.Protobuf;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.OnnxFiles;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
-/// <summary>The location of a tensor's data in an external file.</summary>
+/// <summary>
+/// The location of a tensor's data in an external file. Such tensors are inlined at import because a version is one artifact, and because
+/// ONNX Runtime would read any adjacent file that a model names, which could leak other artifacts.
+/// </summary>
 /// <param name="Location">The file, as the model names it.</param>
 internal sealed record ExternalTensor(string Name, string Location, long Offset, long Length)
 {
-    /// <summary>Parses a tensor; returns null if its data is inline.</summary>
-    /// <exception cref="InvalidDataException">The message is malformed.</exception>
-    public static ExternalTensor? Read(ReadOnlySpan<byte> tensor)
+    /// <summary>Lists a model's external tensors in file order.</summary>
+    /// <exception cref="InvalidDataException">The file is malformed.</exception>
+    public static List<ExternalTensor> Find(OnnxField model) =>
+        [.. model.Tensors().Select(Read).OfType<ExternalTensor>()];
+
+    /// <exception cref="InvalidInputException">The model has external tensors.</exception>
+    /// <exception cref="InvalidDataException">The file is malformed.</exception>
+    public static void ThrowIfPresent(string name, OnnxField model)
     {
-        var isExternal = false;
-        var name = "";
-        var location = "";
-        long offset = 0;
-        long? length = null;
-        var type = 0UL;
-        var dimensions = new List<long>();
-        var fields = new ProtobufReader(tensor);
-        while (fields.Read())
-        {
-            switch (fields.Field)
-            {
-                case OnnxFields.TensorDataLocation:
-                    isExternal |= fields.Number != 0;
-                    break;
-                case OnnxFields.TensorType:
-                    type = fields.Number;
-                    break;
-                case OnnxFields.TensorDimensions:
-                    fields.AddTo(dimensions, int.MaxValue);
-                    break;
-                case OnnxFields.TensorName:
-                    name = Encoding.UTF8.GetString(fields.Content);
-                    break;
-                case OnnxFields.TensorExternalData:
-                    isExternal = true;
-                    var (key, value) = Entry(fields.Content);
-                    if (key == "location")
-                        location = value;
-                    else if (key == "offset")
-                        offset = Number(key, value);
-                    else if (key == "length")
-                        length = Number(key, value);
-                    break;
-            }
-        }
-        return isExternal
-            ? new ExternalTensor(name, location, offset, length ?? Size(name, type, dimensions))
-            : null;
+        if (Find(model) is [var first, ..])
+            throw new InvalidInputException(
+                $"{name} stores tensors in other files (external data), such as '{first.Location}'. Either import the model together with those files, or save it as one file. To save one file in Python: onnx.save(model, path, save_as_external_data=False)."
+            );
     }
 
-    private static (string Key, string Value) Entry(ReadOnlySpan<byte> entry)
+    /// <summary>Reads a tensor; returns null if its data is inline.</summary>
+    /// <exception cref="InvalidDataException">The message is malformed.</exception>
+    public static ExternalTensor? Read(OnnxField source)
     {
-        var (key, value) = ("", "");
-        var fields = new ProtobufReader(entry);
-        while (fields.Read())
-        {
-            if (fields.Field == OnnxFields.EntryKey)
-                key = Encoding.UTF8.GetString(fields.Content);
-            else if (fields.Field == OnnxFields.EntryValue)
-                value = Encoding.UTF8.GetString(fields.Content);
-        }
-        return (key, value);
+        if (!source.Fields().Any(IsExternal))
+            return null;
+
+        var tensor = new OnnxTensor(source);
+        return new ExternalTensor(
+            tensor.Name,
+            Entry("location") ?? "",
+            Number("offset", Entry("offset") ?? "0"),
+            Entry("length") is { } length
+                ? Number("length", length)
+                : Size(tensor.Name, tensor.Type, tensor.Shape)
+        );
+
+        string? Entry(string key) =>
+            OnnxMetadata.Find(source.Fields(TensorProto.ExternalDataFieldNumber), key);
     }
+
+    private static bool IsExternal(OnnxField field) =>
+        field.Number == TensorProto.ExternalDataFieldNumber
+        || (field.Number == TensorProto.DataLocationFieldNumber && field.ReadInteger() != 0);
 
     private static long Number(string key, string value) =>
         long.TryParse(value, NumberStyles.None, null, out var number)
@@ -74,13 +59,13 @@ internal sealed record ExternalTensor(string Name, string Location, long Offset,
                 $"the field '{key}' of a tensor's external data must be a non-negative integer, got '{value}'"
             );
 
-    private static long Size(string name, ulong type, List<long> dimensions)
+    private static long Size(string name, long type, IEnumerable<long> dimensions)
     {
         try
         {
             return
                 dimensions.Aggregate(
-                    (long)OnnxFields.BitsOf(type),
+                    (long)OnnxSchema.BitsOf(type),
                     (bits, dimension) => checked(bits * dimension)
                 )
                     is >= 0

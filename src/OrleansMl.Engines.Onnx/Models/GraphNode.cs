@@ -1,5 +1,5 @@
-using System.Text;
-using OrleansMl.Core.Protobuf;
+using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.OnnxFiles;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
@@ -9,13 +9,26 @@ internal sealed class GraphNode
     // Enough for probing without retaining a large vocabulary.
     private const int MaxKnown = 200;
 
-    private GraphNode() { }
+    /// <exception cref="InvalidDataException">The message is malformed.</exception>
+    public GraphNode(OnnxField source)
+    {
+        Source = source;
+        Type = source[NodeProto.OpTypeFieldNumber].ReadText();
+        Inputs = [.. source.ReadTexts(NodeProto.InputFieldNumber)];
+        Outputs = [.. source.ReadTexts(NodeProto.OutputFieldNumber)];
+        TakesMissing = Type is "IsNaN" or "Imputer";
+        foreach (var attribute in source.Fields(NodeProto.AttributeFieldNumber))
+            ReadAttribute(attribute);
+    }
 
-    public string Type { get; private set; } = "";
+    /// <summary>The node in its file, which can be read only while the file is open.</summary>
+    public OnnxField Source { get; }
 
-    public List<string> Inputs { get; } = [];
+    public string Type { get; }
 
-    public List<string> Outputs { get; } = [];
+    public List<string> Inputs { get; }
+
+    public List<string> Outputs { get; }
 
     /// <summary>A sample of the node's string attributes.</summary>
     public List<string> Texts { get; } = [];
@@ -58,76 +71,35 @@ internal sealed class GraphNode
                 or "ArrayFeatureExtractor"
                 or "FeatureVectorizer";
 
-    /// <exception cref="InvalidDataException">The message is malformed.</exception>
-    public static GraphNode Read(ReadOnlySpan<byte> message)
+    private void ReadAttribute(OnnxField attribute)
     {
-        var node = new GraphNode();
-        var fields = new ProtobufReader(message);
-        while (fields.Read())
+        var texts = attribute.ReadTexts(AttributeProto.StringsFieldNumber);
+        var integers = attribute.ReadIntegers(AttributeProto.IntsFieldNumber);
+        switch (attribute[AttributeProto.NameFieldNumber].ReadText())
         {
-            switch (fields.Field)
-            {
-                case OnnxFields.NodeInput:
-                    node.Inputs.Add(Encoding.UTF8.GetString(fields.Content));
-                    break;
-                case OnnxFields.NodeOutput:
-                    node.Outputs.Add(Encoding.UTF8.GetString(fields.Content));
-                    break;
-                case OnnxFields.NodeType:
-                    node.Type = Encoding.UTF8.GetString(fields.Content);
-                    break;
-                case OnnxFields.NodeAttribute:
-                    node.ReadAttribute(fields.Content);
-                    break;
-            }
+            case "locale":
+                Locale = attribute.ReadTexts(AttributeProto.SFieldNumber).LastOrDefault();
+                break;
+            case "classlabels_strings":
+                var before = Classes.Count;
+                Classes.AddRange(texts);
+                HasStringClasses |= Classes.Count > before;
+                break;
+            case "classlabels_ints" or "classlabels_int64s":
+                Classes.AddRange(integers.Select(label => $"{label}"));
+                break;
+            case "keys_int64s" or "cats_int64s":
+                Integers.AddRange(integers.Take(MaxKnown));
+                break;
+            case "nodes_missing_value_tracks_true":
+                // Converters write all zeros for trees that never saw a missing value.
+                TakesMissing |= integers.Any(track => track != 0);
+                break;
+            default:
+                // A tree ensemble's lists are long, and hold no input values.
+                if (!Type.StartsWith("TreeEnsemble", StringComparison.Ordinal))
+                    Texts.AddRange(texts.Take(MaxKnown - Texts.Count));
+                break;
         }
-        node.TakesMissing |= node.Type is "IsNaN" or "Imputer";
-        return node;
-    }
-
-    private void ReadAttribute(ReadOnlySpan<byte> message)
-    {
-        var name = "";
-        var integers = new List<long>();
-        var fields = new ProtobufReader(message);
-        while (fields.Read())
-        {
-            switch (fields.Field)
-            {
-                case OnnxFields.AttributeName:
-                    name = Encoding.UTF8.GetString(fields.Content);
-                    break;
-                case OnnxFields.AttributeString when name == "locale":
-                    Locale = Encoding.UTF8.GetString(fields.Content);
-                    break;
-                case OnnxFields.AttributeStrings when name == "classlabels_strings":
-                    Classes.Add(Encoding.UTF8.GetString(fields.Content));
-                    HasStringClasses = true;
-                    break;
-                case OnnxFields.AttributeInts
-                    when name is "classlabels_ints" or "classlabels_int64s":
-                    var labels = new List<long>();
-                    fields.AddTo(labels, int.MaxValue);
-                    Classes.AddRange(labels.Select(label => $"{label}"));
-                    break;
-                case OnnxFields.AttributeStrings when Texts.Count < MaxKnown:
-                    Texts.Add(Encoding.UTF8.GetString(fields.Content));
-                    break;
-                case OnnxFields.AttributeInts when name == "nodes_missing_value_tracks_true":
-                    var tracks = new List<long>();
-                    fields.AddTo(tracks, int.MaxValue);
-                    // Converters write all zeros for trees that never saw a missing value.
-                    TakesMissing |= tracks.Exists(track => track != 0);
-                    break;
-                case OnnxFields.AttributeInts:
-                    fields.AddTo(integers, MaxKnown);
-                    break;
-            }
-        }
-        if (name is "keys_int64s" or "cats_int64s")
-            Integers.AddRange(integers);
-        // Mode names are not input values.
-        if (name is "nodes_modes")
-            Texts.Clear();
     }
 }

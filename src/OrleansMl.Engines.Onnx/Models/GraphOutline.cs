@@ -1,6 +1,7 @@
-using System.Text;
-using OrleansMl.Core.Protobuf;
+using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Core.Serving;
+using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
@@ -8,18 +9,22 @@ namespace OrleansMl.Engines.Onnx.Models;
 internal sealed class GraphOutline
 {
     private const int MaxKnown = 500;
-    private const ulong DoubleType = 11;
-    private const ulong HalfType = 10;
-    private const ulong BrainFloatType = 16;
     private readonly List<GraphNode> _nodes = [];
     private readonly HashSet<string> _shaped = [];
     private readonly List<string> _inputs = [];
     private readonly List<string> _outputs = [];
     private readonly Dictionary<string, GraphNode> _producers = [];
     private readonly Dictionary<string, long> _growths = [];
+    private readonly Dictionary<string, OnnxTensor> _initializers = [];
     private bool _importsMlOperators;
 
-    private GraphOutline() { }
+    private GraphOutline(OnnxField model) => Model = model;
+
+    /// <summary>The whole file, which can be read only while it is open.</summary>
+    public OnnxField Model { get; }
+
+    /// <summary>The initializers by name, which can be read only while the file is open.</summary>
+    public IReadOnlyDictionary<string, OnnxTensor> Initializers => _initializers;
 
     /// <summary>The nodes, in the file's order.</summary>
     public IReadOnlyList<GraphNode> Nodes => _nodes;
@@ -104,18 +109,24 @@ internal sealed class GraphOutline
     }
 
     /// <exception cref="InvalidDataException">The file is malformed.</exception>
-    public static GraphOutline Read(ReadOnlySpan<byte> model)
+    public static GraphOutline Read(string path)
     {
-        var outline = new GraphOutline();
-        var fields = new ProtobufReader(model);
-        while (fields.Read())
+        using var file = File.OpenRead(path);
+        return Read(OnnxField.ModelOf(file));
+    }
+
+    /// <exception cref="InvalidDataException">The file is malformed.</exception>
+    public static GraphOutline Read(OnnxField model)
+    {
+        var outline = new GraphOutline(model);
+        foreach (var field in model.Fields())
         {
-            if (fields.Field == OnnxFields.ModelGraph && fields.HasContent)
-                outline.ReadGraph(fields.Content);
-            else if (fields.Field == OnnxFields.ModelProducer)
-                outline.Producer = Encoding.UTF8.GetString(fields.Content);
-            else if (fields.Field == OnnxFields.ModelOpset)
-                outline.ReadOpset(fields.Content);
+            if (field.Message is OnnxMessage.Graph)
+                outline.ReadGraph(field);
+            else if (field.Message is OnnxMessage.OperatorSet)
+                outline.ReadOpset(field);
+            else if (field.Number == ModelProto.ProducerNameFieldNumber)
+                outline.Producer = field.ReadText();
         }
 
         foreach (var node in outline._nodes)
@@ -138,99 +149,46 @@ internal sealed class GraphOutline
         return found;
     }
 
-    private void ReadOpset(ReadOnlySpan<byte> opset)
+    private void ReadOpset(OnnxField opset)
     {
-        var domain = ProtobufReader.FindText(opset, OnnxFields.OpsetDomain);
+        var domain = opset[OperatorSetIdProto.DomainFieldNumber].ReadText();
         _importsMlOperators |= domain == "ai.onnx.ml";
-        var fields = new ProtobufReader(opset);
-        while (fields.Read())
+        if (domain is "" or "ai.onnx")
+            Opset = opset.ReadIntegers(OperatorSetIdProto.VersionFieldNumber).LastOrDefault(Opset);
+    }
+
+    private void ReadGraph(OnnxField graph)
+    {
+        foreach (var field in graph.Fields())
         {
-            if (fields.Field == OnnxFields.OpsetVersion && domain is "" or "ai.onnx")
-                Opset = (long)fields.Number;
+            if (field.Message is OnnxMessage.Node)
+                _nodes.Add(new GraphNode(field));
+            else if (field.Message is OnnxMessage.Tensor)
+                ReadInitializer(new OnnxTensor(field));
+            else if (field.Number == GraphProto.InputFieldNumber)
+                HasDoubleInputs |= ReadValue(field, _inputs) is DataType.Double;
+            else if (field.Number == GraphProto.OutputFieldNumber)
+                ReadValue(field, _outputs);
         }
     }
 
-    private void ReadGraph(ReadOnlySpan<byte> graph)
+    private void ReadInitializer(OnnxTensor tensor)
     {
-        var fields = new ProtobufReader(graph);
-        while (fields.Read())
-        {
-            if (fields.Field == OnnxFields.GraphNode)
-                _nodes.Add(GraphNode.Read(fields.Content));
-            else if (fields.Field == OnnxFields.GraphInitializer)
-                ReadInitializer(fields.Content);
-            else if (fields.Field == OnnxFields.GraphInput)
-                ReadInput(fields.Content);
-            else if (fields.Field == OnnxFields.GraphOutput)
-                ReadValue(fields.Content, _outputs);
-        }
+        var (type, name) = (tensor.Type, tensor.Name);
+        _initializers[name] = tensor;
+        HasHalfWeights |= (DataType)type is DataType.Float16 or DataType.Bfloat16;
+        if (OnnxSchema.BitsOf(type) is > 0 and < 32 and var bits)
+            _growths[name] = tensor.Source.Length * (32 - bits) / bits;
     }
 
-    private void ReadInitializer(ReadOnlySpan<byte> tensor)
+    /// <summary>Adds an input or output to a list, and returns its element type.</summary>
+    private DataType ReadValue(OnnxField value, List<string> names)
     {
-        var fields = new ProtobufReader(tensor);
-        while (fields.Read())
-        {
-            if (fields.Field != OnnxFields.TensorType)
-                continue;
-
-            HasHalfWeights |= fields.Number is HalfType or BrainFloatType;
-            if (OnnxFields.BitsOf(fields.Number) is > 0 and < 32 and var bits)
-                _growths[ProtobufReader.FindText(tensor, OnnxFields.TensorName)] =
-                    (long)tensor.Length * (32 - bits) / bits;
-        }
-    }
-
-    private void ReadInput(ReadOnlySpan<byte> value)
-    {
-        ReadValue(value, _inputs);
-        var type = ProtobufReader.Find(
-            ProtobufReader.Find(value, OnnxFields.ValueType),
-            OnnxFields.TypeTensor
-        );
-        var fields = new ProtobufReader(type);
-        while (fields.Read())
-            HasDoubleInputs |=
-                fields is { Field: OnnxFields.TensorTypeElement, Number: DoubleType };
-    }
-
-    private void ReadValue(ReadOnlySpan<byte> value, List<string> names)
-    {
-        names.Add(ProtobufReader.FindText(value, OnnxFields.ValueName));
-        if (Shaped(value) is { } name)
+        var name = value[ValueInfoProto.NameFieldNumber].ReadText();
+        var type = value[ValueInfoProto.TypeFieldNumber][TypeProto.TensorTypeFieldNumber];
+        names.Add(name);
+        if (type.Fields(TypeProto.Types.Tensor.ShapeFieldNumber).Any())
             _shaped.Add(name);
-    }
-
-    // The name of an input or output whose type has a shape.
-    private static string? Shaped(ReadOnlySpan<byte> value)
-    {
-        string? name = null;
-        var isShaped = false;
-        var fields = new ProtobufReader(value);
-        while (fields.Read())
-        {
-            if (fields.Field == OnnxFields.ValueName)
-                name = Encoding.UTF8.GetString(fields.Content);
-            else if (fields.Field == OnnxFields.ValueType)
-                isShaped = Has(fields.Content, OnnxFields.TypeTensor, OnnxFields.TensorTypeShape);
-        }
-        return isShaped ? name : null;
-    }
-
-    private static bool Has(ReadOnlySpan<byte> message, int field, int inner)
-    {
-        var fields = new ProtobufReader(message);
-        while (fields.Read())
-        {
-            if (fields.Field != field || !fields.HasContent)
-                continue;
-            var inside = new ProtobufReader(fields.Content);
-            while (inside.Read())
-            {
-                if (inside.Field == inner)
-                    return true;
-            }
-        }
-        return false;
+        return (DataType)type[TypeProto.Types.Tensor.ElemTypeFieldNumber].ReadInteger();
     }
 }

@@ -1,5 +1,8 @@
+using Google.Protobuf;
+using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Core.Protobuf;
-using static OrleansMl.Core.Protobuf.ProtobufWriter;
+using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
@@ -10,13 +13,14 @@ internal sealed class GraphRewrite
     public const string PortableLocale = "C.UTF-8";
 
     private const string DefaultLocale = "en_US.UTF-8";
-    private const int AddedOpset = 13;
     private const int FirstOpsetWithCast = 6;
-    private const int FloatType = 1;
-    private const int Int64Type = 7;
-    private const int StringType = 8;
-    private const int IntegerAttribute = 2;
-    private const int StringAttribute = 3;
+
+    // The fields of sequence and map types, which our onnx.proto omits.
+    private const int SequenceField = 4;
+    private const int MapField = 5;
+    private const int ElementField = 1;
+    private const int KeyField = 1;
+    private const int ValueField = 2;
 
     private readonly GraphOutline _graph;
 
@@ -38,34 +42,30 @@ internal sealed class GraphRewrite
 
     public bool IsNeeded => ZipMaps.Count > 0 || Locale is not null;
 
-    /// <summary>Writes the rewritten model.</summary>
-    /// <param name="model">The original file.</param>
+    /// <summary>Writes the rewritten model. The original file must still be open.</summary>
     /// <param name="target">The new file.</param>
     /// <param name="keepZipMaps">Whether to change only what keeps the original from loading, to get a model to compare with.</param>
-    public void Write(ReadOnlySpan<byte> model, string target, bool keepZipMaps)
+    public void Write(string target, bool keepZipMaps)
     {
-        using var output = new FileStream(target, FileMode.CreateNew, FileAccess.Write);
-        var nodes = 0;
-        var fields = new ProtobufReader(model);
-        while (fields.Read())
-        {
-            if (fields.Field == OnnxFields.ModelGraph && fields.HasContent)
-                WriteGraph(fields.Content, output, keepZipMaps, ref nodes);
-            else
-                output.Write(model[fields.Start..fields.End]);
-        }
+        var nodes = _graph.Nodes.ToDictionary(node => node.Source.Offset);
+        var model = _graph.Model.Edit(field =>
+            field.Message is OnnxMessage.Graph ? field.Edit(Replace)?.In(field.Number) : null
+        );
 
-        // CatBoost's files import only the ai.onnx.ml operators.
-        if (_graph.Opset == 0)
-            output.Write(
-                Message(
-                    OnnxFields.ModelOpset,
-                    [
-                        .. Text(OnnxFields.OpsetDomain, ""),
-                        .. Integer(OnnxFields.OpsetVersion, AddedOpset),
-                    ]
-                )
-            );
+        using var output = new FileStream(target, FileMode.CreateNew, FileAccess.Write);
+        FilePiece
+            .Join(model ?? _graph.Model.Content, AddedFields.DefaultOpset(_graph))
+            .Write(output);
+
+        FilePiece? Replace(OnnxField field) =>
+            field switch
+            {
+                { Message: OnnxMessage.Node } => RewriteNode(nodes[field.Offset], keepZipMaps),
+                { Number: GraphProto.OutputFieldNumber } => RewriteOutput(field, keepZipMaps),
+                { Number: GraphProto.ValueInfoFieldNumber } when FindZipMap(field) is not null =>
+                    FilePiece.Empty,
+                _ => null,
+            };
     }
 
     // The locale is replaced even where this machine has it, because another silo may not. Turkish and Azerbaijani have their own case rules.
@@ -75,163 +75,79 @@ internal sealed class GraphRewrite
         && (node.Locale ?? DefaultLocale).Split('_', '.', '-')[0]
             is not ("" or "C" or "POSIX" or "tr" or "az");
 
-    private void WriteGraph(
-        ReadOnlySpan<byte> graph,
-        FileStream output,
-        bool keepZipMaps,
-        ref int nodes
-    )
+    private ZipMapOutput? FindZipMap(OnnxField value)
     {
-        // The graph's length precedes it, and its weights are not copied into memory.
-        List<FilePiece> pieces = [];
-        var fields = new ProtobufReader(graph);
-        while (fields.Read())
-        {
-            var replacement = fields.Field switch
-            {
-                OnnxFields.GraphNode => RewriteNode(
-                    _graph.Nodes[nodes++],
-                    fields.Content,
-                    keepZipMaps
-                ),
-                OnnxFields.GraphOutput => RewriteOutput(fields.Content, keepZipMaps),
-                OnnxFields.GraphValueInfo when IsDictionary(fields.Content) => [],
-                _ => null,
-            };
-            var length = replacement?.Length ?? fields.End - fields.Start;
-            pieces.Add(new FilePiece(null, fields.Start, length, replacement));
-        }
-
-        output.Write(Head(OnnxFields.ModelGraph, pieces.Sum(piece => piece.Length)));
-        foreach (var piece in pieces)
-            output.Write(piece.Literal ?? graph.Slice((int)piece.Offset, (int)piece.Length));
+        var name = value[ValueInfoProto.NameFieldNumber].ReadText();
+        return ZipMaps.FirstOrDefault(zipMap => zipMap.Name == name);
     }
 
-    private bool IsDictionary(ReadOnlySpan<byte> value)
-    {
-        var name = ProtobufReader.FindText(value, OnnxFields.ValueName);
-        return ZipMaps.Any(zipMap => zipMap.Name == name);
-    }
-
-    private byte[]? RewriteNode(GraphNode node, ReadOnlySpan<byte> content, bool keepZipMaps)
+    private FilePiece? RewriteNode(GraphNode node, bool keepZipMaps)
     {
         if (NeedsLocale(node))
-            return Message(
-                OnnxFields.GraphNode,
-                [.. Without(content, "locale"), .. LocaleAttribute()]
-            );
+            return WithPortableLocale(node.Source).In(GraphProto.NodeFieldNumber);
         if (!ZipMaps.Any(zipMap => zipMap.Node == node))
             return null;
         if (!keepZipMaps)
             return ToFloat(node.Inputs[0], node.Outputs[0]);
 
         var floats = $"{node.Outputs[0]}.float";
-        return
-        [
-            .. ToFloat(node.Inputs[0], floats),
-            .. Message(
-                OnnxFields.GraphNode,
-                [.. Text(OnnxFields.NodeInput, floats), .. Without(content, null)]
-            ),
-        ];
+        var rewired = FilePiece.Join(
+            FilePiece.Of(new NodeProto { Input = { floats } }),
+            node.Source.Without(field => field.Number == NodeProto.InputFieldNumber)
+        );
+        return FilePiece.Join(
+            ToFloat(node.Inputs[0], floats),
+            rewired.In(GraphProto.NodeFieldNumber)
+        );
     }
 
     // A ZipMap is defined for 32-bit floats only, although converters also feed it doubles.
-    private byte[] ToFloat(string input, string output)
-    {
-        byte[] ends =
-        [
-            .. Text(OnnxFields.NodeInput, input),
-            .. Text(OnnxFields.NodeOutput, output),
-        ];
-        if (_graph.Opset is > 0 and < FirstOpsetWithCast)
-            return Message(
-                OnnxFields.GraphNode,
-                [.. ends, .. Text(OnnxFields.NodeType, "Identity")]
-            );
-
-        var to = Attribute("to", IntegerAttribute, Integer(OnnxFields.AttributeInt, FloatType));
-        return Message(
-            OnnxFields.GraphNode,
-            [.. ends, .. Text(OnnxFields.NodeType, "Cast"), .. to]
+    private FilePiece ToFloat(string input, string output) =>
+        AddedFields.Cast(
+            input,
+            output,
+            _graph.Opset is > 0 and < FirstOpsetWithCast ? null : DataType.Float
         );
+
+    private FilePiece? RewriteOutput(OnnxField value, bool keepZipMaps) =>
+        FindZipMap(value) is var (name, node)
+            ? AddedFields.Output(
+                name,
+                keepZipMaps
+                    ? DictionariesType(node.HasStringClasses)
+                    : MatrixType(node.Classes.Count)
+            )
+            : null;
+
+    private static FilePiece MatrixType(int columns)
+    {
+        var shape = new TensorShapeProto();
+        shape.Dim.AddRange([new(), new() { DimValue = columns }]);
+        return AddedFields.TensorType(DataType.Float, shape);
     }
 
-    private byte[]? RewriteOutput(ReadOnlySpan<byte> value, bool keepZipMaps)
+    private static FilePiece DictionariesType(bool hasStringKeys)
     {
-        var name = ProtobufReader.FindText(value, OnnxFields.ValueName);
-        if (ZipMaps.FirstOrDefault(output => output.Name == name) is not { Node: var node } zipMap)
-            return null;
-
-        var type = keepZipMaps
-            ? DictionariesType(node.HasStringClasses)
-            : MatrixType(node.Classes.Count);
-        return Message(
-            OnnxFields.GraphOutput,
-            [.. Text(OnnxFields.ValueName, zipMap.Name), .. Message(OnnxFields.ValueType, type)]
+        var key = hasStringKeys ? DataType.String : DataType.Int64;
+        var map = FilePiece.Join(
+            FilePiece.Of(ProtobufWriter.Integer(KeyField, (long)key)),
+            AddedFields.TensorType(DataType.Float).In(ValueField)
         );
+        return map.In(MapField).In(ElementField).In(SequenceField);
     }
 
-    private static byte[] MatrixType(int columns)
+    private static FilePiece WithPortableLocale(OnnxField node)
     {
-        byte[] shape =
-        [
-            .. Message(OnnxFields.ShapeDimension, []),
-            .. Message(OnnxFields.ShapeDimension, Integer(OnnxFields.DimensionSize, columns)),
-        ];
-        return Message(
-            OnnxFields.TypeTensor,
-            [
-                .. Integer(OnnxFields.TensorTypeElement, FloatType),
-                .. Message(OnnxFields.TensorTypeShape, shape),
-            ]
-        );
-    }
-
-    private static byte[] DictionariesType(bool hasStringKeys)
-    {
-        var score = Message(
-            OnnxFields.TypeTensor,
-            Integer(OnnxFields.TensorTypeElement, FloatType)
-        );
-        var map = Message(
-            OnnxFields.TypeMap,
-            [
-                .. Integer(OnnxFields.MapKey, hasStringKeys ? StringType : Int64Type),
-                .. Message(OnnxFields.MapValue, score),
-            ]
-        );
-        return Message(OnnxFields.TypeSequence, Message(OnnxFields.SequenceElement, map));
-    }
-
-    private static byte[] LocaleAttribute() =>
-        Attribute("locale", StringAttribute, Text(OnnxFields.AttributeString, PortableLocale));
-
-    private static byte[] Attribute(string name, int type, byte[] value) =>
-        Message(
-            OnnxFields.NodeAttribute,
-            [
-                .. Text(OnnxFields.AttributeName, name),
-                .. value,
-                .. Integer(OnnxFields.AttributeType, type),
-            ]
-        );
-
-    /// <summary>Copies a node without an attribute or, if none is named, without its inputs.</summary>
-    private static List<byte> Without(ReadOnlySpan<byte> node, string? attribute)
-    {
-        List<byte> kept = [];
-        var fields = new ProtobufReader(node);
-        while (fields.Read())
+        var locale = new AttributeProto
         {
-            var isDropped = attribute is null
-                ? fields.Field == OnnxFields.NodeInput
-                : fields.Field == OnnxFields.NodeAttribute
-                    && ProtobufReader.FindText(fields.Content, OnnxFields.AttributeName)
-                        == attribute;
-            if (!isDropped)
-                kept.AddRange(node[fields.Start..fields.End]);
-        }
-        return kept;
+            Name = "locale",
+            S = ByteString.CopyFromUtf8(PortableLocale),
+            Type = AttributeProto.Types.AttributeType.String,
+        };
+        var rest = node.Without(field =>
+            field.Message is OnnxMessage.Attribute
+            && field[AttributeProto.NameFieldNumber].ReadText() == locale.Name
+        );
+        return FilePiece.Join(rest, FilePiece.Of(locale).In(NodeProto.AttributeFieldNumber));
     }
 }

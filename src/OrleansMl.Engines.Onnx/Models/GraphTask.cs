@@ -1,32 +1,25 @@
 using System.Runtime.InteropServices;
-using System.Text;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Protobuf;
+using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.OnnxFiles;
+using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
 /// <summary>Reads from a converter's graph whether it is a classifier or a regressor, and which classes it predicts.</summary>
 internal static class GraphTask
 {
-    private const int Int32Type = 6;
-    private const int Int64Type = 7;
-
     /// <summary>Returns the signature with the task, the classes and the label output, as far as the graph shows them.</summary>
     /// <param name="signature">The signature of the model as it is served.</param>
-    /// <param name="graph">The original graph.</param>
-    /// <param name="model">The original file.</param>
-    public static ModelSignature Describe(
-        ModelSignature signature,
-        GraphOutline graph,
-        ReadOnlySpan<byte> model
-    )
+    /// <param name="graph">The original graph, whose file is open.</param>
+    public static ModelSignature Describe(ModelSignature signature, GraphOutline graph)
     {
         List<TensorSignature> labels = [.. signature.Outputs.Where(MayBeLabel)];
         List<string> classes = [];
         if (ZipMapOutput.Find(graph) is [var zipMap])
             classes = zipMap.Node.Classes;
         else if (labels.Count == 1)
-            classes = FindClasses(labels[0].Name, graph, model);
+            classes = FindClasses(labels[0].Name, graph);
 
         if (classes.Count < 2 || labels.Count > 1)
             return IsRegressor(signature, graph)
@@ -60,11 +53,7 @@ internal static class GraphTask
             || (graph.Producer == "skl2onnx" && only is { Name: "variable", Shape: [_, 1] })
         );
 
-    private static List<string> FindClasses(
-        string label,
-        GraphOutline graph,
-        ReadOnlySpan<byte> model
-    )
+    private static List<string> FindClasses(string label, GraphOutline graph)
     {
         var node = graph.ProducerOf(graph.SourceOf(label));
         // Without a classifier operator, the index of the best score selects from a constant list of classes.
@@ -72,49 +61,28 @@ internal static class GraphTask
             node is { Type: "ArrayFeatureExtractor", Inputs: [var list, var index] }
             && graph.ProducerOf(graph.SourceOf(index))?.Type == "ArgMax"
         )
-            return FindList(model, list);
+            return graph.Initializers.TryGetValue(list, out var tensor) ? ReadList(tensor) : [];
         return node?.Classes ?? [];
     }
 
-    private static List<string> FindList(ReadOnlySpan<byte> model, string name)
+    private static List<string> ReadList(OnnxTensor tensor)
     {
-        var graph = new ProtobufReader(ProtobufReader.Find(model, OnnxFields.ModelGraph));
-        while (graph.Read())
+        var source = tensor.Source;
+        var raw = source[TensorProto.RawDataFieldNumber];
+        IEnumerable<long> integers = (DataType)tensor.Type switch
         {
-            if (
-                graph.Field == OnnxFields.GraphInitializer
-                && ProtobufReader.FindText(graph.Content, OnnxFields.TensorName) == name
-            )
-                return ReadList(graph.Content);
-        }
-        return [];
-    }
-
-    private static List<string> ReadList(ReadOnlySpan<byte> tensor)
-    {
-        List<string> strings = [];
-        List<long> integers = [];
-        var type = 0UL;
-        ReadOnlySpan<byte> raw = [];
-        var fields = new ProtobufReader(tensor);
-        while (fields.Read())
-        {
-            if (fields.Field == OnnxFields.TensorType)
-                type = fields.Number;
-            else if (fields.Field == OnnxFields.TensorRawData)
-                raw = fields.Content;
-            else if (fields.Field == OnnxFields.TensorStringData)
-                strings.Add(Encoding.UTF8.GetString(fields.Content));
-            else if (fields.Field is OnnxFields.TensorInt32Data or OnnxFields.TensorInt64Data)
-                fields.AddTo(integers, int.MaxValue);
-        }
-
-        if (type == Int64Type)
-            integers.AddRange(MemoryMarshal.Cast<byte, long>(raw));
-        else if (type == Int32Type)
-            integers.AddRange(
-                MemoryMarshal.Cast<byte, int>(raw).ToArray().Select(value => (long)value)
-            );
-        return [.. strings, .. integers.Select(value => $"{value}")];
+            DataType.Int64 => [.. MemoryMarshal.Cast<byte, long>(raw.ReadBytes())],
+            DataType.Int32 => [.. MemoryMarshal.Cast<byte, int>(raw.ReadBytes())],
+            _ => [],
+        };
+        return
+        [
+            .. source.ReadTexts(TensorProto.StringDataFieldNumber),
+            .. source
+                .ReadIntegers(TensorProto.Int32DataFieldNumber)
+                .Concat(source.ReadIntegers(TensorProto.Int64DataFieldNumber))
+                .Concat(integers)
+                .Select(value => $"{value}"),
+        ];
     }
 }

@@ -1,7 +1,8 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Text;
-using OrleansMl.Core.Protobuf;
+using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.OnnxFiles;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
@@ -16,12 +17,18 @@ internal static class ModelFormatDetector
         "convert it with tf2onnx: python -m tf2onnx.convert --keras model.h5 --output model.onnx";
 
     /// <summary>Returns a sentence ending such as "it is a PyTorch file; …", or null if the format is unknown.</summary>
-    public static string? Describe(string path, ReadOnlySpan<byte> file)
+    public static string? Describe(string path)
     {
+        using var mapped = new MappedFile(path);
+        var file = mapped.Bytes;
         var head = file[..Math.Min(file.Length, HeadBytes)];
         return file.Length == 0
             ? "it is empty; upload it again"
-            : Binary(head) ?? Archive(path, head) ?? Pickle(head) ?? Written(head) ?? Message(file);
+            : Binary(head)
+                ?? Archive(path, head)
+                ?? Pickle(head)
+                ?? Written(head)
+                ?? Message(path, file);
     }
 
     private static string? Binary(ReadOnlySpan<byte> head) =>
@@ -144,21 +151,20 @@ internal static class ModelFormatDetector
     }
 
     // Other tools' protobuf messages: parts of them look like ONNX's.
-    private static string? Message(ReadOnlySpan<byte> file)
+    private static string? Message(string path, ReadOnlySpan<byte> file)
     {
         const string Saved =
             "convert it with tf2onnx: python -m tf2onnx.convert --saved-model FOLDER --output model.onnx";
         var numbers = new HashSet<int>();
         try
         {
-            var fields = new ProtobufReader(file);
-            while (fields.Read())
+            using var stream = File.OpenRead(path);
+            foreach (var field in OnnxField.ModelOf(stream).Fields())
             {
-                numbers.Add(fields.Field);
+                numbers.Add(field.Number);
                 if (
-                    fields is { Field: 2, HasContent: true }
-                    && fields.Content.IndexOf("serve"u8) >= 0
-                    && fields.Content.Length > 100
+                    field is { Number: 2, Length: > 100 }
+                    && file[(int)field.Offset..(int)field.End].IndexOf("serve"u8) >= 0
                 )
                     return $"it is a TensorFlow SavedModel; {Saved}";
             }
@@ -167,7 +173,7 @@ internal static class ModelFormatDetector
         {
             return null;
         }
-        if (numbers.Contains(OnnxFields.ModelGraph))
+        if (numbers.Contains(ModelProto.GraphFieldNumber))
             return null;
         if (numbers.Any(field => field is >= 200 and < 4_000))
             return "it is a Core ML model; export the original model to ONNX";

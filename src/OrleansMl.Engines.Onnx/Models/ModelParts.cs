@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
-using OrleansMl.Core.Protobuf;
+using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Core.Serving;
 
 namespace OrleansMl.Engines.Onnx.Models;
@@ -17,13 +18,13 @@ internal sealed class ModelParts
     }
 
     /// <param name="files">The model file and its external data files.</param>
-    /// <param name="model">The model's bytes.</param>
+    /// <param name="model">The content of the model file.</param>
     /// <param name="tensors">The external tensors.</param>
     /// <param name="maxBytes">The maximum output size.</param>
     /// <exception cref="InvalidInputException">A file is missing, outside the model's folder or too short, or the result is too large.</exception>
     public static void Write(
         IReadOnlyList<ModelSourceFile> files,
-        ReadOnlySpan<byte> model,
+        OnnxField model,
         IReadOnlyList<ExternalTensor> tensors,
         string target,
         long maxBytes
@@ -31,31 +32,14 @@ internal sealed class ModelParts
     {
         var parts = new ModelParts(files);
         parts.Check(tensors);
-        var pieces = parts.Rewrite(OnnxMessage.Model, model, 0);
-        var bytes = pieces.Sum(piece => piece.Length);
+        var whole = parts.Inline(model) ?? model.Content;
+        var bytes = whole.Length;
         if (bytes > maxBytes)
             throw new InvalidInputException(
                 $"{files[0].Name} has {bytes:N0} bytes including its weights; the limit for a model is {maxBytes:N0}."
             );
         using var output = new FileStream(target, FileMode.CreateNew, FileAccess.Write);
-        Dictionary<string, FileStream> open = [];
-        try
-        {
-            foreach (var piece in pieces)
-            {
-                if (piece.Literal is { } literal)
-                    output.Write(literal);
-                else if (piece.Path is null)
-                    output.Write(model.Slice((int)piece.Offset, (int)piece.Length));
-                else
-                    Copy(piece, open, output);
-            }
-        }
-        finally
-        {
-            foreach (var file in open.Values)
-                file.Dispose();
-        }
+        whole.Write(output);
     }
 
     private void Check(IReadOnlyList<ExternalTensor> tensors)
@@ -89,88 +73,35 @@ internal sealed class ModelParts
         }
     }
 
-    // Returns the message with all tensors inlined, as file segments, so that lengths are known before writing.
-    private List<FilePiece> Rewrite(OnnxMessage message, ReadOnlySpan<byte> content, long offset)
-    {
-        if (message is OnnxMessage.Tensor)
-            return Inline(content, offset);
-        var pieces = new List<FilePiece>();
-        var fields = new ProtobufReader(content);
-        while (fields.Read())
+    /// <summary>Returns a message with its external tensors inlined; null if it has none.</summary>
+    private FilePiece? Inline(OnnxField message) =>
+        message.Message switch
         {
-            var child = fields.HasContent
-                ? OnnxFields.Child(message, fields.Field)
-                : OnnxMessage.Other;
-            var start = offset + fields.End - fields.Content.Length;
-            var inner = child is OnnxMessage.Other ? null : Rewrite(child, fields.Content, start);
-            if (inner is null or [{ Path: null, Literal: null }] or [])
-            {
-                Add(pieces, offset + fields.Start, fields.End - fields.Start);
-                continue;
-            }
-            pieces.Add(Head(fields.Field, inner.Sum(piece => piece.Length)));
-            pieces.AddRange(inner);
-        }
-        return pieces;
-    }
+            OnnxMessage.None => null,
+            OnnxMessage.Tensor => InlineTensor(message),
+            _ => message.Edit(field => Inline(field)?.In(field.Number)),
+        };
 
-    private List<FilePiece> Inline(ReadOnlySpan<byte> content, long offset)
+    private FilePiece? InlineTensor(OnnxField source)
     {
-        if (ExternalTensor.Read(content) is not { } tensor)
-            return [new FilePiece(null, offset, content.Length, null)];
-        var pieces = new List<FilePiece>();
-        var fields = new ProtobufReader(content);
-        while (fields.Read())
+        if (ExternalTensor.Read(source) is not { } tensor)
+            return null;
+
+        var header = source.Without(field =>
+            field.Number
+                is TensorProto.ExternalDataFieldNumber
+                    or TensorProto.DataLocationFieldNumber
+                    or TensorProto.RawDataFieldNumber
+        );
+        return FilePiece.Join(
+            header,
+            new FilePiece(tensor.Length, Copy).In(TensorProto.RawDataFieldNumber)
+        );
+
+        void Copy(Stream output)
         {
-            if (
-                fields.Field
-                is not (
-                    OnnxFields.TensorExternalData
-                    or OnnxFields.TensorDataLocation
-                    or OnnxFields.TensorRawData
-                )
-            )
-                Add(pieces, offset + fields.Start, fields.End - fields.Start);
-        }
-        pieces.Add(Head(OnnxFields.TensorRawData, tensor.Length));
-        pieces.Add(new FilePiece(Find(tensor.Location)!.Path, tensor.Offset, tensor.Length, null));
-        return pieces;
-    }
-
-    private static void Add(List<FilePiece> pieces, long offset, long length)
-    {
-        if (
-            pieces is [.., { Path: null, Literal: null } last]
-            && last.Offset + last.Length == offset
-        )
-            pieces[^1] = last with { Length = last.Length + length };
-        else
-            pieces.Add(new FilePiece(null, offset, length, null));
-    }
-
-    // The key and length before a field's content.
-    private static FilePiece Head(int field, long length)
-    {
-        var bytes = ProtobufWriter.Head(field, length);
-        return new FilePiece(null, 0, bytes.Length, bytes);
-    }
-
-    private static void Copy(
-        FilePiece piece,
-        Dictionary<string, FileStream> open,
-        FileStream output
-    )
-    {
-        if (!open.TryGetValue(piece.Path!, out var file))
-            open[piece.Path!] = file = File.OpenRead(piece.Path!);
-        file.Position = piece.Offset;
-        var buffer = new byte[Math.Min(piece.Length, 1 << 20)];
-        for (var rest = piece.Length; rest > 0; )
-        {
-            var part = buffer.AsSpan(0, (int)Math.Min(rest, buffer.Length));
-            file.ReadExactly(part);
-            output.Write(part);
-            rest -= part.Length;
+            using var file = File.OpenRead(Find(tensor.Location)!.Path);
+            FilePiece.Of(file, tensor.Offset, tensor.Length).Write(output);
         }
     }
 

@@ -1,5 +1,5 @@
-using System.Text;
-using OrleansMl.Core.Protobuf;
+using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Engines.Onnx.Models;
 
 namespace OrleansMl.Engines.Onnx.Scores;
@@ -7,21 +7,13 @@ namespace OrleansMl.Engines.Onnx.Scores;
 /// <summary>The attributes of an ONNX operator. A single value is a list of one, and a missing attribute is an empty list.</summary>
 internal sealed class NodeAttributes
 {
-    private const int FloatField = 2;
-    private const int TensorField = 5;
-    private const int FloatsField = 7;
-
     private readonly Dictionary<string, double[]> _numbers = [];
     private readonly Dictionary<string, string[]> _strings = [];
 
-    public NodeAttributes(ReadOnlySpan<byte> node)
+    public NodeAttributes(GraphNode node)
     {
-        var fields = new ProtobufReader(node);
-        while (fields.Read())
-        {
-            if (fields.Field == OnnxFields.NodeAttribute)
-                Add(fields.Content);
-        }
+        foreach (var attribute in node.Source.Fields(NodeProto.AttributeFieldNumber))
+            Add(attribute);
     }
 
     /// <summary>Returns a numeric attribute, or its variant <c>NAME_as_tensor</c>, which has double precision.</summary>
@@ -35,29 +27,25 @@ internal sealed class NodeAttributes
     public double Number(string name, double otherwise) =>
         Numbers(name) is [var value] ? value : otherwise;
 
-    private void Add(ReadOnlySpan<byte> attribute)
+    private void Add(OnnxField attribute)
     {
-        List<double> numbers = [];
-        List<long> integers = [];
+        List<double> numbers = [.. attribute.ReadIntegers(AttributeProto.IntsFieldNumber)];
         List<string> strings = [];
-        var fields = new ProtobufReader(attribute);
-        while (fields.Read())
+        foreach (var field in attribute.Fields())
         {
-            if (fields.Field is FloatField or FloatsField)
-                NumericTensor.AddFloats(
-                    numbers,
-                    NumericTensor.Payload(attribute, fields, sizeof(float))
-                );
-            else if (fields.Field is OnnxFields.AttributeInt or OnnxFields.AttributeInts)
-                fields.AddTo(integers, int.MaxValue);
-            else if (fields.Field is OnnxFields.AttributeString or OnnxFields.AttributeStrings)
-                strings.Add(Encoding.UTF8.GetString(fields.Content));
-            else if (fields.Field == TensorField)
-                numbers.AddRange(NumericTensor.Read(fields.Content).Values);
+            if (field.Number is AttributeProto.FFieldNumber or AttributeProto.FloatsFieldNumber)
+                numbers.AddRange(NumericTensor.Decode(field, TensorProto.Types.DataType.Float));
+            else if (field.Number is AttributeProto.IFieldNumber)
+                numbers.Add(field.ReadInteger());
+            else if (
+                field.Number is AttributeProto.SFieldNumber or AttributeProto.StringsFieldNumber
+            )
+                strings.Add(field.ReadText());
+            else if (field.Number is AttributeProto.TFieldNumber)
+                numbers.AddRange(NumericTensor.Read(new OnnxTensor(field)).Values);
         }
 
-        var name = ProtobufReader.FindText(attribute, OnnxFields.AttributeName);
-        _numbers[name] = [.. numbers, .. integers.Select(value => (double)value)];
-        _strings[name] = [.. strings];
+        var name = attribute[AttributeProto.NameFieldNumber].ReadText();
+        (_numbers[name], _strings[name]) = ([.. numbers], [.. strings]);
     }
 }

@@ -37,9 +37,9 @@ internal static class ScoreLayers
     private static ScoreLayer? Read(ModelGraph graph, GraphNode node) =>
         node.Type switch
         {
-            "LinearClassifier" or "LinearRegressor" => ReadLinear(graph.AttributesOf(node)),
+            "LinearClassifier" or "LinearRegressor" => ReadLinear(new NodeAttributes(node)),
             "Gemm" or "MatMul" => ReadProduct(graph, node),
-            _ => TreeEnsembleReader.Read(node.Type, graph.AttributesOf(node)),
+            _ => TreeEnsembleReader.Read(node.Type, new NodeAttributes(node)),
         };
 
     private static LinearScores? ReadLinear(NodeAttributes node)
@@ -55,7 +55,7 @@ internal static class ScoreLayers
 
     private static ScoreLayer? ReadProduct(ModelGraph graph, GraphNode node)
     {
-        var (matrix, attributes) = (graph.Constant(node.Inputs[1]), graph.AttributesOf(node));
+        var (matrix, attributes) = (graph.Constant(node.Inputs[1]), new NodeAttributes(node));
         if (matrix.Values.Length == 0 || matrix.Shape.Count is not (1 or 2))
             return null;
 

@@ -26,7 +26,7 @@ internal static class OnnxErrors
 
     /// <summary>Creates the error for a file that is not a complete ONNX model.</summary>
     public static InvalidInputException InvalidModel(string file, string why, Exception inner) =>
-        new($"{file} cannot be loaded as an ONNX model: {why}.", inner);
+        new($"{file} cannot be loaded as an ONNX model: {why.TrimEnd('.')}.", inner);
 
     /// <summary>Translates a failure to run the model.</summary>
     public static Exception OfRun(OnnxRuntimeException error) =>

@@ -1,6 +1,7 @@
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Importing;
 using OrleansMl.Engines.Onnx.Models;
@@ -13,13 +14,13 @@ internal sealed partial class OnnxInferenceEngine
     private ForeignModel ReadHere(IReadOnlyList<ModelSourceFile> files, string target)
     {
         var (name, original) = (files[0].Name, UniteFiles(files, target));
-        using var file = new MappedFile(original);
-        var graph = ReadOutline(original, name, file.Bytes);
+        using var file = File.OpenRead(original);
+        var graph = ReadOutline(file, name);
         var rewrite = new GraphRewrite(graph);
         var isRewritten = target.Length > 0 && rewrite.IsNeeded;
         var path = isRewritten ? $"{target}.rewritten" : original;
         if (isRewritten)
-            rewrite.Write(file.Bytes, path, keepZipMaps: false);
+            rewrite.Write(path, keepZipMaps: false);
 
         using var opened = Open(path, name, out var outline);
         var signature = OnnxSignature.Of(opened, outline);
@@ -44,7 +45,7 @@ internal sealed partial class OnnxInferenceEngine
             probe is not null && (graph.IsTabular || isRewritten)
                 ? probe.Vary(session, metadata)
                 : [];
-        model = model with { Measured = Measure(signature, graph, file.Bytes, session, runs) };
+        model = model with { Measured = Measure(signature, graph, session, runs) };
         if (!isRewritten)
             return model;
 
@@ -62,7 +63,6 @@ internal sealed partial class OnnxInferenceEngine
     private static ModelSignature Measure(
         ModelSignature signature,
         GraphOutline graph,
-        ReadOnlySpan<byte> file,
         IInferenceSession session,
         IReadOnlyList<ModelProbe> runs
     )
@@ -70,7 +70,7 @@ internal sealed partial class OnnxInferenceEngine
         if (!graph.IsTabular)
             return MeasuredSignature.WithAnyRows(signature);
 
-        signature = GraphTask.Describe(signature, graph, file);
+        signature = GraphTask.Describe(signature, graph);
         if (runs.Count > 0)
         {
             signature = MeasuredSignature.WithTrueShapes(signature, session, runs[0]);
@@ -136,8 +136,7 @@ internal sealed partial class OnnxInferenceEngine
         string path
     )
     {
-        using (var file = new MappedFile(original.Path))
-            rewrite.Write(file.Bytes, path, keepZipMaps: true);
+        rewrite.Write(path, keepZipMaps: true);
         return Open(path, original.Name, out _);
     }
 
@@ -145,20 +144,21 @@ internal sealed partial class OnnxInferenceEngine
     private string UniteFiles(IReadOnlyList<ModelSourceFile> files, string target)
     {
         CheckSize(files[0].Name, new FileInfo(files[0].Path));
-        using var model = new MappedFile(files[0].Path);
+        using var file = File.OpenRead(files[0].Path);
+        var model = OnnxField.ModelOf(file);
         try
         {
-            var tensors = ExternalData.Find(model.Bytes);
+            var tensors = ExternalTensor.Find(model);
             if (tensors.Count == 0)
                 return files[0].Path;
-            ModelParts.Write(files, model.Bytes, tensors, target, _options.MaxModelBytes);
+            ModelParts.Write(files, model, tensors, target, _options.MaxModelBytes);
             return target;
         }
         catch (InvalidDataException error)
         {
             throw OnnxErrors.InvalidModel(
                 files[0].Name,
-                ModelFormatDetector.Describe(files[0].Path, model.Bytes) ?? error.Message,
+                ModelFormatDetector.Describe(files[0].Path) ?? error.Message,
                 error
             );
         }

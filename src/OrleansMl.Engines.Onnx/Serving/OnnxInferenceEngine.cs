@@ -6,6 +6,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Numerics;
+using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Models;
 using OrleansMl.Engines.Onnx.Serving.Devices;
@@ -58,8 +59,8 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
     public long MeasureExpansion(string path)
     {
         CheckSize(Path.GetFileName(path), new FileInfo(path));
-        using var file = new MappedFile(path);
-        return ReadOutline(path, Path.GetFileName(path), file.Bytes).Expansion;
+        using var file = File.OpenRead(path);
+        return ReadOutline(file, Path.GetFileName(path)).Expansion;
     }
 
     public IInferenceSession Load(string path, ModelSignature signature)
@@ -72,9 +73,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
     {
         ArgumentNullException.ThrowIfNull(signature);
         ArgumentNullException.ThrowIfNull(parts);
-        WeightGroupLease? shared;
-        using (var file = new MappedFile(path))
-            shared = _weights.Join(parts, ShareableTensor.Find(file.Bytes, parts.Paths.Keys));
+        var shared = _weights.Join(parts, ShareableTensor.Find(path, parts.Paths.Keys));
         try
         {
             return LoadingThread.Run(() => LoadHere(path, signature, shared));
@@ -191,8 +190,8 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
     {
         var stored = new FileInfo(path);
         CheckSize(name, stored);
-        using (var file = new MappedFile(path))
-            outline = ReadOutline(path, name, file.Bytes);
+        using (var file = File.OpenRead(path))
+            outline = ReadOutline(file, name);
         if (_memory is null)
             return CreateSession(path, name, outline, configure, shared);
 
@@ -231,25 +230,25 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         {
             if (limit.Passed)
                 throw TooSlow("loading", e);
-            using var file = new MappedFile(path);
-            throw ModelFormatDetector.Describe(path, file.Bytes) is { } known
+            throw ModelFormatDetector.Describe(path) is { } known
                 ? OnnxErrors.InvalidModel(name, known, e)
                 : OnnxErrors.OfLoad(name, path, e, outline);
         }
     }
 
-    private static GraphOutline ReadOutline(string path, string name, ReadOnlySpan<byte> file)
+    private static GraphOutline ReadOutline(FileStream file, string name)
     {
         try
         {
-            ExternalData.ThrowIfPresent(name, file);
-            return GraphOutline.Read(file);
+            var model = OnnxField.ModelOf(file);
+            ExternalTensor.ThrowIfPresent(name, model);
+            return GraphOutline.Read(model);
         }
         catch (InvalidDataException error)
         {
             throw OnnxErrors.InvalidModel(
                 name,
-                ModelFormatDetector.Describe(path, file) ?? error.Message,
+                ModelFormatDetector.Describe(file.Name) ?? error.Message,
                 error
             );
         }

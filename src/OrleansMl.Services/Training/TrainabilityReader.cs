@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Graphs;
-using OrleansMl.Core.Models;
+using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Services.Training;

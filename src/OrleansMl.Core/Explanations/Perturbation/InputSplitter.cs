@@ -1,7 +1,7 @@
 using System.Text;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
-using OrleansMl.Core.Models;
+using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Updates.Tokenizers;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using OrleansMl.Core.Models;
+using OrleansMl.Core.OnnxFiles;
 
 namespace OrleansMl.Core.Training.Architectures;
 

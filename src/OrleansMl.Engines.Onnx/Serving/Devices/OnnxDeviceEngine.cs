@@ -26,7 +26,8 @@ internal sealed class OnnxDeviceEngine(
     {
         if (new FileInfo(path).Length < SmallModelBytes)
             return "Models under 1 MiB stay on the CPU with 'device: auto'.";
-        return ReadOutline(path)
+        return GraphOutline
+            .Read(path)
             .Nodes.Any(node => node.Type.StartsWith("TreeEnsemble", StringComparison.Ordinal))
             ? "Trees stay on the CPU with 'device: auto'."
             : null;
@@ -41,7 +42,7 @@ internal sealed class OnnxDeviceEngine(
         // The CPU session ends before the device's begins, so that the weights are in memory only once.
         DeviceParity parity;
         using (var cpu = engine.Load(path, signature))
-            parity = DeviceParity.Record(cpu, ReadOutline(path).Facts, options);
+            parity = DeviceParity.Record(cpu, GraphOutline.Read(path).Facts, options);
 
         try
         {
@@ -64,12 +65,6 @@ internal sealed class OnnxDeviceEngine(
     private static bool IsTemporary(Exception error) =>
         error is UnavailableException
         || error.Message.Contains("took longer than", StringComparison.Ordinal);
-
-    private static GraphOutline ReadOutline(string path)
-    {
-        using var file = new MappedFile(path);
-        return GraphOutline.Read(file.Bytes);
-    }
 
     private static Dictionary<string, int> CountCpuNodes(InferenceSession session, string device)
     {
@@ -94,7 +89,7 @@ internal sealed class OnnxDeviceEngine(
         DeviceParity parity
     )
     {
-        var outline = ReadOutline(path);
+        var outline = GraphOutline.Read(path);
         var indexes = new IndexLimits(OnnxModel.Read(() => File.OpenRead(path)), outline);
         InferenceSession native;
         lock (device.GetLifetimeGate())

@@ -1,4 +1,4 @@
-using OrleansMl.Core.Models;
+using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Pretrained;
 

@@ -1,5 +1,6 @@
-using OrleansMl.Core.Models;
+using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Updates.Safetensors;
+using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 
 namespace OrleansMl.Services.Federated.Submission;
 
@@ -26,10 +27,9 @@ public static class OnnxWeights
         Dictionary<string, OnnxInitializer> found;
         try
         {
-            found = OnnxInitializerReader
-                .Read(stream)
-                .GroupBy(static i => i.Name)
-                .ToDictionary(static g => g.Key, static g => g.First());
+            found = ReadFloatInitializers(stream)
+                .DistinctBy(each => each.Name)
+                .ToDictionary(each => each.Name);
         }
         catch (InvalidDataException error)
         {
@@ -91,6 +91,18 @@ public static class OnnxWeights
                 source.Read(entry, offset, part);
                 RandomAccess.Write(target, part, place.Offset + offset);
             }
+        }
+    }
+
+    private static IEnumerable<OnnxInitializer> ReadFloatInitializers(Stream file)
+    {
+        foreach (var tensor in OnnxTensor.InitializersOf(OnnxField.ModelOf(file)))
+        {
+            var data = tensor.Data.LastOrDefault(field =>
+                field is { IsDelimited: true, Length: > 0 }
+            );
+            if ((DataType)tensor.Type is DataType.Float && data.Length > 0)
+                yield return new(tensor.Name, [.. tensor.Shape], data.Offset, data.Length);
         }
     }
 }

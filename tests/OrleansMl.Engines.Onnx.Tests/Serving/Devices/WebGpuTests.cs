@@ -72,10 +72,9 @@ public sealed class WebGpuTests : OnnxEngineTestBase
     {
         var path = Save(Unary("Relu"));
         using var native = new Microsoft.ML.OnnxRuntime.InferenceSession(path);
-        using var file = new Models.MappedFile(path);
         var indexes = new IndexLimits(
             Core.Graphs.OnnxModel.Read(() => File.OpenRead(path)),
-            Models.GraphOutline.Read(file.Bytes)
+            Models.GraphOutline.Read(path)
         );
         var runner = new DeviceRunner(
             OnnxDevice.Of("webgpu:0"),

@@ -1,4 +1,4 @@
-namespace OrleansMl.Core.Models;
+namespace OrleansMl.Services.Federated.Submission;
 
 /// <summary>The location of a 32-bit float initializer in an ONNX file.</summary>
 /// <param name="Name">The name in the graph.</param>
