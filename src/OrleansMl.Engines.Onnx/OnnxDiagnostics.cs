@@ -1,7 +1,7 @@
 using Microsoft.ML.OnnxRuntime;
-using OrleansMl.Core.Serving.Devices;
+using OrleansMl.Core.Serving.Acceleration;
 using OrleansMl.Engines.Onnx.Serving;
-using OrleansMl.Engines.Onnx.Serving.Devices;
+using OrleansMl.Engines.Onnx.Serving.Acceleration;
 
 namespace OrleansMl.Engines.Onnx;
 
@@ -19,10 +19,10 @@ public static class OnnxDiagnostics
             );
     }
 
-    /// <inheritdoc cref="IDeviceEngine.Describe"/>
-    public static string DescribeDevice(string device) => OnnxDevice.Of(device).Describe();
+    /// <inheritdoc cref="IAcceleratorEngine.Describe"/>
+    public static string DescribeDevice(string device) => OnnxAccelerator.Of(device).Describe();
 
-    /// <inheritdoc cref="IDeviceEngine.Describe"/>
+    /// <inheritdoc cref="IAcceleratorEngine.Describe"/>
     public static string CheckDevice(string device) =>
         $"{DescribeDevice(device)}; its libraries load";
 }

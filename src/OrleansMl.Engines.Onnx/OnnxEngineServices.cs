@@ -5,9 +5,9 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Explanations.Scores;
 using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Serving;
-using OrleansMl.Core.Serving.Devices;
+using OrleansMl.Core.Serving.Acceleration;
 using OrleansMl.Engines.Onnx.Serving;
-using OrleansMl.Engines.Onnx.Serving.Devices;
+using OrleansMl.Engines.Onnx.Serving.Acceleration;
 
 namespace OrleansMl.Engines.Onnx;
 
@@ -15,7 +15,7 @@ namespace OrleansMl.Engines.Onnx;
 public static class OnnxEngineServices
 {
     /// <summary>
-    /// Adds <see cref="IInferenceEngine"/> and <see cref="IDeviceEngine"/> on ONNX Runtime; options are validated at start. The process must set
+    /// Adds <see cref="IInferenceEngine"/> and <see cref="IAcceleratorEngine"/> on ONNX Runtime; options are validated at start. The process must set
     /// <c>ORT_DISABLE_TELEMETRY=1</c> in its native environment before the first model loads, or the native library
     /// starts a telemetry thread: Environment.SetEnvironmentVariable comes too late for it.
     /// </summary>
@@ -35,7 +35,7 @@ public static class OnnxEngineServices
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<IInferenceEngine, OnnxInferenceEngine>();
         services.TryAddSingleton<OnnxInferenceEngine>();
-        services.TryAddSingleton<IDeviceEngine, OnnxDeviceEngine>();
+        services.TryAddSingleton<IAcceleratorEngine, OnnxAcceleratorEngine>();
         services.TryAddSingleton<IScoreLayerReader, OnnxInferenceEngine>();
         services.TryAddSingleton<IGraphRunner, OnnxGraphRunner>();
         return services;

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Data;
 using OrleansMl.Engines.Onnx;
-using OrleansMl.Engines.Torch.Devices;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Platform;
 using OrleansMl.Worker;
 using OrleansMl.Worker.Training;
@@ -19,7 +19,7 @@ if (
 
 if (args is ["--probe", { Length: > 0 } device])
 {
-    var probe = DeviceProbe.Run(device);
+    var probe = AcceleratorProbe.Run(device);
     Console.Error.WriteLine(probe.Error ?? $"The device '{device}' is available.");
     return probe.IsAvailable ? WorkerProtocol.ExitDone : WorkerProtocol.ExitDeviceUnavailable;
 }

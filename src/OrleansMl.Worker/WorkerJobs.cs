@@ -33,9 +33,9 @@ internal sealed class WorkerJobs(IServiceProvider services) : IWorkerJobs
             BatchScoringJob scoring => Create<BatchScoringRunner>()
                 .Run(scoring, silo.Observer, new WorkerBatches(silo)),
             SimulationJob simulation => SimulationRunner.Run(simulation, silo),
-            ScoringCheckJob check => Create<DeviceCheckRunner>().Run(check),
-            GradientCheckJob check => Create<DeviceCheckRunner>().Run(check, silo.Observer),
-            LocalTrainingCheckJob check => Create<DeviceCheckRunner>()
+            ScoringCheckJob check => Create<AcceleratorCheckRunner>().Run(check),
+            GradientCheckJob check => Create<AcceleratorCheckRunner>().Run(check, silo.Observer),
+            LocalTrainingCheckJob check => Create<AcceleratorCheckRunner>()
                 .Run(
                     check,
                     gpu =>

@@ -10,7 +10,7 @@ public interface IOffloadingSession : IInferenceSession
     /// <param name="outputs">The outputs to return, in order; empty for all.</param>
     /// <exception cref="Contracts.InvalidInputException">The model rejected the values.</exception>
     IReadOnlyList<InferenceTensor> RunOn(
-        IGraphDevice device,
+        IGraphAccelerator device,
         IReadOnlyList<InferenceTensor> inputs,
         IReadOnlyList<string> outputs
     );

@@ -10,7 +10,7 @@ internal sealed partial class OnnxInferenceSession : IOffloadingSession
     private const int OffloadedBatchScale = 8;
 
     public IReadOnlyList<InferenceTensor> RunOn(
-        IGraphDevice device,
+        IGraphAccelerator device,
         IReadOnlyList<InferenceTensor> inputs,
         IReadOnlyList<string> outputs
     )

@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Batches;
-using OrleansMl.Engines.Onnx.Serving.Devices;
+using OrleansMl.Engines.Onnx.Serving.Acceleration;
 using OrleansMl.Engines.Onnx.Serving.Preprocessing;
 using OrleansMl.Engines.Onnx.Serving.Sharing;
 
@@ -17,7 +17,7 @@ internal sealed partial class OnnxInferenceSession(
     InferenceSession session,
     ModelSignature signature,
     long maxOutputBytes,
-    DeviceRunner? device = null
+    AcceleratorRunner? device = null
 ) : IInferenceSession
 {
     private const int SmallCallBytes = 4096;
@@ -182,7 +182,7 @@ internal sealed partial class OnnxInferenceSession(
     ) => device is null ? RunNative(inputs, outputs, memory) : RunOnDevice(device, inputs, outputs);
 
     private InferenceTensor[] RunOnDevice(
-        DeviceRunner runner,
+        AcceleratorRunner runner,
         IReadOnlyList<InferenceTensor> inputs,
         IReadOnlyList<string> outputs
     ) => runner.Run(inputs, Describe(outputs), batch => RunNative(batch, outputs, memory: null));
@@ -214,7 +214,10 @@ internal sealed partial class OnnxInferenceSession(
         }
         catch (OnnxRuntimeException e)
         {
-            if (device is not null && DeviceErrors.Translate(e, device.Device.Name) is { } failure)
+            if (
+                device is not null
+                && AcceleratorErrors.Translate(e, device.Device.Name) is { } failure
+            )
                 throw failure;
             throw OnnxErrors.OfRun(e);
         }

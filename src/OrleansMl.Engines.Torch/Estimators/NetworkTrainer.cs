@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
-using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Estimators.Trees;
 using OrleansMl.Engines.Torch.Export.Trees;
 using OrleansMl.Engines.Torch.Solvers;

@@ -3,8 +3,8 @@ using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Jobs.Scoring;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets.Embeddings;
-using OrleansMl.Engines.Torch.Devices;
 
 namespace OrleansMl.Engines.Torch.Inference;
 

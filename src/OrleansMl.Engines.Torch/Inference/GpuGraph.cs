@@ -5,8 +5,8 @@ using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
-using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Graphs;
 using TorchSharp;
 
@@ -17,7 +17,7 @@ namespace OrleansMl.Engines.Torch.Inference;
 /// differ, or the graph does not fit on the device, the serving engine runs all further batches.
 /// </summary>
 internal sealed class GpuGraph(InferenceGraph graph, MicroBatcher batcher)
-    : IGraphDevice,
+    : IGraphAccelerator,
         IDisposable
 {
     private readonly Lock _gate = new();
@@ -50,13 +50,13 @@ internal sealed class GpuGraph(InferenceGraph graph, MicroBatcher batcher)
                 if (_obstacle is null && TryRun(inputs, outputs, onCpu) is { } results)
                     return results;
             }
-            catch (Exception error) when (DeviceErrors.IsOutOfMemory(error))
+            catch (Exception error) when (AcceleratorErrors.IsOutOfMemory(error))
             {
                 Abandon("it does not fit in the GPU's memory");
             }
             catch (InvalidInputException error)
             {
-                rejection = DeviceErrors.FirstLine(error).TrimEnd('.');
+                rejection = AcceleratorErrors.FirstLine(error).TrimEnd('.');
             }
         }
 

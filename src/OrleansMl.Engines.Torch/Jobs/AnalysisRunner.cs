@@ -1,7 +1,7 @@
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
-using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Reports;
 using OrleansMl.Engines.Torch.Training;
 

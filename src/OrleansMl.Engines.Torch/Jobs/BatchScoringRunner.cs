@@ -5,7 +5,7 @@ using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs.Scoring;
-using OrleansMl.Engines.Torch.Devices;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Inference;
 using OrleansMl.Engines.Torch.Training;
 

@@ -1,7 +1,7 @@
 using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
-using OrleansMl.Engines.Torch.Devices;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Packaging;
 
 namespace OrleansMl.Engines.Torch.Jobs;

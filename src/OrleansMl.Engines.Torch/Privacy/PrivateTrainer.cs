@@ -5,8 +5,8 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Privacy;
 using OrleansMl.Core.Training.Schedules;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
-using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Training;
 using TorchSharp;
 

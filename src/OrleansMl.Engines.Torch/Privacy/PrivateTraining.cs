@@ -6,8 +6,8 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Leakage;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
-using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Training;
 
 namespace OrleansMl.Engines.Torch.Privacy;

@@ -4,7 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Training.Jobs;
-using OrleansMl.Engines.Torch.Devices;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Training;
 using TorchSharp;
 
@@ -86,14 +86,14 @@ public sealed class GpuPackage : IDisposable
                         : Compute(graph, inputs)
                     : RunFirst(file, inputs, outputs, onCpu);
             }
-            catch (Exception error) when (DeviceErrors.IsOutOfMemory(error))
+            catch (Exception error) when (AcceleratorErrors.IsOutOfMemory(error))
             {
                 return Abandon(file, "a batch does not fit in the GPU's memory");
             }
             catch (Exception error) when (error is InvalidInputException or InvalidDataException)
             {
                 // If the examples are at fault, ONNX Runtime now throws the error that a device gets.
-                return Abandon(file, DeviceErrors.FirstLine(error).TrimEnd('.'));
+                return Abandon(file, AcceleratorErrors.FirstLine(error).TrimEnd('.'));
             }
         }
     }

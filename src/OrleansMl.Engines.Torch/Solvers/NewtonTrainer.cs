@@ -2,8 +2,8 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
-using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Training;
 
 namespace OrleansMl.Engines.Torch.Solvers;

@@ -1,5 +1,5 @@
 using OrleansMl.Core.Training.Jobs;
-using OrleansMl.Engines.Torch.Devices;
+using OrleansMl.Engines.Torch.Acceleration;
 using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Training;
@@ -14,7 +14,7 @@ public sealed record TorchTrainingOptions
     public double DatasetMemoryShare { get; init; } = 0.6;
 
     /// <summary>Opens a slot's device. Tests substitute a device that needs no GPU.</summary>
-    internal Func<string, torch.Device> OpenDevice { get; init; } = TrainingDevice.Open;
+    internal Func<string, torch.Device> OpenDevice { get; init; } = TrainingAccelerator.Open;
 
     /// <summary>Called with the size of each forward pass. Tests inject device faults here.</summary>
     internal Action<long>? AfterForward { get; init; }

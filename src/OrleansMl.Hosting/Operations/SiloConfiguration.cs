@@ -10,7 +10,7 @@ using OrleansMl.Gateway.Security;
 using OrleansMl.Platform;
 using OrleansMl.Services.Code;
 using OrleansMl.Services.Serving;
-using OrleansMl.Services.Serving.Devices;
+using OrleansMl.Services.Serving.Acceleration;
 using OrleansMl.Storage;
 using OrleansMl.Storage.Operations;
 
@@ -126,7 +126,7 @@ internal sealed class SiloConfiguration
         where T : class => new ConfigurationReader(Root).Fill(section, options);
 
     /// <summary>Returns the GPUs that serve models. <c>Onnx:ExecutionProvider</c> adds one, and makes CUDA the default for all models.</summary>
-    public ServingDeviceSettings ReadServingDevices()
+    public ServingAcceleratorSettings ReadServingDevices()
     {
         var budgets = Silo.ServingBudgets();
         var onnx = Fill(ConfigurationSections.Onnx, new OnnxEngineOptions());

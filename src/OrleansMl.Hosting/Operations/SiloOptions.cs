@@ -2,7 +2,7 @@ using System.Net;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Operations;
-using OrleansMl.Services.Serving.Devices;
+using OrleansMl.Services.Serving.Acceleration;
 
 namespace OrleansMl.Hosting.Operations;
 

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Globalization;
 using OrleansMl.Hosting.History;
-using OrleansMl.Services.Serving.Devices;
+using OrleansMl.Services.Serving.Acceleration;
 
 namespace OrleansMl.Hosting.Serving;
 

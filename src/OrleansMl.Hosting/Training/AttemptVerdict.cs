@@ -33,7 +33,7 @@ internal sealed record AttemptVerdict(AttemptOutcome Outcome, string Error, bool
 
     /// <summary>The slot's device failed. The run resumes on another slot, and the attempt does not count as a failure.</summary>
     public static AttemptVerdict DeviceError(string reason) =>
-        new(AttemptOutcome.HandedOver, DeviceErrors.Describe(reason));
+        new(AttemptOutcome.HandedOver, AcceleratorErrors.Describe(reason));
 
     /// <summary>
     /// Classifies a worker's failure, for runs and tasks alike. Only invalid input is the user's fault and ends the retries. Memory,
@@ -60,7 +60,7 @@ internal sealed record AttemptVerdict(AttemptOutcome Outcome, string Error, bool
         {
             WorkerFailureKind.InvalidInput => new InvalidInputException(Error),
             WorkerFailureKind.DiskFull => DiskSpace.Full(new IOException(Error)),
-            WorkerFailureKind.DeviceError => new DeviceFailureException(Reported.Message),
+            WorkerFailureKind.DeviceError => new AcceleratorFailureException(Reported.Message),
             _ => new InvalidOperationException(Error),
         };
 }

@@ -10,7 +10,7 @@ using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Core.Work;
-using OrleansMl.Hosting.Training.Devices;
+using OrleansMl.Hosting.Training.Acceleration;
 using OrleansMl.Services.Training.Distributed;
 using OrleansMl.Services.Work;
 
@@ -19,7 +19,7 @@ namespace OrleansMl.Hosting.Training;
 /// <summary>Runs a follower slot in distributed training. If its slot or silo is lost, the task is requeued and the next slot joins the current round.</summary>
 internal sealed partial class SharedPartWork(
     SupervisorServices services,
-    DeviceMonitor devices,
+    AcceleratorMonitor devices,
     IGrainFactory grains,
     ILogger<SharedPartWork> logger
 ) : IWork<SharedPart, SharedRounds>

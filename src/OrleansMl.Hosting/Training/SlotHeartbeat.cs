@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Hosting.Operations;
-using OrleansMl.Hosting.Training.Devices;
+using OrleansMl.Hosting.Training.Acceleration;
 using OrleansMl.Services.Code;
 
 namespace OrleansMl.Hosting.Training;
@@ -13,7 +13,7 @@ namespace OrleansMl.Hosting.Training;
 internal sealed partial class SlotHeartbeat(
     WorkerSupervisor supervisor,
     IWorkSlots work,
-    DeviceMonitor devices,
+    AcceleratorMonitor devices,
     IWorkerLauncher launcher,
     IGrainFactory grains,
     ClusterLinks links,

@@ -9,7 +9,7 @@ using OrleansMl.Core.Search;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training;
 using OrleansMl.Hosting.Operations;
-using OrleansMl.Hosting.Training.Devices;
+using OrleansMl.Hosting.Training.Acceleration;
 using OrleansMl.Hosting.Training.Jobs;
 using OrleansMl.Services.Erasure;
 using OrleansMl.Services.Features.Topics;
@@ -42,11 +42,11 @@ internal static class SupervisionServiceCollectionExtensions
         workers.MemoryLimitBytes ??= MemoryShares.Of(silo).Worker;
         services.AddSingleton(Options.Create(workers));
         services.AddSingleton<IWorkerLauncher, WorkerLauncher>();
-        services.AddSingleton<IDeviceProbe, WorkerDeviceProbe>();
+        services.AddSingleton<IAcceleratorProbe, WorkerAcceleratorProbe>();
         services.AddSingleton(provider =>
-            ActivatorUtilities.CreateInstance<DeviceMonitor>(provider, silo.Name, devices)
+            ActivatorUtilities.CreateInstance<AcceleratorMonitor>(provider, silo.Name, devices)
         );
-        services.AddHostedService(provider => provider.GetRequiredService<DeviceMonitor>());
+        services.AddHostedService(provider => provider.GetRequiredService<AcceleratorMonitor>());
         services.AddSingleton<ITrainingRuns, ClusterTrainingRuns>();
         services.AddSingleton<ITrainedModelCheck, GoldenModelCheck>();
         services.AddSingleton(_ => new WorkerDirectories(dataPath));
@@ -75,7 +75,7 @@ internal static class SupervisionServiceCollectionExtensions
         )
         {
             Cores = Math.Max(1, Environment.ProcessorCount / Math.Max(1, devices.Count)),
-            Devices = provider.GetRequiredService<DeviceMonitor>(),
+            Devices = provider.GetRequiredService<AcceleratorMonitor>(),
             Warm = provider.GetRequiredService<WarmWorkers>(),
             Grains = provider.GetRequiredService<IGrainFactory>(),
             Features = new(provider.GetService<EventFeatures>),

@@ -2,7 +2,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Security;
 using OrleansMl.Hosting.Operations;
-using OrleansMl.Hosting.Training.Devices;
+using OrleansMl.Hosting.Training.Acceleration;
 using OrleansMl.Services.Features.Topics;
 
 namespace OrleansMl.Hosting.Training;
@@ -47,8 +47,8 @@ internal sealed record SupervisorServices(
     public WarmWorkers? Warm { get; init; }
 
     /// <summary>Probes the device of a failed attempt; null if devices are not monitored.</summary>
-    public DeviceMonitor? Devices { get; init; }
+    public AcceleratorMonitor? Devices { get; init; }
 
     /// <summary>Returns the idle workers that a slot may use. A GPU slot has none, because an idle worker would keep its GPU memory.</summary>
-    public WarmWorkers? WarmWorkersOf(string slot) => DeviceMonitor.IsGpu(slot) ? null : Warm;
+    public WarmWorkers? WarmWorkersOf(string slot) => AcceleratorMonitor.IsGpu(slot) ? null : Warm;
 }

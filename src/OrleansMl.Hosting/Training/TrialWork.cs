@@ -8,7 +8,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Core.Work;
-using OrleansMl.Hosting.Training.Devices;
+using OrleansMl.Hosting.Training.Acceleration;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Search;
 using OrleansMl.Services.Training;
@@ -20,7 +20,7 @@ namespace OrleansMl.Hosting.Training;
 internal sealed class TrialWork(
     SupervisorServices supervision,
     TrialSlots slots,
-    DeviceMonitor devices,
+    AcceleratorMonitor devices,
     IGrainFactory grains,
     TrainingStarts starts,
     TrainingEncoders encoders,
@@ -77,7 +77,7 @@ internal sealed class TrialWork(
 
         // A slot for spare cores does not name a device.
         var slot = work.Slots[0];
-        var device = DeviceMonitor.IsGpu(slot) ? WorkerCall.DeviceOf(slot) : "cpu:0";
+        var device = AcceleratorMonitor.IsGpu(slot) ? WorkerCall.DeviceOf(slot) : "cpu:0";
 
         using var workerCancellation = new CancellationTokenSource();
         await using var deadline = stop.Register(() => workerCancellation.CancelAfter(StopTimeout));

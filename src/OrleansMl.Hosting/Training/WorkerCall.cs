@@ -15,7 +15,7 @@ internal static class WorkerCall
     /// <param name="follow">Called once the job has started. Returns the handler of the worker's messages.</param>
     /// <param name="lowPriority">Whether the worker runs at lower priority.</param>
     /// <exception cref="InvalidInputException">Another attempt would fail in the same way.</exception>
-    /// <exception cref="DeviceFailureException">The slot's device failed.</exception>
+    /// <exception cref="AcceleratorFailureException">The slot's device failed.</exception>
     public static async Task<WorkerOutcome?> RunAsync(
         SupervisorServices services,
         string slot,

@@ -4,7 +4,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Services.Operations;
-using OrleansMl.Services.Serving.Devices;
+using OrleansMl.Services.Serving.Acceleration;
 using OrleansMl.Services.Serving.Residency;
 using OrleansMl.Services.Serving.Routing;
 

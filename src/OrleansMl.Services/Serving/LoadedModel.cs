@@ -2,8 +2,8 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Serving;
+using OrleansMl.Services.Serving.Acceleration;
 using OrleansMl.Services.Serving.Batching;
-using OrleansMl.Services.Serving.Devices;
 
 namespace OrleansMl.Services.Serving;
 

@@ -8,12 +8,12 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving;
+using OrleansMl.Core.Serving.Acceleration;
 using OrleansMl.Core.Serving.Batching;
-using OrleansMl.Core.Serving.Devices;
 using OrleansMl.Core.Serving.Statistics;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Serving.Acceleration;
 using OrleansMl.Services.Serving.Batching;
-using OrleansMl.Services.Serving.Devices;
 using OrleansMl.Services.Serving.Residency;
 
 namespace OrleansMl.Services.Serving;
@@ -270,7 +270,7 @@ internal sealed partial class ModelLoader(
     )
     {
         var unbatched = UnbatchedOf(runtime, path, record, session: null);
-        var template = new DeviceLoadOptions(Device: "")
+        var template = new AcceleratorLoadOptions(Device: "")
         {
             // Padding adds rows, which is safe only if rows are known to be independent.
             MaxRows = unbatched is null

@@ -10,8 +10,8 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Statistics;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Serving.Acceleration;
 using OrleansMl.Services.Serving.Batching;
-using OrleansMl.Services.Serving.Devices;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving;

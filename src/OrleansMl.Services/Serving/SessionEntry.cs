@@ -1,5 +1,5 @@
 using OrleansMl.Core.Serving;
-using OrleansMl.Services.Serving.Devices;
+using OrleansMl.Services.Serving.Acceleration;
 
 namespace OrleansMl.Services.Serving;
 

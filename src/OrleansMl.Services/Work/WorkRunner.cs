@@ -253,8 +253,8 @@ internal sealed partial class WorkRunner(
                         Attempt = start.Attempt,
                         Outcome = OutcomeOf(error, isStopped, isAbsent),
                         Error =
-                            error is DeviceFailureException
-                                ? DeviceErrors.Describe(error.Message)
+                            error is AcceleratorFailureException
+                                ? AcceleratorErrors.Describe(error.Message)
                                 : error.Message,
                         Code = isAbsent ? WorkError.Unavailable : WorkError.CodeOf(error),
                     }
@@ -286,7 +286,7 @@ internal sealed partial class WorkRunner(
         error switch
         {
             OperationCanceledException when isStopped => AttemptOutcome.HandedOver,
-            DeviceFailureException => AttemptOutcome.HandedOver,
+            AcceleratorFailureException => AttemptOutcome.HandedOver,
             _ when isAbsent => AttemptOutcome.LeaseLost,
             _ when WorkError.IsFinal(error) => AttemptOutcome.InvalidInput,
             _ => AttemptOutcome.Error,

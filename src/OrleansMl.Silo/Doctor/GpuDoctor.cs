@@ -1,11 +1,11 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Serving.Devices;
+using OrleansMl.Core.Serving.Acceleration;
 using OrleansMl.Core.Training.Jobs.Checks;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Hosting.History;
 using OrleansMl.Hosting.Operations;
-using OrleansMl.Hosting.Training.Devices;
+using OrleansMl.Hosting.Training.Acceleration;
 
 namespace OrleansMl.Silo.Doctor;
 
@@ -33,7 +33,7 @@ internal sealed class GpuDoctor(
     {
         await AddAsync("machine", DescribeMachineAsync, cancellationToken);
 
-        string[] slots = [.. configuration.Silo.TrainingDevices().Where(DeviceMonitor.IsGpu)];
+        string[] slots = [.. configuration.Silo.TrainingDevices().Where(AcceleratorMonitor.IsGpu)];
         string[] serving =
         [
             .. configuration.ReadServingDevices().Devices.Select(gpu => gpu.Device),
@@ -123,7 +123,7 @@ internal sealed class GpuDoctor(
             OnnxDiagnostics.CheckDevice(device);
             return true;
         }
-        catch (DeviceException e)
+        catch (AcceleratorException e)
         {
             _checks.Add(
                 new DoctorCheck($"{device} serving", true, $"Not checked. {e.Message}")
@@ -147,7 +147,7 @@ internal sealed class GpuDoctor(
         if (_checks[^1] is { Passed: false, ExamplesPerSecond: null })
             return;
 
-        await Add("scoring", workloads.ScoreAsync, DeviceParity.Tolerance);
+        await Add("scoring", workloads.ScoreAsync, AcceleratorParity.Tolerance);
         await Add("gradients", workloads.ExplainAsync, GradientTolerance);
         await Add("simulation", workloads.SimulateAsync, GradientTolerance);
 
@@ -176,7 +176,7 @@ internal sealed class GpuDoctor(
         var (reference, _) = await workloads.ServeAsync(TestTrainings.Cpu, cancellationToken);
         var (actual, cpuNodes) = await workloads.ServeAsync(device, cancellationToken);
 
-        var check = Compare(reference, actual, DeviceParity.Tolerance);
+        var check = Compare(reference, actual, AcceleratorParity.Tolerance);
         var onCpu = cpuNodes!.Select(node => $"{node.Value} {node.Key}").DefaultIfEmpty("none");
         return check with
         {

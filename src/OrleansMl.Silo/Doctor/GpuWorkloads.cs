@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving;
-using OrleansMl.Core.Serving.Devices;
+using OrleansMl.Core.Serving.Acceleration;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Jobs.Checks;
@@ -94,12 +94,12 @@ internal sealed class GpuWorkloads(TestTrainings trainings, string scratch, Time
         (Measurement, IReadOnlyDictionary<string, int>?) Serve()
         {
             var batch = DiagnosticGraph.CreateBatch();
-            var options = new DeviceLoadOptions(device) { MaxRows = DiagnosticGraph.Rows };
+            var options = new AcceleratorLoadOptions(device) { MaxRows = DiagnosticGraph.Rows };
             using var session =
                 device == TestTrainings.Cpu
                     ? Engine.Load(Encoder.OnnxPath, Encoder.Signature)
                     : trainings
-                        .Services.GetRequiredService<IDeviceEngine>()
+                        .Services.GetRequiredService<IAcceleratorEngine>()
                         .Load(Encoder.OnnxPath, Encoder.Signature, options);
 
             var measurement = Measurement.Take(
@@ -107,7 +107,7 @@ internal sealed class GpuWorkloads(TestTrainings trainings, string scratch, Time
                 DiagnosticGraph.Rows,
                 () => MemoryMarshal.Cast<byte, float>(session.Run(batch, [])[0].Data.Span).ToArray()
             );
-            return (measurement, (session as IDeviceSession)?.CpuNodes);
+            return (measurement, (session as IAcceleratorSession)?.CpuNodes);
         }
     }
 
@@ -143,12 +143,12 @@ internal sealed class GpuWorkloads(TestTrainings trainings, string scratch, Time
     }
 
     private async Task<Measurement> RunAsync(
-        DeviceCheckJob job,
+        AcceleratorCheckJob job,
         string device,
         CancellationToken cancellationToken
     )
     {
-        var outcome = await trainings.RunAsync<DeviceCheckOutcome>(
+        var outcome = await trainings.RunAsync<AcceleratorCheckOutcome>(
             job with
             {
                 IsReference = device == TestTrainings.Cpu,
@@ -159,7 +159,7 @@ internal sealed class GpuWorkloads(TestTrainings trainings, string scratch, Time
 
         // After a fallback, the results are the CPU's own, and would agree.
         return outcome.Fallback is { } fallback
-            ? throw new DeviceFailureException(fallback)
+            ? throw new AcceleratorFailureException(fallback)
             : outcome.ToMeasurement(
                 await File.ReadAllBytesAsync(outcome.ValuesPath, cancellationToken)
             );

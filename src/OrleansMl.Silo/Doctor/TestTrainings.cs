@@ -93,7 +93,7 @@ internal sealed class TestTrainings : IAsyncDisposable
         var tolerance = ToleranceOf(_configuration.Workers);
         return difference <= tolerance
             ? Describe(model, $", and match the CPU-trained model within {difference:0.0e0}")
-            : throw new DeviceFailureException(
+            : throw new AcceleratorFailureException(
                 $"The model trained on '{device}' does not match the model trained on the CPU. Their predicted probabilities differ by up to {difference:0.0e0}, but the tolerance is {tolerance}. Check the GPU and its driver."
             );
     }
@@ -195,7 +195,7 @@ internal sealed class TestTrainings : IAsyncDisposable
 
         var accuracy = outcome.Evaluations[0].Metrics["accuracy"];
         if (accuracy < MinimumAccuracy)
-            throw new DeviceFailureException(
+            throw new AcceleratorFailureException(
                 $"The test model reached an accuracy of {accuracy:F2} on device '{device}'. The required minimum is {MinimumAccuracy}."
             );
 

@@ -113,13 +113,14 @@ internal sealed class WorkerHost(IWorkerJobs jobs, TimeProvider time, Action<int
         {
             last = new WorkerFailed { Kind = WorkerFailureKind.InvalidInput, Message = e.Message };
         }
-        catch (Exception e) when (e is DeviceFailureException or DeviceOutOfMemoryException)
+        catch (Exception e)
+            when (e is AcceleratorFailureException or AcceleratorOutOfMemoryException)
         {
             System.Console.Error.WriteLine(e);
             last = new WorkerFailed
             {
                 Kind =
-                    e is DeviceFailureException
+                    e is AcceleratorFailureException
                         ? WorkerFailureKind.DeviceError
                         : WorkerFailureKind.OutOfMemory,
                 Message = e.Message,

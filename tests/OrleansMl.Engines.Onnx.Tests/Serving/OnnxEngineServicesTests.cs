@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Serving;
-using OrleansMl.Engines.Onnx.Serving.Devices;
+using OrleansMl.Engines.Onnx.Serving.Acceleration;
 
 namespace OrleansMl.Engines.Onnx.Tests.Serving;
 
@@ -57,7 +57,7 @@ public sealed class OnnxEngineServicesTests
     public void GPUs_compute_in_full_precision() =>
         Assert.Equal(
             new Dictionary<string, string> { ["device_id"] = "2", ["use_tf32"] = "0" },
-            CudaDevice.CreateOptions(2, memoryLimit: 0)
+            CudaAccelerator.CreateOptions(2, memoryLimit: 0)
         );
 
     [Fact]

@@ -2,7 +2,7 @@ using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Engines.Torch.Graphs;
 using OrleansMl.Engines.Torch.Graphs.Operators;
-using OrleansMl.Engines.Torch.Tests.Devices;
+using OrleansMl.Engines.Torch.Tests.Acceleration;
 using TorchSharp;
 using static TorchSharp.torch;
 
@@ -37,7 +37,7 @@ public sealed class BackendNodeTests
         var package = TestPython.FindPackages("onnx", "onnxscript");
         Assert.SkipWhen(package is null, "Python lacks a current onnx: run scripts/python-env.");
 
-        var device = onStrictDevice ? StrictDevice.Open() : CPU;
+        var device = onStrictDevice ? StrictAccelerator.Open() : CPU;
         List<string> failures = [];
         var passed = 0;
         foreach (

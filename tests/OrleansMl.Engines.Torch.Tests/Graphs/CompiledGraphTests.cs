@@ -4,7 +4,7 @@ using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
-using OrleansMl.Engines.Torch.Devices;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Graphs;
 using OrleansMl.Engines.Torch.Graphs.Operators;
 using TorchSharp;
@@ -319,7 +319,7 @@ public sealed class CompiledGraphTests : IDisposable
         var node = new GraphNode(new NodeProto(), "Relu", [], [], _ => throw error);
         var call = new NodeCall(node, [], new RunMode(OnnxModel.Of(new TestGraph().Proto), CPU));
 
-        Assert.True(DeviceErrors.IsDeviceError(error));
+        Assert.True(AcceleratorErrors.IsAcceleratorError(error));
         Assert.Same(error, Record.Exception(call.Execute));
     }
 

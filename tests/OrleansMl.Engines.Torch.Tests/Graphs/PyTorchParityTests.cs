@@ -1,5 +1,5 @@
 using OrleansMl.Engines.Torch.Graphs.Memory;
-using OrleansMl.Engines.Torch.Tests.Devices;
+using OrleansMl.Engines.Torch.Tests.Acceleration;
 using TorchSharp;
 using static OrleansMl.Engines.Torch.Tests.Graphs.ExportedCase;
 
@@ -89,7 +89,7 @@ public sealed class PyTorchParityTests(ExportedCases cases)
     [MemberData(nameof(Cases))]
     public void No_tensor_is_left_on_the_CPU(string name)
     {
-        using var network = new ExportedCase(cases.FolderOf(name), StrictDevice.Open());
+        using var network = new ExportedCase(cases.FolderOf(name), StrictAccelerator.Open());
 
         AssertParity(network);
     }

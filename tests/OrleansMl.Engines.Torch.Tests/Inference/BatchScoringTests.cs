@@ -8,11 +8,11 @@ using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs.Scoring;
 using OrleansMl.Core.Training.Workers;
-using OrleansMl.Engines.Torch.Devices;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Inference;
 using OrleansMl.Engines.Torch.Jobs;
+using OrleansMl.Engines.Torch.Tests.Acceleration;
 using OrleansMl.Engines.Torch.Tests.Datasets;
-using OrleansMl.Engines.Torch.Tests.Devices;
 using OrleansMl.Engines.Torch.Tests.FineTuning;
 using OrleansMl.Engines.Torch.Tests.Training;
 using OrleansMl.Engines.Torch.Training;
@@ -20,7 +20,7 @@ using OrleansMl.TestSupport.Training;
 
 namespace OrleansMl.Engines.Torch.Tests.Inference;
 
-/// <summary>Scores on <see cref="StrictDevice"/>, and compares the results with ONNX Runtime's.</summary>
+/// <summary>Scores on <see cref="StrictAccelerator"/>, and compares the results with ONNX Runtime's.</summary>
 public sealed class BatchScoringTests : IDisposable
 {
     private const string Label = "output_features: [{ name: label, type: category }]\n";
@@ -64,7 +64,7 @@ public sealed class BatchScoringTests : IDisposable
     {
         var (model, inputs) = Create("photos");
 
-        Assert.Throws<DeviceFailureException>(() =>
+        Assert.Throws<AcceleratorFailureException>(() =>
             Score(model, Gpu(maxRows: 0, "CUDA error: unspecified launch failure"), inputs)
         );
     }
@@ -95,7 +95,7 @@ public sealed class BatchScoringTests : IDisposable
         var other = RandomEncoders.WriteImageEncoder(_bench.NewPath(), seed: 5);
         using var device = new GpuGraph(
             InferenceGraph.TryRead(() => File.OpenRead(other), model.Signature, [], out _)!,
-            new MicroBatcher(StrictDevice.Open())
+            new MicroBatcher(StrictAccelerator.Open())
         );
         using var session = TrainingBench.Reference.Load(model.OnnxPath, model.Signature);
 
@@ -228,7 +228,7 @@ public sealed class BatchScoringTests : IDisposable
         string error = "CUDA out of memory."
     )
     {
-        var strict = StrictDevice.Options;
+        var strict = StrictAccelerator.Options;
         return strict with
         {
             AfterForward = rows =>

@@ -7,8 +7,8 @@ using OrleansMl.Core.Search;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Pretrained;
+using OrleansMl.Engines.Torch.Tests.Acceleration;
 using OrleansMl.Engines.Torch.Tests.Datasets;
-using OrleansMl.Engines.Torch.Tests.Devices;
 using OrleansMl.Engines.Torch.Tests.Training;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.TestSupport.Training;
@@ -83,7 +83,7 @@ public sealed class FrozenEncoderTests : IDisposable
     public void A_GPU_slot_embeds_photos_and_texts_on_its_device_in_batches()
     {
         List<long> batches = [];
-        var strict = StrictDevice.Options;
+        var strict = StrictAccelerator.Options;
         _gpu = strict with
         {
             AfterForward = rows =>

@@ -3,12 +3,12 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Engines.Torch.Packaging;
 using OrleansMl.Engines.Torch.Simulation;
-using OrleansMl.Engines.Torch.Tests.Devices;
+using OrleansMl.Engines.Torch.Tests.Acceleration;
 using OrleansMl.Engines.Torch.Tests.Packaging;
 
 namespace OrleansMl.Engines.Torch.Tests.Simulation;
 
-/// <summary>Runs a package's graphs on the <see cref="StrictDevice"/>, as a simulation does on a GPU slot.</summary>
+/// <summary>Runs a package's graphs on the <see cref="StrictAccelerator"/>, as a simulation does on a GPU slot.</summary>
 internal sealed class StrictPackage(TestPackage package, GpuPackage gpu)
 {
     public GpuPackage Gpu => gpu;
@@ -22,7 +22,7 @@ internal sealed class StrictPackage(TestPackage package, GpuPackage gpu)
                 test(new StrictPackage(package, gpu!));
                 return true;
             },
-            StrictDevice.Options
+            StrictAccelerator.Options
         );
 
     /// <summary>Requires that the graphs of training give ONNX Runtime's outputs on the device, before and after some steps.</summary>

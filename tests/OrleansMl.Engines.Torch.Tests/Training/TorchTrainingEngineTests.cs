@@ -162,7 +162,7 @@ public sealed class TorchTrainingEngineTests : IDisposable
     {
         var engine = new TorchTrainingEngine(Examples.Corners(20), TimeProvider.System);
         var job = _bench.Job(Examples.Corners(20, 8), Configurations.Everything);
-        Exception error = Assert.Throws<DeviceFailureException>(() =>
+        Exception error = Assert.Throws<AcceleratorFailureException>(() =>
             engine.Train(job with { Device = "cuda:99" }, _observer)
         );
         Assert.Contains("'cuda:99' is not available", error.Message, StringComparison.Ordinal);

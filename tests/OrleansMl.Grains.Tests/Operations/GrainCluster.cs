@@ -25,7 +25,7 @@ using OrleansMl.Grains.Tests.Serving;
 using OrleansMl.Grains.Tests.Training;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Scoring;
-using OrleansMl.Services.Serving.Devices;
+using OrleansMl.Services.Serving.Acceleration;
 using OrleansMl.TestSupport.Artifacts;
 using OrleansMl.TestSupport.Datasets;
 using OrleansMl.TestSupport.Federated;
@@ -85,7 +85,7 @@ internal sealed class GrainCluster : IAsyncDisposable
                         ',',
                         definition.Gpus.Select(gpu => gpu.KindName)
                     );
-                    silo.Services.AddSingleton(new ServingDeviceSettings(definition.Gpus));
+                    silo.Services.AddSingleton(new ServingAcceleratorSettings(definition.Gpus));
                 }
                 silo.UseSiloMetadata(metadata);
                 silo.AddOrleansMlGrains();

@@ -1,4 +1,4 @@
-using OrleansMl.Services.Serving.Devices;
+using OrleansMl.Services.Serving.Acceleration;
 
 namespace OrleansMl.Grains.Tests.Operations;
 

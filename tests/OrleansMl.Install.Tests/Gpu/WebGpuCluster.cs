@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using OrleansMl.Engines.Onnx.Tests.Serving.Devices;
+using OrleansMl.Engines.Onnx.Tests.Serving.Acceleration;
 
 namespace OrleansMl.Install.Tests.Gpu;
 

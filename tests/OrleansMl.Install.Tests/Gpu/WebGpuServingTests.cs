@@ -7,7 +7,7 @@ using OrleansMl.Client.Serving;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Jobs;
-using OrleansMl.Engines.Onnx.Tests.Serving.Devices;
+using OrleansMl.Engines.Onnx.Tests.Serving.Acceleration;
 using static OrleansMl.Install.Tests.Gpu.WebGpuCluster;
 
 namespace OrleansMl.Install.Tests.Gpu;

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Hosting.Serving;
-using OrleansMl.Services.Serving.Devices;
+using OrleansMl.Services.Serving.Acceleration;
 using OrleansMl.Silo.Operations;
 
 namespace OrleansMl.Silo.Tests.Serving;
@@ -58,7 +58,7 @@ public sealed class ServingDeviceConfigurationTests
             )
         );
 
-    private static ServingDeviceSettings Read(params string[] arguments) =>
+    private static ServingAcceleratorSettings Read(params string[] arguments) =>
         SiloConfiguration
             .Load(SiloCommandLine.Parse(arguments), new Dictionary<string, string?>())
             .ReadServingDevices();

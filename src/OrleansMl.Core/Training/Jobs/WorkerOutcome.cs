@@ -13,5 +13,5 @@ namespace OrleansMl.Core.Training.Jobs;
 [JsonDerivedType(typeof(PackageOutcome), "package")]
 [JsonDerivedType(typeof(BatchScoringOutcome), "scoring")]
 [JsonDerivedType(typeof(SimulationOutcome), "simulation")]
-[JsonDerivedType(typeof(DeviceCheckOutcome), "check")]
+[JsonDerivedType(typeof(AcceleratorCheckOutcome), "check")]
 public abstract record WorkerOutcome;

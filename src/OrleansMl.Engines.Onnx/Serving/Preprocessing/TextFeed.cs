@@ -6,7 +6,7 @@ using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Preprocessing;
-using OrleansMl.Core.Serving.Devices;
+using OrleansMl.Core.Serving.Acceleration;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Tasks.LanguageModels;
 using OrleansMl.Engines.Onnx.Serving.Sharing;

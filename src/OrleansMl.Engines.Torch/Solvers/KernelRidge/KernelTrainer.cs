@@ -4,8 +4,8 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
-using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Training;
 using TorchSharp;
 

@@ -14,7 +14,7 @@ using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Serving;
-using OrleansMl.Services.Serving.Devices;
+using OrleansMl.Services.Serving.Acceleration;
 using OrleansMl.Services.Serving.Residency;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Serving.Traffic;

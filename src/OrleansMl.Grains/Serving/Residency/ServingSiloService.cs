@@ -5,7 +5,7 @@ using OrleansMl.Core.Serving.Statistics;
 using OrleansMl.Grains.Scaling;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving;
-using OrleansMl.Services.Serving.Devices;
+using OrleansMl.Services.Serving.Acceleration;
 using OrleansMl.Services.Serving.Pipelines;
 using OrleansMl.Services.Serving.Residency;
 

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Workers;
-using OrleansMl.Hosting.Training.Devices;
+using OrleansMl.Hosting.Training.Acceleration;
 
 namespace OrleansMl.Hosting.Training.Jobs;
 
@@ -26,7 +26,7 @@ internal sealed class SlotSession : IDisposable
     )
     {
         (_services, _slot, _stop) = (services, slot, stop);
-        Device = DeviceMonitor.IsGpu(slot) ? WorkerCall.DeviceOf(slot) : "cpu:0";
+        Device = AcceleratorMonitor.IsGpu(slot) ? WorkerCall.DeviceOf(slot) : "cpu:0";
         Scratch = services.Directories.CreateScratch(task, attempt);
         Files = new AttemptFiles(id => services.Local.AcquireAsync(id, stop));
     }
@@ -44,7 +44,7 @@ internal sealed class SlotSession : IDisposable
     /// <param name="report">Receives each step that the job completes, and its preparation of the rows.</param>
     /// <param name="receive">Handles the job's own messages, and may reply on the channel. No other message is read in the meantime.</param>
     /// <exception cref="InvalidInputException">The job failed in a way that another attempt would repeat.</exception>
-    /// <exception cref="DeviceFailureException">The slot's device failed.</exception>
+    /// <exception cref="AcceleratorFailureException">The slot's device failed.</exception>
     public Task<TOutcome> RunAsync<TOutcome>(
         IProduces<TOutcome> job,
         Func<TrainingProgress, Task>? report = null,

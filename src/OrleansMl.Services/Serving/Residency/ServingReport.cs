@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Models;
-using OrleansMl.Services.Serving.Devices;
+using OrleansMl.Services.Serving.Acceleration;
 
 namespace OrleansMl.Services.Serving.Residency;
 

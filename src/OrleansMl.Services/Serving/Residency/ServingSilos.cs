@@ -8,7 +8,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Residency;
 using OrleansMl.Services.Operations;
-using OrleansMl.Services.Serving.Devices;
+using OrleansMl.Services.Serving.Acceleration;
 
 namespace OrleansMl.Services.Serving.Residency;
 
