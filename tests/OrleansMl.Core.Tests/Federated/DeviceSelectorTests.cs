@@ -300,6 +300,41 @@ public sealed class DeviceSelectorTests
     }
 
     [Fact]
+    public void A_round_stays_open_until_a_restarted_directory_hears_from_its_job()
+    {
+        Open(Offer("a"), Offer("b"));
+
+        _selector.Apply(new OfferBook { Revision = ++_revision, KnownJobs = ["b"] });
+
+        Assert.Equal(DeviceTaskStatus.Open, _selector.GetTaskStatus(Task("a", 1)));
+        Assert.Equal(DeviceTaskStatus.Closed, _selector.GetTaskStatus(Task("b", 1)));
+        Open();
+        Assert.Equal(DeviceTaskStatus.Closed, _selector.GetTaskStatus(Task("a", 1)));
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public async Task An_admission_waits_for_a_round_that_is_briefly_absent(
+        int next,
+        bool isAdmitted
+    )
+    {
+        var offer = Offer("a");
+        Open(offer);
+        Open();
+
+        var admission = _selector.AdmitAsync(
+            offer.Offer.Round,
+            Ask(1, "a"),
+            TestContext.Current.CancellationToken
+        );
+        Open(Offer("a", next));
+
+        Assert.Equal(isAdmitted, await admission);
+    }
+
+    [Fact]
     public async Task An_exhausted_quota_is_reported_once()
     {
         Open(Offer("a", share: 1));

@@ -68,6 +68,21 @@ public sealed class FederatedJobFaultTests
     }
 
     [Fact]
+    public async Task A_new_directory_covers_only_the_jobs_that_it_has_heard_from()
+    {
+        await using var world = await JobWorld.StartAsync();
+        await world.Directory.PublishAsync("ended", offer: null, GrainCluster.Cancel);
+
+        var early = await world.Directory.WaitAsync(new() { Silo = "first" }, GrainCluster.Cancel);
+        world.Cluster.Time.Advance(TimeSpan.FromMinutes(3));
+        var late = await world.Directory.WaitAsync(new() { Silo = "second" }, GrainCluster.Cancel);
+
+        Assert.True(early.Covers("ended"));
+        Assert.False(early.Covers("silent"));
+        Assert.True(late.Covers("silent"));
+    }
+
+    [Fact]
     public async Task A_restarted_directory_relearns_the_open_rounds()
     {
         await using var world = await JobWorld.StartAsync();

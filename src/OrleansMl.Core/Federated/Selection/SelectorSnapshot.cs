@@ -18,7 +18,7 @@ internal sealed record SelectorSnapshot(
     /// <summary>Builds the next book, preserving the counts of known rounds.</summary>
     public SelectorSnapshot With(OfferBook book, DateTimeOffset now)
     {
-        var open = new List<OpenRound>(book.Offers.Count);
+        List<OpenRound> open = [.. Open.Where(round => !book.Covers(round.Plan.Job))];
         foreach (var share in book.Offers)
         {
             var round = share.Offer.Round;

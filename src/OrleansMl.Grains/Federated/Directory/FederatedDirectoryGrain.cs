@@ -24,9 +24,13 @@ internal sealed class FederatedDirectoryGrain(LongPoll polls, TimeProvider time)
     private static readonly TimeSpan SiloTimeout = TimeSpan.FromSeconds(40);
     private readonly Dictionary<string, OpenOffer> _offers = [];
     private readonly Dictionary<string, SiloView> _silos = [];
+    private readonly HashSet<string> _knownJobs = [];
     private readonly TaskCompletionSource _never = new();
     private long _revision;
     private DateTimeOffset _activatedAt;
+
+    // A job that failed together with the previous activation may not have published its round again.
+    private bool IsIncomplete => time.GetUtcNow() - _activatedAt <= OfferTimeout;
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
@@ -42,9 +46,9 @@ internal sealed class FederatedDirectoryGrain(LongPoll polls, TimeProvider time)
     {
         var now = time.GetUtcNow();
         var known = _offers.GetValueOrDefault(job);
-        var changed = false;
+        var changed = IsIncomplete && _knownJobs.Add(job);
         if (offer is null)
-            changed = _offers.Remove(job);
+            changed |= _offers.Remove(job);
         else if (known is null || known.Offer.Round.Round != offer.Round.Round)
         {
             _offers[job] = known = new OpenOffer(offer);
@@ -146,6 +150,7 @@ internal sealed class FederatedDirectoryGrain(LongPoll polls, TimeProvider time)
         return new OfferBook
         {
             Revision = _revision,
+            KnownJobs = IsIncomplete ? [.. _knownJobs] : null,
             Offers =
             [
                 .. _offers.Values.Select(open => new OfferShare

@@ -65,7 +65,12 @@ internal sealed class RoundCounts : IStepCounts, IDisposable
             (share.Offer.Round.Job, share.Offer.Round.Round)
         );
         lock (_gate)
-            foreach (var closed in _counters.Keys.Except(open).ToList())
+            foreach (
+                var closed in _counters
+                    .Keys.Except(open)
+                    .Where(key => book.Covers(key.Job))
+                    .ToList()
+            )
                 _counters.Remove(closed);
     }
 

@@ -180,7 +180,7 @@ public sealed class DeviceSelector : IOfferSink
         && known.IsEligible(request)
         && !known.IsReserve(request.Device.Number);
 
-    /// <summary>Admits an eligible device to one round, waiting for quota if necessary. Returns false once the round has closed.</summary>
+    /// <summary>Admits an eligible device to one round, waiting for quota if necessary. Returns false once a later round is open, because an absent round may return.</summary>
     public async Task<bool> AdmitAsync(
         RoundPlan round,
         DeviceRequest request,
@@ -190,7 +190,7 @@ public sealed class DeviceSelector : IOfferSink
         while (true)
         {
             var applied = Volatile.Read(ref _applied).Task;
-            if (SelectorSnapshot.Newest(Book.Open, round.Job)?.Plan.Round != round.Round)
+            if (SelectorSnapshot.Newest(Book.Open, round.Job)?.Plan.Round > round.Round)
                 return false;
             if (CheckIn(request).Round is { } admitted)
                 return admitted.Round == round.Round;
