@@ -111,12 +111,12 @@ public sealed class SimulateCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_simulated_device_does_not_check_in_twice_for_one_round()
+    public async Task A_device_that_skips_its_waits_does_not_check_in_twice_for_one_round()
     {
         // With 5 devices and 3 updates per round, some devices participate again in the second round.
         await using var federation = await FakeFederation.StartAsync();
 
-        var run = await RunAsync(federation, "seed: 4", devices: 5);
+        var run = await RunAsync(federation, "pacing: skip\nseed: 4", devices: 5);
 
         Assert.Equal(0, run.Code);
         Assert.Equal(9, federation.Updates.Count);
