@@ -40,13 +40,13 @@ internal sealed class SpanOptimizer : Optimizer
         Step(gradients, rate, number);
     }
 
-    /// <summary>Clips the given gradients in place and changes the parameters.</summary>
+    /// <summary>Clips the given gradients, which it may overwrite, and changes the parameters.</summary>
     /// <param name="gradients">One for each trained parameter; an empty one leaves its parameter as it is.</param>
     /// <param name="rate">The learning rate.</param>
     /// <param name="number">The step, from 1.</param>
     public void Step(ReadOnlySpan<FloatBuffer> gradients, double rate, long number)
     {
-        Clip(gradients);
+        var scale = Clip(gradients);
         var (share, own, delay) = (1.0, rate, 0L);
         var (penalty, shrink) = Decay(rate);
         var adam = AdamStep.At(Config, rate, number);
@@ -61,6 +61,9 @@ internal sealed class SpanOptimizer : Optimizer
                 (penalty, shrink) = Decay(own);
                 adam = AdamStep.At(Config, own, Math.Max(1, number - delay));
             }
+            if (scale != 1 && Config.Kind is OptimizerKind.Sgd)
+                TensorPrimitives.Multiply(gradient.Span, scale, gradient.Span);
+
             var weights = _weights[i].Span;
             switch (Config.Kind)
             {
@@ -86,7 +89,8 @@ internal sealed class SpanOptimizer : Optimizer
                         _state[SecondMoment][i],
                         adam,
                         (float)penalty,
-                        (float)shrink
+                        (float)shrink,
+                        scale
                     );
                     break;
             }
@@ -106,7 +110,8 @@ internal sealed class SpanOptimizer : Optimizer
 
     public override void Dispose() { }
 
-    private void Clip(ReadOnlySpan<FloatBuffer> gradients)
+    /// <summary>Clips the values, and returns the factor that clips the norm.</summary>
+    private float Clip(ReadOnlySpan<FloatBuffer> gradients)
     {
         if (Trainer.GradientClipping?.Value is { } limit)
         {
@@ -117,17 +122,12 @@ internal sealed class SpanOptimizer : Optimizer
             }
         }
         if (Trainer.GradientClipping?.Norm is not { } largest)
-            return;
+            return 1;
+
         var sum = 0.0;
         foreach (var gradient in gradients)
             sum += UpdateKernels.SumOfSquares(gradient.Span);
         var norm = Math.Sqrt(sum);
-        if (norm <= largest)
-            return;
-        foreach (var gradient in gradients)
-        {
-            var values = gradient.Span;
-            TensorPrimitives.Multiply(values, (float)(largest / norm), values);
-        }
+        return norm <= largest ? 1 : (float)(largest / norm);
     }
 }

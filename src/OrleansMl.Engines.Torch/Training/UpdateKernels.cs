@@ -22,6 +22,7 @@ internal static class UpdateKernels
     /// <param name="second">Second moment, updated.</param>
     /// <param name="penalty">Added to the gradient as penalty·weight.</param>
     /// <param name="shrink">The factor applied to the weights first.</param>
+    /// <param name="scale">The factor applied to the gradient first.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Adam(
         Span<float> weights,
@@ -30,7 +31,8 @@ internal static class UpdateKernels
         Span<float> second,
         AdamStep step,
         float penalty,
-        float shrink
+        float shrink,
+        float scale
     )
     {
         CheckLengths(weights.Length, gradient.Length, first.Length, second.Length);
@@ -43,12 +45,19 @@ internal static class UpdateKernels
         {
             var at = (nuint)i;
             var weight = Vector512.LoadUnsafe(ref w, at) * shrink;
-            var slope = Vector512.LoadUnsafe(ref g, at) + (weight * penalty);
-            var mean =
-                (Vector512.LoadUnsafe(ref m, at) * step.Beta1) + (slope * step.OneMinusBeta1);
-            var square =
-                (Vector512.LoadUnsafe(ref v, at) * step.Beta2)
-                + (slope * slope * step.OneMinusBeta2);
+            var slope = (Vector512.LoadUnsafe(ref g, at) * scale) + (weight * penalty);
+            var (mean, square) = (Vector512.LoadUnsafe(ref m, at), Vector512.LoadUnsafe(ref v, at));
+
+            // Most rows of an embedding table never get a gradient. Their moments then take no time and no physical memory.
+            if ((slope | mean | square) == Vector512<float>.Zero)
+            {
+                if (shrink != 1)
+                    weight.StoreUnsafe(ref w, at);
+                continue;
+            }
+
+            mean = (mean * step.Beta1) + (slope * step.OneMinusBeta1);
+            square = (square * step.Beta2) + (slope * slope * step.OneMinusBeta2);
             Flush(mean).StoreUnsafe(ref m, at);
             Flush(square).StoreUnsafe(ref v, at);
             var root =
@@ -59,7 +68,7 @@ internal static class UpdateKernels
         for (; i < weights.Length; i++)
         {
             var weight = weights[i] * shrink;
-            var slope = gradient[i] + (weight * penalty);
+            var slope = (gradient[i] * scale) + (weight * penalty);
             first[i] = (first[i] * step.Beta1) + (slope * step.OneMinusBeta1);
             second[i] = (second[i] * step.Beta2) + (slope * slope * step.OneMinusBeta2);
             var root = (MathF.Sqrt(second[i]) * step.InverseRootCorrection2) + step.Epsilon;

@@ -6,7 +6,7 @@ using OrleansMl.Benchmarks.Reports;
 namespace OrleansMl.Benchmarks.Pretrained;
 
 /// <summary>
-/// Compares runs on a silo with peft and transformers' Trainer. Each side runs once, on one thread. The goals are on CPU time, which
+/// Compares runs on a silo with peft and transformers' Trainer. Each side runs on one thread. The goals are on CPU time, which
 /// other work on the machine distorts less than wall time; ours includes the silo's.
 /// </summary>
 internal static class TasksBench
@@ -14,6 +14,8 @@ internal static class TasksBench
     private const string Script = "tasks_torch.py";
     private const double MinLoraSpeed = 0.95;
     private const double MinTuningSpeed = 1.5;
+    private const double MinGroupedSpeed = 1;
+    private const int GroupedRounds = 3;
 
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
@@ -33,7 +35,8 @@ internal static class TasksBench
         var parts = new SortedDictionary<string, ReportsPart>(StringComparer.Ordinal)
         {
             ["lora"] = (_, _, stop) => LoraAsync(options, stop),
-            ["minilm"] = MiniLmAsync,
+            ["minilm"] = (_, folder, stop) => MiniLmAsync(options, folder, grouped: false, stop),
+            ["grouped"] = (_, folder, stop) => MiniLmAsync(options, folder, grouped: true, stop),
         };
         return await ReportsBench.RunPartsAsync(parts, options, cancellationToken);
     }
@@ -60,7 +63,7 @@ internal static class TasksBench
             var theirs = await RunAsync(options, "lora_peer", settings, cancellationToken);
             var title = lean ? "LoRA, BF16 with checkpointing" : "LoRA, FP32";
             rows.AddRange(
-                Compare(title, "steps", ours, theirs, "peft", lean ? null : MinLoraSpeed)
+                Compare(title, "steps", [ours], [theirs], "peft", lean ? null : MinLoraSpeed)
             );
             rows.Add(
                 BenchRow.Measured(
@@ -87,9 +90,11 @@ internal static class TasksBench
     private static async Task<IReadOnlyList<BenchRow>> MiniLmAsync(
         BenchOptions options,
         string folder,
+        bool grouped,
         CancellationToken cancellationToken
     )
     {
+        var title = grouped ? "MiniLM, against batches by length" : "MiniLM";
         if (
             !Directory.Exists(Path.Combine(options.Data, "minilm"))
             || !File.Exists(Path.Combine(options.Data, "banking77.csv"))
@@ -97,49 +102,43 @@ internal static class TasksBench
             return
             [
                 BenchRow.Skipped(
-                    "MiniLM",
+                    title,
                     "name a folder with minilm/ and banking77.csv (text, category, split) with --data"
                 ),
             ];
 
-        JsonObject settings;
-        JsonElement ours;
-        await using (var silo = await StartSiloAsync(cancellationToken))
+        var (ours, theirs) = (new List<JsonElement>(), new List<JsonElement>());
+        while (ours.Count < (grouped ? GroupedRounds : 1))
         {
-            settings = SettingsOf(silo);
-            (settings["data"], settings["folder"]) = (Path.GetFullPath(options.Data), folder);
-            settings["scale"] = Math.Max(options.Scale, 0.02);
-            ours = await RunAsync(options, "tuning_cluster", settings, cancellationToken);
+            JsonObject settings;
+            await using (var silo = await StartSiloAsync(cancellationToken))
+            {
+                settings = SettingsOf(silo);
+                (settings["data"], settings["folder"]) = (Path.GetFullPath(options.Data), folder);
+                (settings["scale"], settings["grouped"]) = (Math.Max(options.Scale, 0.02), grouped);
+                ours.Add(await RunAsync(options, "tuning_cluster", settings, cancellationToken));
+            }
+            theirs.Add(await RunAsync(options, "tuning_peer", settings, cancellationToken));
         }
 
-        List<BenchRow> rows = [];
-        foreach (var grouped in (bool[])[false, true])
-        {
-            settings["grouped"] = grouped;
-            var theirs = await RunAsync(options, "tuning_peer", settings, cancellationToken);
-            var (title, peer) = (
-                grouped ? "MiniLM, against batches by length" : "MiniLM",
-                "transformers' Trainer"
-            );
-            rows.AddRange(
-                Compare(title, "epochs", ours, theirs, peer, grouped ? null : MinTuningSpeed)
-            );
-            rows.Add(
-                WithoutGoal(
-                    BenchRow.Against(
-                        $"{title}: test accuracy",
-                        "",
-                        [Read(ours, "accuracy")],
-                        [Read(theirs, "accuracy")],
-                        largerIsBetter: true
-                    )
-                )
-            );
-        }
+        var minSpeed = grouped ? MinGroupedSpeed : MinTuningSpeed;
         return
         [
-            .. rows,
-            BenchRow.Measured("MiniLM: peak memory with the silo", "MiB", Read(ours, "total_peak")),
+            .. Compare(title, "epochs", ours, theirs, "transformers' Trainer", minSpeed),
+            WithoutGoal(
+                BenchRow.Against(
+                    $"{title}: test accuracy",
+                    "",
+                    Read(ours, "accuracy"),
+                    Read(theirs, "accuracy"),
+                    largerIsBetter: true
+                )
+            ),
+            BenchRow.Measured(
+                $"{title}: peak memory with the silo",
+                "MiB",
+                Read(ours, "total_peak").Max()
+            ),
         ];
     }
 
@@ -147,8 +146,8 @@ internal static class TasksBench
     private static IEnumerable<BenchRow> Compare(
         string title,
         string work,
-        JsonElement ours,
-        JsonElement theirs,
+        List<JsonElement> ours,
+        List<JsonElement> theirs,
         string peer,
         double? minSpeed
     )
@@ -159,8 +158,8 @@ internal static class TasksBench
             BenchRow.Against(
                 $"{title}: peak memory of the training process",
                 "MiB",
-                [Read(ours, "peak")],
-                [Read(theirs, "peak")],
+                Read(ours, "peak"),
+                Read(theirs, "peak"),
                 largerIsBetter: false
             ),
         ];
@@ -174,8 +173,8 @@ internal static class TasksBench
             BenchRow.Against(
                 $"{title}: speed",
                 unit,
-                [Rate(ours, key)],
-                [Rate(theirs, key)],
+                ours.ConvertAll(result => Rate(result, key)),
+                theirs.ConvertAll(result => Rate(result, key)),
                 largerIsBetter: true,
                 $"peer: {peer}",
                 minSpeed ?? 1
@@ -205,6 +204,9 @@ internal static class TasksBench
         JsonObject settings,
         CancellationToken cancellationToken
     ) => PythonPeer.RunAsync(options, Script, [action, settings.ToJsonString()], cancellationToken);
+
+    private static List<double> Read(List<JsonElement> results, string key) =>
+        results.ConvertAll(result => Read(result, key));
 
     private static double Read(JsonElement result, string key) =>
         result.GetProperty(key).GetDouble();

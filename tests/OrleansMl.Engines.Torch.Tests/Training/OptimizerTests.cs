@@ -103,7 +103,9 @@ public sealed class OptimizerTests
             for (var i = 0; i < theirs.Length; i++)
             {
                 var values = new float[parameters.Trained[i].Spec.Elements];
-                for (var j = 0; j < values.Length; j++)
+
+                // Like a row of an embedding table, the first vector has no gradient at first, and none again later.
+                for (var j = step is <= 3 or 10 ? 16 : 0; j < values.Length; j++)
                     values[j] = (random.NextSingle() - 0.5f) * 2;
                 theirs[i].grad = torch.tensor(values).view(theirs[i].shape);
                 parameters.Trained[i].Tensor.grad = torch.tensor(values).view(theirs[i].shape);
