@@ -133,7 +133,7 @@ public sealed class GraphRejectionTests : IDisposable
                 )
         );
         Rejects(
-            "imported@1 cannot be trained, because the field at byte",
+            "imported@1 cannot be trained, because it is truncated",
             () => Train(All + Label + From, truncated)
         );
         Rejects(
