@@ -61,6 +61,9 @@ internal static class GroupRows
             token,
             parameters
         );
+
+        // A group without cursors was created after the first query, and would seem to have no partitions and no lag.
+        groups = [.. groups.Where(group => group.Partitions.Count > 0)];
         foreach (var group in groups)
             EventTelemetry.Lag.Record(
                 group.Lag,
