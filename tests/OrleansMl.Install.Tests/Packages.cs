@@ -18,6 +18,7 @@ public sealed class Packages : IAsyncLifetime
         $"bookworm-{Downloads.Replace(' ', '-')}.tar"
     );
 
+    private readonly Lazy<Task> _image = new(CreateImageAsync);
     private readonly string _folder = Directory.CreateTempSubdirectory("oml-install-").FullName;
 
     // The output of an earlier scripts/package, which saves minutes when one test is repeated.
@@ -30,6 +31,7 @@ public sealed class Packages : IAsyncLifetime
     /// <summary>A machine with Debian's smallest system and nothing else.</summary>
     public async Task<Machine> StartMachineAsync()
     {
+        await _image.Value;
         var root = Directory.CreateDirectory(Path.Combine(_folder, Path.GetRandomFileName()));
         await Shell.CheckAsync("tar", "-xf", Image, "-C", root.FullName);
         return new Machine(root.FullName, Folder);
@@ -48,6 +50,20 @@ public sealed class Packages : IAsyncLifetime
                 "--to",
                 Folder
             );
+    }
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync()
+    {
+        Directory.Delete(_folder, recursive: true);
+        return ValueTask.CompletedTask;
+    }
+
+    /// <summary>Skips the test where this machine can't start others.</summary>
+    public static void RequireMachines() => Assert.SkipWhen(Lacking() is not null, Lacking() ?? "");
+
+    private static async Task CreateImageAsync()
+    {
         if (File.Exists(Image))
             return;
         Directory.CreateDirectory(Path.GetDirectoryName(Image)!);
@@ -65,16 +81,6 @@ public sealed class Packages : IAsyncLifetime
         );
         File.Move(started, Image);
     }
-
-    /// <inheritdoc/>
-    public ValueTask DisposeAsync()
-    {
-        Directory.Delete(_folder, recursive: true);
-        return ValueTask.CompletedTask;
-    }
-
-    /// <summary>Skips the test where this machine can't start others.</summary>
-    public static void RequireMachines() => Assert.SkipWhen(Lacking() is not null, Lacking() ?? "");
 
     private static string? Lacking()
     {
