@@ -22,6 +22,9 @@ internal sealed class LinkTracker(
     // After an outage, pooled connections stay stuck until TCP retransmits or their commands time out.
     private static readonly TimeSpan ReconnectionTime = TimeSpan.FromSeconds(20);
 
+    // An eviction removes the broken link from the reports, but calls still wait until the silo's grains have moved.
+    private static readonly TimeSpan TakeoverTime = TimeSpan.FromSeconds(20);
+
     private readonly LinkHistory _database = new(time);
     private readonly FlappingDatabase _flapping = new(ReconnectionTime, time);
     private readonly Dictionary<SiloAddress, Peer> _peers = [];
@@ -266,10 +269,13 @@ internal sealed class LinkTracker(
             return string.Join(' ', broken.Select(link => link.Description));
         if (flapping is not null)
             return $"Silo {_names[flapping]} keeps losing the database.";
+        if (reconnecting is not null)
+            return $"Silo {_names[reconnecting]} is still reconnecting to the database.";
 
-        return reconnecting is null
-            ? null
-            : $"Silo {_names[reconnecting]} is still reconnecting to the database.";
+        return _evictions
+            .Values.Where(eviction => time.GetElapsedTime(eviction.At) < TakeoverTime)
+            .Select(eviction => eviction.Link.Description)
+            .FirstOrDefault();
     }
 
     private string? ExplainCutOff(LinkView view, LinkReport own)

@@ -63,6 +63,18 @@ public sealed class LinkTrackerTests
     }
 
     [Fact]
+    public void An_outage_continues_briefly_after_the_eviction_that_ends_it()
+    {
+        _links.Cut("a", "b");
+        _links.Run(20);
+        Assert.Empty(_links.StatusOf("c").Broken);
+        Assert.Contains("Silo b was removed", _links.StatusOf("c").Outage);
+
+        _links.Run(20);
+        Assert.Null(_links.StatusOf("c").Outage);
+    }
+
+    [Fact]
     public void A_silo_with_two_broken_links_is_evicted_instead_of_its_peers()
     {
         var links = new SimulatedLinks("a", "b", "c", "d");
