@@ -22,6 +22,10 @@ internal sealed partial class DuplicateActivations(
 
     private volatile Change? _change;
 
+    /// <summary>Checks whether a duplicate of this very grain rejected a call, which then did not run.</summary>
+    public static bool IsRejectionBy(GrainId grain, UnavailableException error) =>
+        error.Message == RejectionOf(grain);
+
     /// <summary>Records that an activation is about to read a state.</summary>
     public StateClaim Track(IGrainContext grain, string stateName, StateClaim claim)
     {
@@ -47,6 +51,10 @@ internal sealed partial class DuplicateActivations(
             claims.Check = CheckAfterAsync(claims.Check, grain, claims);
         return claims.Check;
     }
+
+    // A new exception type could not be read by silos and clients of earlier releases.
+    private static string RejectionOf(GrainId grain) =>
+        $"Another activation has taken over {grain}. Retry the request.";
 
     private long GetSettlingTime()
     {
@@ -105,12 +113,7 @@ internal sealed partial class DuplicateActivations(
     private UnavailableException Deactivate(IGrainContext grain)
     {
         LogDuplicate(grain.GrainId);
-        var error = new UnavailableException(
-            $"Another activation has taken over {grain.GrainId}. Retry the request."
-        )
-        {
-            IsOutage = true,
-        };
+        var error = new UnavailableException(RejectionOf(grain.GrainId)) { IsOutage = true };
         // Pending calls may receive the deactivation reason as their error, so make it retryable.
         grain.Deactivate(
             new DeactivationReason(DeactivationReasonCode.ApplicationError, error, error.Message),

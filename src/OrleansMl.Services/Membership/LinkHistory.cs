@@ -9,14 +9,23 @@ internal sealed class LinkHistory(TimeProvider time)
     /// <summary>How long a response counts as current. Orleans needs at least this long to declare a silo dead.</summary>
     public static readonly TimeSpan Validity = TimeSpan.FromSeconds(3);
 
+    /// <summary>How long a connection may stay stuck after a break, until TCP retransmits or its command times out.</summary>
+    public static readonly TimeSpan RecoveryTime = TimeSpan.FromSeconds(20);
+
     // A single probe also fails when this process was suspended while it waited.
     private const int MinFailures = 2;
 
     // The round after an unanswered probe must see it, even if its timer fires early.
     private static readonly TimeSpan LateAfter = 1.75 * Period;
 
+    // A probe's default timeout, and some slack for its timer.
+    private static readonly TimeSpan PromptFailure = Validity + (Period / 2);
+
     private long? _upSince;
     private int _failures;
+    private long? _failedAt;
+    private bool _hasRecovered;
+    private bool _isRepeated;
 
     /// <summary>When the last successful probe was sent, as a timestamp of the clock.</summary>
     public long? ConfirmedAt { get; private set; }
@@ -43,6 +52,14 @@ internal sealed class LinkHistory(TimeProvider time)
     public TimeSpan Down =>
         _failures < MinFailures ? TimeSpan.Zero : time.GetElapsedTime(PresumedUpAt);
 
+    /// <summary>
+    /// Whether the link broke again soon after it recovered. No break may last long enough to count as an outage, while TCP's backoff
+    /// holds a connection through all of them.
+    /// </summary>
+    public bool IsFlapping => _isRepeated && HasFailedRecently;
+
+    private bool HasFailedRecently => _failedAt is { } at && time.GetElapsedTime(at) < RecoveryTime;
+
     /// <summary>Records that a probe was sent, on a link that is not probed in every round.</summary>
     public void RecordSent(long sentAt)
     {
@@ -65,10 +82,18 @@ internal sealed class LinkHistory(TimeProvider time)
         {
             (ConfirmedAt, _upSince, _failures) = (sentAt, _upSince ?? sentAt, 0);
             PresumedUpAt = Math.Max(PresumedUpAt, sentAt);
+            _hasRecovered = true;
+            return;
         }
-        else if (++_failures >= MinFailures)
-        {
+
+        if (++_failures >= MinFailures)
             _upSince = null;
+
+        // A short break fails only one probe. If that failure arrives on time, this process was not suspended.
+        if (_failures >= MinFailures || time.GetElapsedTime(sentAt) < PromptFailure)
+        {
+            _isRepeated = HasFailedRecently && (_hasRecovered || _isRepeated);
+            (_failedAt, _hasRecovered) = (time.GetTimestamp(), false);
         }
     }
 }

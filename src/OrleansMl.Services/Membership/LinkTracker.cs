@@ -19,14 +19,7 @@ internal sealed class LinkTracker(
     // An evicted silo that never returns must not keep the alert active forever.
     private static readonly TimeSpan EvictionMemory = TimeSpan.FromHours(1);
 
-    // After an outage, pooled connections stay stuck until TCP retransmits or their commands time out.
-    private static readonly TimeSpan ReconnectionTime = TimeSpan.FromSeconds(20);
-
-    // An eviction removes the broken link from the reports, but calls still wait until the silo's grains have moved.
-    private static readonly TimeSpan TakeoverTime = TimeSpan.FromSeconds(20);
-
     private readonly LinkHistory _database = new(time);
-    private readonly FlappingDatabase _flapping = new(ReconnectionTime, time);
     private readonly Dictionary<SiloAddress, Peer> _peers = [];
     private readonly Dictionary<string, (BrokenLink Link, long At)> _evictions = [];
     private IReadOnlyDictionary<SiloAddress, string> _names = new Dictionary<SiloAddress, string>();
@@ -34,6 +27,7 @@ internal sealed class LinkTracker(
     private long _membersReadAt = time.GetTimestamp();
     private long _lastConfirmedAt = time.GetTimestamp();
     private long? _databaseBrokenAt;
+    private (string Silo, long At)? _lastHalfConnected;
     private bool _isRemoved;
     private bool _isFenced;
     private string? _outdated;
@@ -75,7 +69,7 @@ internal sealed class LinkTracker(
             {
                 DatabaseUp = _database.Up,
                 DatabaseDown = _database.Down,
-                IsDatabaseFlapping = _flapping.IsFlapping(self),
+                IsDatabaseFlapping = _database.IsFlapping,
                 IsReconnecting = IsReconnecting,
                 Reached = knowsOfFault ? CurrentPeers.Select(peer => peer.Silo).ToArray() : [],
                 Unreachable = _peers
@@ -90,7 +84,7 @@ internal sealed class LinkTracker(
     }
 
     private bool IsReconnecting =>
-        _databaseBrokenAt is { } at && time.GetElapsedTime(at) < ReconnectionTime;
+        _databaseBrokenAt is { } at && time.GetElapsedTime(at) < LinkHistory.RecoveryTime;
 
     private IEnumerable<Peer> CurrentPeers => _peers.Values.Where(peer => peer.Link.IsCurrent);
 
@@ -195,21 +189,18 @@ internal sealed class LinkTracker(
             _databaseBrokenAt = time.GetTimestamp();
 
         // No request of another silo waits for a suspended silo's database.
-        var blocking = view.Broken.Where(fault =>
-            fault.Peer is not null || fault.Silo.Equals(self) || !suspended.Contains(fault.Silo)
-        );
-        var serving = reports.Where(report => !suspended.Contains(report.Key)).ToDictionary();
-        var flapping = _flapping.Update(serving);
-        var reconnecting = IsReconnecting
-            ? self
-            : serving.FirstOrDefault(report => report.Value.IsReconnecting).Key;
+        bool IsBlocking(LinkFault fault) =>
+            fault.Peer is not null || fault.Silo.Equals(self) || !suspended.Contains(fault.Silo);
+
+        if (_halfConnected.Find(IsBlocking) is { } blocking)
+            _lastHalfConnected = (_names[blocking.Silo], time.GetTimestamp());
+
         return new LinkStatus
         {
             Broken = [.. view.Broken.Select(fault => Describe(fault))],
             Outage = ExplainOutage(
-                [.. blocking.Select(fault => Describe(fault))],
-                flapping,
-                reconnecting
+                [.. view.Broken.Where(IsBlocking)],
+                reports.Where(report => !suspended.Contains(report.Key)).ToDictionary()
             ),
             Suspended = suspended,
             IsSuspended = Suspensions.IsSuspended,
@@ -260,22 +251,26 @@ internal sealed class LinkTracker(
         timestamp is { } at && time.GetElapsedTime(at) < LinkHistory.Validity;
 
     private string? ExplainOutage(
-        List<BrokenLink> broken,
-        SiloAddress? flapping,
-        SiloAddress? reconnecting
+        List<LinkFault> broken,
+        Dictionary<SiloAddress, LinkReport> serving
     )
     {
         if (broken.Count > 0)
-            return string.Join(' ', broken.Select(link => link.Description));
-        if (flapping is not null)
+            return string.Join(' ', broken.Select(fault => Describe(fault).Description));
+        if (Find(report => report.IsDatabaseFlapping) is { } flapping)
             return $"Silo {_names[flapping]} keeps losing the database.";
-        if (reconnecting is not null)
+        if ((IsReconnecting ? self : Find(report => report.IsReconnecting)) is { } reconnecting)
             return $"Silo {_names[reconnecting]} is still reconnecting to the database.";
 
-        return _evictions
-            .Values.Where(eviction => time.GetElapsedTime(eviction.At) < TakeoverTime)
-            .Select(eviction => eviction.Link.Description)
-            .FirstOrDefault();
+        // Whether the link has healed or its silo was evicted, calls still wait: for lost messages, or until the grains have moved.
+        return
+            _lastHalfConnected is var (silo, at)
+            && time.GetElapsedTime(at) < LinkHistory.RecoveryTime
+            ? $"The cluster is recovering from a broken link of silo {silo}."
+            : null;
+
+        SiloAddress? Find(Func<LinkReport, bool> matches) =>
+            serving.FirstOrDefault(report => matches(report.Value)).Key;
     }
 
     private string? ExplainCutOff(LinkView view, LinkReport own)

@@ -3,7 +3,10 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Membership;
 
-/// <summary>Applies a request's <see cref="OutageDeadline"/> to its grain calls, tracks them, and stops the calls of abandoned activations.</summary>
+/// <summary>
+/// Applies a request's <see cref="OutageDeadline"/> to its grain calls, tracks them, repeats those that reached a duplicate activation,
+/// and stops the calls of abandoned activations.
+/// </summary>
 internal sealed class OutageCallFilter(OwnActivations activations, SlowCalls calls)
     : IOutgoingGrainCallFilter
 {
@@ -19,9 +22,23 @@ internal sealed class OutageCallFilter(OwnActivations activations, SlowCalls cal
             };
 
         // A request may be waiting for any call of a grain. Background services are left out, because they use long polls.
-        var call = context.Invoke();
+        var call = InvokeAsync(context);
         if (context.SourceContext is not null || OutageDeadline.Current is not null)
             calls.Track(call);
         return OutageDeadline.LimitAsync(call);
+    }
+
+    private static async Task InvokeAsync(IOutgoingGrainCallContext context)
+    {
+        try
+        {
+            await context.Invoke();
+        }
+        catch (UnavailableException error)
+            when (DuplicateActivations.IsRejectionBy(context.TargetId, error))
+        {
+            // The duplicate is deactivating, so Orleans forwards this call to its successor.
+            await context.Invoke();
+        }
     }
 }

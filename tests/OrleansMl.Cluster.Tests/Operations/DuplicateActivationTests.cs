@@ -1,4 +1,5 @@
 using Npgsql;
+using OrleansMl.Client;
 
 namespace OrleansMl.Cluster.Tests.Operations;
 
@@ -35,7 +36,15 @@ public sealed class DuplicateActivationTests(ClusterFixture cluster)
         Assert.Equal(1, await replace.ExecuteNonQueryAsync(token));
         await cluster.Script.RunAsync("start", "silo-3");
 
-        var model = await models.GetAsync(ClusterFixture.Model, token);
+        // The silo repeats the call that the duplicate rejects.
+        using var impatient = new OrleansMlClient(
+            new OrleansMlClientOptions
+            {
+                Endpoints = [cluster.Script.Url("silo-1")],
+                MaxRetries = 0,
+            }
+        );
+        var model = await impatient.Models.GetAsync(ClusterFixture.Model, token);
         Assert.Contains("duplicated", model.Aliases.Keys);
         await models.RemoveAliasAsync(ClusterFixture.Model, "duplicated", cancellationToken: token);
     }

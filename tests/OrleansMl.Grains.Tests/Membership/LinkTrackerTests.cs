@@ -62,13 +62,21 @@ public sealed class LinkTrackerTests
         Assert.Equal("a", Assert.Single(_links.StatusOf("c").Evictions).Peer);
     }
 
-    [Fact]
-    public void An_outage_continues_briefly_after_the_eviction_that_ends_it()
+    [Theory]
+    [InlineData(8, 0)]
+    [InlineData(14, 1)]
+    public void An_outage_continues_briefly_after_a_link_heals_or_its_silo_is_evicted(
+        int seconds,
+        int evictions
+    )
     {
         _links.Cut("a", "b");
-        _links.Run(20);
+        _links.Run(seconds);
+        _links.Heal("a", "b");
+        _links.Run(10);
+        Assert.Equal(evictions, _links.Evicted.Count);
         Assert.Empty(_links.StatusOf("c").Broken);
-        Assert.Contains("Silo b was removed", _links.StatusOf("c").Outage);
+        Assert.Contains("broken link of silo b", _links.StatusOf("c").Outage);
 
         _links.Run(20);
         Assert.Null(_links.StatusOf("c").Outage);

@@ -13,10 +13,12 @@ public sealed class ReportedDatabaseFaultTests
 
     [Theory]
     [InlineData("+--+--+", "Silo a keeps losing the database.")]
+    [InlineData("+-++-+", "Silo a keeps losing the database.")]
+    [InlineData("+--+", null)]
     [InlineData("+-------+", "Silo a is still reconnecting to the database.")]
     public void A_silo_learns_of_database_faults_that_fell_between_its_probes(
         string probes,
-        string outage
+        string? outage
     )
     {
         var (flapping, observer) = (Start(Flapping), Start(Observer));
@@ -38,6 +40,22 @@ public sealed class ReportedDatabaseFaultTests
             observer.RecordPeer(Flapping, _time.GetTimestamp(), flapping.Report);
             return observer.Evaluate().Outage;
         }
+    }
+
+    [Fact]
+    public void Probes_that_fail_while_the_process_is_stalled_are_not_flapping()
+    {
+        var tracker = Start(Flapping);
+
+        for (var stall = 0; stall < 3; stall++)
+        {
+            var sentAt = _time.GetTimestamp();
+            _time.Advance(TimeSpan.FromSeconds(4));
+            tracker.RecordDatabase(sentAt, isFenced: null);
+            tracker.RecordDatabase(_time.GetTimestamp(), isFenced: false);
+        }
+
+        Assert.Null(tracker.Evaluate().Outage);
     }
 
     private LinkTracker Start(SiloAddress silo)
