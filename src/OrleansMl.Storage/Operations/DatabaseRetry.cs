@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Net.Sockets;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging;
 using Npgsql;
@@ -50,10 +51,19 @@ internal sealed partial class DatabaseRetry(
     /// <summary>Null for work that continues while the silo is suspended.</summary>
     public ClusterLinks? Links { get; init; }
 
-    /// <summary>With several hosts, none is the primary until a replica is promoted. Npgsql has no type or code for this error.</summary>
+    /// <summary>
+    /// With several hosts, none is the primary until a replica is promoted. Npgsql has no type or code for this error. If it tried to
+    /// connect, it wraps the hosts' errors, and does not call the result transient even if all of them are.
+    /// </summary>
     public static bool LacksPrimary(Exception? exception) =>
         exception is NpgsqlException
-        && exception.Message.StartsWith("No suitable host", StringComparison.Ordinal);
+        && (
+            exception.InnerException is AggregateException hosts
+                ? hosts.InnerExceptions.All(error =>
+                    error is TimeoutException or SocketException || IsTransient(error)
+                )
+                : exception.Message.StartsWith("No suitable host", StringComparison.Ordinal)
+        );
 
     /// <summary>Whether the database's disk is full or has failed.</summary>
     public static bool IsDiskFault(Exception? exception) =>

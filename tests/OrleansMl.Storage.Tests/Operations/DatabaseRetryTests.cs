@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -106,6 +108,33 @@ public sealed class DatabaseRetryTests
         await cancel.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => work);
+    }
+
+    [Fact]
+    public async Task Several_hosts_that_refuse_connections_are_retried_unless_one_rejects_the_password()
+    {
+        using var closed = new Socket(
+            AddressFamily.InterNetwork,
+            SocketType.Stream,
+            ProtocolType.Tcp
+        );
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        await using var hosts = NpgsqlDataSource.Create(
+            $"Host={closed.LocalEndPoint},{closed.LocalEndPoint};Username=oml"
+        );
+
+        var refused = await Assert.ThrowsAsync<NpgsqlException>(async () =>
+            await hosts.OpenConnectionAsync(Token)
+        );
+        var wrongPassword = new PostgresException("wrong password", "FATAL", "FATAL", "28P01");
+
+        Assert.False(refused.IsTransient);
+        Assert.True(DatabaseRetry.IsTransient(refused));
+        Assert.False(
+            DatabaseRetry.IsTransient(
+                new NpgsqlException(refused.Message, new AggregateException(Away(), wrongPassword))
+            )
+        );
     }
 
     private static NpgsqlException Away() =>
