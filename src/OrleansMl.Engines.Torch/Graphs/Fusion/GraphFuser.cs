@@ -14,6 +14,7 @@ internal static class GraphFuser
         LayerFusion.Linear,
         CrossEntropyFusion.CrossEntropy,
         ActivationFusion.InPlaceRelu,
+        ReshapeFusion.Reshape,
     ];
 
     /// <summary>Returns the nodes that compute <paramref name="outputs"/> after fusion, in order.</summary>
