@@ -111,7 +111,7 @@ public sealed class DatabaseRetryTests
     }
 
     [Fact]
-    public async Task Several_hosts_that_refuse_connections_are_retried_unless_one_rejects_the_password()
+    public async Task Several_unreachable_hosts_are_retried_unless_one_rejects_the_password()
     {
         using var closed = new Socket(
             AddressFamily.InterNetwork,
@@ -123,16 +123,16 @@ public sealed class DatabaseRetryTests
             $"Host={closed.LocalEndPoint},{closed.LocalEndPoint};Username=oml"
         );
 
-        var refused = await Assert.ThrowsAsync<NpgsqlException>(async () =>
+        var failure = await Assert.ThrowsAsync<NpgsqlException>(async () =>
             await hosts.OpenConnectionAsync(Token)
         );
         var wrongPassword = new PostgresException("wrong password", "FATAL", "FATAL", "28P01");
 
-        Assert.False(refused.IsTransient);
-        Assert.True(DatabaseRetry.IsTransient(refused));
+        Assert.False(failure.IsTransient);
+        Assert.True(DatabaseRetry.IsTransient(failure));
         Assert.False(
             DatabaseRetry.IsTransient(
-                new NpgsqlException(refused.Message, new AggregateException(Away(), wrongPassword))
+                new NpgsqlException(failure.Message, new AggregateException(Away(), wrongPassword))
             )
         );
     }
