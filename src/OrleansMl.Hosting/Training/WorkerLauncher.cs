@@ -98,6 +98,12 @@ internal sealed partial class WorkerLauncher(
         // Activations are large and short-lived: returning them to the kernel after each step costs a third of the speed.
         environment["MALLOC_MMAP_THRESHOLD_"] = "1000000000";
         environment["MALLOC_TRIM_THRESHOLD_"] = "1000000000";
+        // glibc caches the small remainders of aligned allocations. They keep freed tensors from merging, so the heap would grow with
+        // every new batch shape. Huge pages make large matrix products about 4% faster.
+        environment.TryAdd(
+            "GLIBC_TUNABLES",
+            "glibc.malloc.tcache_count=0:glibc.malloc.mxfast=0:glibc.malloc.hugetlb=1"
+        );
         // By default the runtime optimizes whatever is called 30 times, which takes more CPU time than most trials. The value is hexadecimal.
         environment.TryAdd("DOTNET_TC_CallCountThreshold", "400");
         // Otherwise the worker would assume all of the machine's or container's memory when deciding how much to load.

@@ -105,13 +105,9 @@ internal static class StreamingPart
         CancellationToken cancellationToken
     )
     {
-        // The settings that a silo gives its workers.
-        var environment = new Dictionary<string, string>
+        var environment = new Dictionary<string, string>(Training.TrainingBench.WorkerEnvironment)
         {
-            ["OMP_NUM_THREADS"] = "1",
             ["DOTNET_gcConcurrent"] = "0",
-            ["MALLOC_MMAP_THRESHOLD_"] = "1000000000",
-            ["MALLOC_TRIM_THRESHOLD_"] = "1000000000",
         };
         if (limit == FullLimit)
             environment["DOTNET_GCHeapHardLimit"] = $"{limit:x}";

@@ -25,6 +25,8 @@ internal static class TrainingBench
         ["OMP_WAIT_POLICY"] = "passive",
         ["MALLOC_MMAP_THRESHOLD_"] = "1000000000",
         ["MALLOC_TRIM_THRESHOLD_"] = "1000000000",
+        ["GLIBC_TUNABLES"] =
+            "glibc.malloc.tcache_count=0:glibc.malloc.mxfast=0:glibc.malloc.hugetlb=1",
     };
 
     /// <summary>Measures all parts, or the one that <c>--only</c> selects.</summary>

@@ -449,13 +449,14 @@ public sealed class WorkerSupervisorTests
         Environment.SetEnvironmentVariable("OML_TEST_SECRET", "hidden");
         using var fixture = new SupervisorFixture(options => options.Threads = 2);
         fixture.StartAttempt(
-            "environment MALLOC_MMAP_THRESHOLD_\nenvironment MALLOC_TRIM_THRESHOLD_\nenvironment OMP_WAIT_POLICY\nenvironment OMP_NUM_THREADS\nenvironment ORT_DISABLE_TELEMETRY\nenvironment OML_TEST_SECRET\nfail"
+            "environment GLIBC_TUNABLES\nenvironment MALLOC_MMAP_THRESHOLD_\nenvironment MALLOC_TRIM_THRESHOLD_\nenvironment OMP_WAIT_POLICY\nenvironment OMP_NUM_THREADS\nenvironment ORT_DISABLE_TELEMETRY\nenvironment OML_TEST_SECRET\nfail"
         );
 
         var end = await fixture.Run.NextAsync<AttemptEnd>();
 
         string[] expected =
         [
+            "GLIBC_TUNABLES=glibc.malloc.tcache_count=0:glibc.malloc.mxfast=0:glibc.malloc.hugetlb=1",
             "MALLOC_MMAP_THRESHOLD_=1000000000",
             "MALLOC_TRIM_THRESHOLD_=1000000000",
             "OMP_WAIT_POLICY=passive",
