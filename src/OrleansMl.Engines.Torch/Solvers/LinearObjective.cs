@@ -9,11 +9,14 @@ namespace OrleansMl.Engines.Torch.Solvers;
 /// </summary>
 internal sealed class LinearObjective
 {
+    /// <summary>The rows that use an output's weights while those are in the CPU's first-level cache.</summary>
+    private const int BlockRows = 8;
+
     private readonly DesignRows _rows;
     private readonly RowLoss _loss;
     private readonly double _penalty;
     private readonly RowStore<double> _states;
-    private readonly double[] _scores;
+    private readonly double[][] _scores;
     private readonly double[] _squares;
     private readonly CategoryWeights? _categories;
     private BlockPreconditioner? _blocks;
@@ -25,7 +28,12 @@ internal sealed class LinearObjective
         _penalty = penalty;
         Stride = rows.Places.Count + 1;
         _states = new RowStore<double>(rows.Rows, loss.Outputs, rows.Spill);
-        _scores = new double[Kernels.WholeVectors(loss.Outputs)];
+        _scores =
+        [
+            .. Enumerable
+                .Range(0, BlockRows)
+                .Select(_ => new double[Kernels.WholeVectors(loss.Outputs)]),
+        ];
         if (loss.Outputs > 1 && (rows.MarksOfRow > 0 || !rows.SparseColumns.IsEmpty))
             _categories = new CategoryWeights(rows, loss.Outputs);
         _squares = Squares();
@@ -128,52 +136,85 @@ internal sealed class LinearObjective
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Pass(double[] weights, double[] gradient, ScoreStep step)
     {
-        var (numbers, sparse) = (_rows.Numbers, _rows.Sparse);
-        var scores = _scores.AsSpan(0, _loss.Outputs);
         _categories?.Begin(weights);
         for (var start = 0; start < Rows; start += DesignRows.ChunkRows)
         {
-            var count = sparse is null ? _rows.Load(start) : _rows.LoadMarks(start);
-            for (var i = 0; i < count; i++)
+            var count = _rows.Sparse is null ? _rows.Load(start) : _rows.LoadMarks(start);
+            for (var first = 0; first < count; first += BlockRows)
             {
-                var values = _rows.Values.AsSpan(i * numbers, numbers);
-                var allMarks = _rows.Marks.AsSpan(i * _rows.MarksOfRow, _rows.MarksOfRow);
-                var marks = _categories is null ? allMarks : [];
-                for (var k = 0; k < scores.Length; k++)
+                var end = Math.Min(count, first + BlockRows);
+                Score(weights, start, first, end);
+                for (var i = first; i < end; i++)
                 {
-                    var own = weights.AsSpan(k * Stride, Stride);
-                    var score = own[^1] + (sparse?.Dot(start + i, own) ?? Kernels.Dot(values, own));
-                    foreach (var mark in marks)
-                        score += own[mark];
-                    scores[k] = _categories is null
-                        ? score + _rows.SparseDot(start + i, own)
-                        : score;
-                }
-                _categories?.AddTo(_scores, allMarks);
-                _categories?.AddSparseTo(_scores, start + i);
+                    var scores = _scores[i - first];
+                    _categories?.AddTo(scores, MarksOf(i));
+                    _categories?.AddSparseTo(scores, start + i);
 
-                step(start + i, scores);
+                    step(start + i, scores.AsSpan(0, _loss.Outputs));
 
-                _categories?.Accumulate(_scores, allMarks);
-                _categories?.AccumulateSparse(_scores, start + i);
-                for (var k = 0; k < scores.Length; k++)
-                {
-                    var own = gradient.AsSpan(k * Stride, Stride);
-                    var score = scores[k];
-                    own[^1] += score;
-                    if (sparse is null)
-                        Kernels.Add(score, values, own);
-                    else
-                        sparse.Add(score, start + i, own);
-                    foreach (var mark in marks)
-                        own[mark] += score;
-                    if (_categories is null)
-                        _rows.SparseAdd(score, start + i, own);
+                    _categories?.Accumulate(scores, MarksOf(i));
+                    _categories?.AccumulateSparse(scores, start + i);
                 }
+                Accumulate(gradient, start, first, end);
             }
         }
         _categories?.End(gradient);
     }
+
+    /// <summary>Scores a block of the chunk that begins at row <paramref name="start"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void Score(double[] weights, int start, int first, int end)
+    {
+        for (var k = 0; k < _loss.Outputs; k++)
+        {
+            var own = weights.AsSpan(k * Stride, Stride);
+            for (var i = first; i < end; i++)
+            {
+                var score =
+                    own[^1] + (_rows.Sparse?.Dot(start + i, own) ?? Kernels.Dot(ValuesOf(i), own));
+                if (_categories is null)
+                {
+                    foreach (var mark in MarksOf(i))
+                        score += own[mark];
+                    score += _rows.SparseDot(start + i, own);
+                }
+                _scores[i - first][k] = score;
+            }
+        }
+    }
+
+    /// <summary>Adds the block's features, times their transformed scores, to the gradient.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void Accumulate(double[] gradient, int start, int first, int end)
+    {
+        for (var k = 0; k < _loss.Outputs; k++)
+        {
+            var own = gradient.AsSpan(k * Stride, Stride);
+            for (var i = first; i < end; i++)
+            {
+                var score = _scores[i - first][k];
+                own[^1] += score;
+                if (_rows.Sparse is { } sparse)
+                    sparse.Add(score, start + i, own);
+                else
+                    Kernels.Add(score, ValuesOf(i), own);
+                if (_categories is not null)
+                    continue;
+
+                foreach (var mark in MarksOf(i))
+                    own[mark] += score;
+                _rows.SparseAdd(score, start + i, own);
+            }
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private Span<double> ValuesOf(int row) =>
+        _rows.Values.AsSpan(row * _rows.Numbers, _rows.Numbers);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private Span<int> MarksOf(int row) =>
+        _rows.Marks.AsSpan(row * _rows.MarksOfRow, _rows.MarksOfRow);
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private double[] Squares()
@@ -190,7 +231,7 @@ internal sealed class LinearObjective
                     var value = _rows.Values[(i * _rows.Numbers) + j];
                     squares[j] += value * value;
                 }
-                foreach (var mark in _rows.Marks.AsSpan(i * _rows.MarksOfRow, _rows.MarksOfRow))
+                foreach (var mark in MarksOf(i))
                     squares[mark]++;
                 foreach (var (values, first) in _rows.SparseColumns)
                 {

@@ -44,18 +44,20 @@ internal static class UpdateKernels
         for (; i <= weights.Length - Lanes; i += Lanes)
         {
             var at = (nuint)i;
-            var weight = Vector512.LoadUnsafe(ref w, at) * shrink;
-            var slope = (Vector512.LoadUnsafe(ref g, at) * scale) + (weight * penalty);
+            var slope = Vector512.LoadUnsafe(ref g, at) * scale;
+            if (penalty != 0)
+                slope += Vector512.LoadUnsafe(ref w, at) * shrink * penalty;
             var (mean, square) = (Vector512.LoadUnsafe(ref m, at), Vector512.LoadUnsafe(ref v, at));
 
             // Most rows of an embedding table never get a gradient. Their moments then take no time and no physical memory.
             if ((slope | mean | square) == Vector512<float>.Zero)
             {
                 if (shrink != 1)
-                    weight.StoreUnsafe(ref w, at);
+                    (Vector512.LoadUnsafe(ref w, at) * shrink).StoreUnsafe(ref w, at);
                 continue;
             }
 
+            var weight = Vector512.LoadUnsafe(ref w, at) * shrink;
             mean = (mean * step.Beta1) + (slope * step.OneMinusBeta1);
             square = (square * step.Beta2) + (slope * slope * step.OneMinusBeta2);
             Flush(mean).StoreUnsafe(ref m, at);
