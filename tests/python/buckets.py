@@ -78,6 +78,8 @@ class Bucket(Store):
             region="us-east-1",
             endpoint_override=self.endpoint,
             allow_bucket_creation=True,
+            # The default of 3 seconds is too short on a busy machine.
+            request_timeout=120,
         )
         self.files = fs.SubTreeFileSystem("lake/team", self._s3)
 

@@ -34,6 +34,10 @@ def consume(silo):
     return positions
 
 
+def count_logged_requests(silo):
+    return call(silo, "GET", "datasets/churn-payloads")["latest"]["rows"]
+
+
 def remaining(receipt):
     return dict(zip(receipt.remaining["name"], receipt.remaining["kind"], strict=True))
 
@@ -65,7 +69,10 @@ def test_an_erased_customer_is_nowhere_in_storage_even_after_a_crash(storage, st
     traces = [PLANTED.encode(), Path(f"{PLANTED}.png").read_bytes(), read(silo, "hashed@1")["customer"][0].encode()]
     before = {name: read(silo, name) for name in ("orders@1", "orders@2", "joined@1", "anonymous@1")}
     others = orders(1, 9)[["customer", "amount"]]
+    logged = count_logged_requests(silo)
     predictions = client.predict("churn", others)
+    # While these requests are being logged, the pending commit's statistics are one more place for the dry run to find.
+    wait_until(lambda: count_logged_requests(silo) >= logged + len(others))
     planned = client.erase("customer", PLANTED, dry_run=True)
     assert remaining(planned) == LEFT_TO_OPERATOR, planned
     assert all(find(trace, folder, dump) for trace in traces)
