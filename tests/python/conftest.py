@@ -30,6 +30,9 @@ os.environ.update(
 )
 sys.path.insert(0, PACKAGE)
 
+# Importing PyTorch and exporting its models create millions of objects, which the collector would scan repeatedly.
+gc.set_threshold(100_000)
+
 
 def _missing_package(error):
     """Outside the complete environment, a test that needs a missing package is skipped instead of failing."""
