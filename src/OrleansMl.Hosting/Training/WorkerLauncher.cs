@@ -99,7 +99,7 @@ internal sealed partial class WorkerLauncher(
         environment["MALLOC_MMAP_THRESHOLD_"] = "1000000000";
         environment["MALLOC_TRIM_THRESHOLD_"] = "1000000000";
         // glibc caches the small remainders of aligned allocations. They keep freed tensors from merging, so the heap would grow with
-        // every new batch shape. Huge pages make large matrix products about 4% faster.
+        // every new batch shape. Huge pages make fine-tuning about 4% faster.
         environment.TryAdd(
             "GLIBC_TUNABLES",
             "glibc.malloc.tcache_count=0:glibc.malloc.mxfast=0:glibc.malloc.hugetlb=1"
