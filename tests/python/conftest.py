@@ -2,8 +2,10 @@
 
 The tests share one silo, which requires API keys, so give your resources names of their own.
 To use a silo that is already running, set OML_TEST_URL and OML_TEST_KEY (an administrator's key).
+The tests of gRPC and grain calls also need its data folder in OML_TEST_DATA.
 """
 
+import functools
 import gc
 import os
 import sys
@@ -74,10 +76,12 @@ def pytest_runtest_makereport(item, call):
 def silo(tmp_path_factory):
     """The shared silo: see `Silo` for `url`, `key`, `oml`, `http`, `project_key` and `environment`."""
     if url := os.environ.get("OML_TEST_URL"):
-        yield Silo(url.rstrip("/"), os.environ["OML_TEST_KEY"])
+        data = os.environ.get("OML_TEST_DATA")
+        yield Silo(url.rstrip("/"), os.environ["OML_TEST_KEY"], Path(data) if data else None)
         return
 
-    started = Silo.start(tmp_path_factory.mktemp("silo") / "data")
+    ports = {"Silo:GatewayPort": "0", "Silo:GrpcUrl": "http://127.0.0.1:0"}
+    started = Silo.start(tmp_path_factory.mktemp("silo") / "data", ports)
     yield started
     started.stop()
 
@@ -102,6 +106,14 @@ def oml(silo):
 def project_key(silo):
     """`project_key("shop", role="trainer")` returns a new key, and creates the project if needed."""
     return silo.project_key
+
+
+@pytest.fixture(scope="session")
+def task_versions(silo, tmp_path_factory):
+    """`task_versions("ranking")` returns a task's good and bad version, and trains them on first use."""
+    from task_versions import Trainer
+
+    return functools.cache(Trainer(silo, tmp_path_factory.mktemp("tasks")).get)
 
 
 @pytest.fixture
