@@ -4,6 +4,7 @@ using OrleansMl.Cli.Models;
 using OrleansMl.Client;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -109,10 +110,22 @@ internal static class EvaluateCommand
                     session.Stopping
                 );
             var version = await ResolveAsync(session.Client, served, session.Stopping);
-            if (version.Signature.Objective is { } objective)
-                throw new InvalidInputException(
-                    $"{version.Id} has an output of type {objective}, which this command cannot score. To score it on a dataset, run: oml model compare {version.Id} --dataset DATASET"
+            if (IsScoredInCluster(version, session.Get(target), session.Get(images)))
+            {
+                var evaluation = new TaskEvaluation(session, version);
+                var reported = session.Get(dataset) is { } named
+                    ? await evaluation.RunAsync(named, session.Get(split), session.Get(split))
+                    : await evaluation.RunAsync(
+                        await evaluation.ImportAsync(session.Get(file)!, table(session)),
+                        "all",
+                        session.Get(split)
+                    );
+                return reported.CheckRequirements(
+                    session,
+                    session.Get(check),
+                    session.Get(minimum)
                 );
+            }
 
             var report = await EvaluationReport.CreateAsync(
                 session,
@@ -122,8 +135,33 @@ internal static class EvaluateCommand
                 session.Get(split)
             );
             report.Show(session);
-            return report.CheckRequirements(session, session.Get(check), session.Get(minimum));
+            return report.Reported.CheckRequirements(
+                session,
+                session.Get(check),
+                session.Get(minimum)
+            );
         });
+    }
+
+    /// <summary>Returns whether the version's named task scores it. Another target column is scored as a plain class or number.</summary>
+    private static bool IsScoredInCluster(
+        ModelVersionSnapshot version,
+        string? target,
+        string? images
+    )
+    {
+        var task = TaskRegistry.Of(version.Signature);
+        var output = version.Signature.Outputs.ElementAtOrDefault(0);
+        if (images is null && (target is null || target == (output?.Column ?? output?.Name)))
+            return task.IsNamed;
+        if (
+            task.IsNamed
+            && (version.Signature.Objective is not null || output is { Datatype: "BYTES" })
+        )
+            throw new InvalidInputException(
+                $"{version.Id} has the task {task.Key}, which is scored on the target column of its training or import. Remove --target and --images."
+            );
+        return false;
     }
 
     private static async Task<ModelVersionSnapshot> ResolveAsync(

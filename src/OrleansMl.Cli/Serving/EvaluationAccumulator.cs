@@ -3,9 +3,9 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets.Arrays;
-using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Metrics.Intervals;
 

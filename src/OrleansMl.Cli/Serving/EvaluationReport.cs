@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Cli.Serving;
@@ -12,15 +13,11 @@ namespace OrleansMl.Cli.Serving;
 /// <summary>Compares a served model's metrics with those that training reported for a split, and with a baseline that ignores its inputs.</summary>
 internal sealed class EvaluationReport
 {
-    // Serving and training predictions differ slightly because of floating-point rounding.
-    private const double Tolerance = 1e-3;
-
     private readonly ModelVersionId _version;
     private readonly IEvaluationSource _source;
     private readonly EvaluationAccumulator _accumulator;
     private readonly double _seconds;
     private readonly IReadOnlyDictionary<string, double> _metrics;
-    private readonly Dictionary<string, double> _reported = [];
     private readonly IReadOnlyDictionary<string, double> _baseline;
     private readonly IReadOnlyDictionary<string, ConfidenceInterval> _intervals;
     private readonly string? _intervalMethod;
@@ -38,19 +35,13 @@ internal sealed class EvaluationReport
         _metrics = accumulator.Compute();
         _baseline = accumulator.ComputeBaseline();
         (_intervals, _intervalMethod) = accumulator.ComputeIntervals(_metrics);
-        foreach (var name in _metrics.Keys)
-        {
-            if (reported?.Metrics.TryGetValue(prefix + name, out var value) == true)
-                _reported[name] = value;
-        }
+        Reported = new(_metrics, accumulator.Examples, reported, prefix);
     }
+
+    public ReportedMetrics Reported { get; }
 
     /// <summary>The output that was scored, if the model has several; null if it has one.</summary>
     private string? Output { get; init; }
-
-    /// <summary>Whether every metric that training reported was reproduced. False if none was reported.</summary>
-    public bool MatchesReported =>
-        _reported.Count > 0 && _reported.All(metric => Matches(metric.Key, metric.Value));
 
     /// <summary>Requests a prediction for every example and builds the report.</summary>
     /// <exception cref="InvalidInputException">There is nothing to score.</exception>
@@ -120,15 +111,15 @@ internal sealed class EvaluationReport
                 examples = _accumulator.Examples,
                 correct = confusion?.Correct,
                 accuracy,
-                reportedAccuracy = Metric(_reported, MetricNames.Accuracy),
-                matchesReported = MatchesReported,
+                reportedAccuracy = Metric(Reported.Values, MetricNames.Accuracy),
+                matchesReported = Reported.MatchesReported,
                 seconds = _seconds,
                 labels = confusion?.Labels,
                 confusionMatrix = confusion?.Matrix,
                 positiveClass = _accumulator.PositiveClass,
                 unmatchedLabels = _accumulator.UnmatchedLabels,
                 metrics = _metrics,
-                reported = _reported,
+                reported = Reported.Values,
                 baseline = _baseline,
                 confidenceIntervals = _intervals,
                 intervalMethod = _intervalMethod,
@@ -140,34 +131,6 @@ internal sealed class EvaluationReport
         );
     }
 
-    /// <summary>Prints each unmet requirement and returns the exit code.</summary>
-    public int CheckRequirements(CliSession session, bool check, double? minimumAccuracy)
-    {
-        var code = ExitCodes.Done;
-        if (check && !MatchesReported)
-        {
-            session.Note(
-                _reported.Count == 0
-                    ? "error: --check has nothing to compare with, because training reported no scores on this split."
-                    : $"error: {string.Join("; ", _reported.Where(m => !Matches(m.Key, m.Value)).Select(m => $"the served {m.Key} {_metrics[m.Key]:0.######} differs from the {m.Value:0.######} reported by training"))}."
-            );
-            code = ExitCodes.Failed;
-        }
-        if (minimumAccuracy is not { } minimum)
-            return code;
-        if (Metric(_metrics, MetricNames.Accuracy) is not { } accuracy)
-        {
-            session.Note("error: --min-accuracy: accuracy is not defined for a regression model.");
-            return ExitCodes.Failed;
-        }
-        if (accuracy >= minimum)
-            return code;
-        session.Note(
-            $"error: the accuracy {accuracy:0.######} is below {minimum:0.######} (--min-accuracy)."
-        );
-        return ExitCodes.Failed;
-    }
-
     private void ShowText(CliSession session)
     {
         session.Line($"{_version} on {_source}");
@@ -177,17 +140,11 @@ internal sealed class EvaluationReport
             session.Line($"{features}");
         if (_accumulator.Confusion is { } confusion)
             ShowConfusion(session, confusion);
-        session.Table(
-            TextFormat.OrderMetrics(_metrics.Keys),
-            ("metric", metric => metric),
-            ("served", metric => EvaluationText.Score(_metrics, _intervals, metric)),
-            ("training reported", metric => EvaluationText.Score(_reported, null, metric)),
-            ("baseline", metric => EvaluationText.Score(_baseline, null, metric))
-        );
+        Reported.ShowTable(session, _baseline, _intervals);
         EvaluationText.ShowMethod(session, _intervalMethod);
         session.Line(
             _accumulator.Confusion is { } counts
-                ? $"accuracy {counts.Accuracy:0.0000} ({counts.Correct} of {counts.Examples}), reported by training: {(Metric(_reported, MetricNames.Accuracy) is { } r ? $"{r:0.0000}" : "none")}; {counts.Examples / _seconds:0} predictions/s"
+                ? $"accuracy {counts.Accuracy:0.0000} ({counts.Correct} of {counts.Examples}), reported by training: {(Metric(Reported.Values, MetricNames.Accuracy) is { } r ? $"{r:0.0000}" : "none")}; {counts.Examples / _seconds:0} predictions/s"
                 : $"{_accumulator.Examples} examples; {_accumulator.Examples / _seconds:0} predictions/s"
         );
         foreach (var note in _accumulator.Notes())
@@ -223,20 +180,6 @@ internal sealed class EvaluationReport
                 }
             )
         );
-
-    private bool Matches(string name, double reported)
-    {
-        var difference = Math.Abs(_metrics[name] - reported);
-        return name == MetricNames.Accuracy
-            ? _accumulator.Examples * difference < 0.5
-            : difference
-                <= Tolerance
-                    * (
-                        name is MetricNames.MeanAbsoluteError or MetricNames.RootMeanSquaredError
-                            ? Math.Max(Math.Abs(reported), Tolerance)
-                            : 1
-                    );
-    }
 
     private static double? Metric(IReadOnlyDictionary<string, double> metrics, string name) =>
         metrics.TryGetValue(name, out var value) ? value : null;

@@ -54,6 +54,12 @@ internal sealed class ComparisonText : IResultText<ModelComparison>, IResultText
                     $"positive class{(whole.Output is null ? "" : $" of {whole.Output}")}: '{positive}' (for precision, recall, F1 and PR AUC)"
                 );
         }
+        ShowNotes(session, result);
+    }
+
+    /// <summary>Prints what was imputed or left out, and the warnings.</summary>
+    public static void ShowNotes(CliSession session, ModelComparison result)
+    {
         if (result.Features is { } features)
             session.Line($"{result.Model}: {features}");
         if (result.AgainstFeatures is { } others)

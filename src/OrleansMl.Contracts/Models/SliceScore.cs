@@ -44,13 +44,14 @@ public sealed record SliceScore
     /// <summary>
     /// The reference model's mean loss minus this model's mean loss. A positive value means that this model is better. The loss is log
     /// loss for classification,
-    /// squared error for regression and pinball loss for quantile regression. Null if there is no reference model to compare with.
+    /// squared error for regression and pinball loss for quantile regression. For a named task, it is the task's primary metric, or
+    /// 1 minus that metric if higher is better. Null if there is no reference model to compare with.
     /// </summary>
     public double? Gain { get; init; }
 
     /// <summary>
-    /// The loss that <see cref="Gain"/> refers to: <c>log loss</c>, <c>error rate</c>, <c>mean squared error</c> or
-    /// <c>pinball loss</c>. Null if there is no reference model.
+    /// The loss that <see cref="Gain"/> refers to: <c>log loss</c>, <c>error rate</c>, <c>mean squared error</c>,
+    /// <c>pinball loss</c>, or that of a named task, such as <c>1 − entity F1</c>. Null if there is no reference model.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Loss { get; init; }

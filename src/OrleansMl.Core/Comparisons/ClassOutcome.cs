@@ -1,4 +1,4 @@
-using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Core.Comparisons;
 

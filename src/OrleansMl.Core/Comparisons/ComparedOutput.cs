@@ -6,13 +6,18 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
+using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Models.Outputs;
-using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Training.Tasks;
+using OrleansMl.Core.Training.Tasks.Classification;
+using OrleansMl.Core.Training.Tasks.Regression;
 using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Comparisons;
@@ -27,14 +32,23 @@ internal sealed record ComparedOutput(
     ModelSignature Signature
 )
 {
+    private const int MaxQuoted = 60;
+
+    private static readonly ClassificationEvaluator Classification = new();
+
     /// <summary>The positive class of two; null: true, 1, or the last label.</summary>
     public string? PositiveClass { get; init; }
 
     /// <summary>The constant prediction of the version's baseline; null when it stores none.</summary>
     private PredictedValue? Baseline { get; init; }
 
-    /// <summary>The task whose own metrics score the output, or null.</summary>
-    private TableTask? Task { get; init; }
+    /// <summary>The column with each row's query; null unless the task ranks rows.</summary>
+    public string? QueryColumn { get; init; }
+
+    /// <summary>The evaluator of a named task or a multi-label output; null: the prediction's kind selects one.</summary>
+    public TaskEvaluator? Evaluator { get; init; }
+
+    private RegressionEvaluator Regression { get; } = new(Share);
 
     private bool IsVector => Truth.Kind is ColumnKind.Vector or ColumnKind.Tensor;
 
@@ -46,15 +60,8 @@ internal sealed record ComparedOutput(
     )
     {
         var signature = TrainedColumns.SignatureOf(version);
-        IReadOnlyList<OutputFeatureConfig> requested =
-            version.Lineage.Config is { } yaml
-            && TrainingConfigParser.TryParse(yaml, out var config, out _)
-                ? config.Outputs
-                : [];
-        if (requested.FirstOrDefault(output => output.Type is FeatureType.Tags) is { } tags)
-            throw new InvalidInputException(
-                $"{version.Id} has the multi-label output '{tags.Name}', which cannot be compared row by row. To promote this version without a comparison, set 'if: any' in the flow's promotion step. The promotion step's condition can still check the training metrics."
-            );
+        var requested = ConfiguredOutputsOf(version);
+        var task = TaskRegistry.Of(signature);
 
         if (requested is [{ Query: { } query }] && schema.All(column => column.Name != query))
             throw new InvalidInputException(
@@ -63,12 +70,19 @@ internal sealed record ComparedOutput(
 
         // A fine-tuned graph's original output may have the name of an unrelated column.
         var named = signature
-            .Outputs.Where(output => !output.Auxiliary)
+            .Outputs.Where(output => output is { Auxiliary: false, Tag: null })
             .Select(output =>
                 (
                     Output: output,
                     Truth: schema.FirstOrDefault(column =>
-                        column.Name == (output.Column ?? output.Name)
+                        column.Name
+                        == (
+                            output.Column
+                            ?? requested
+                                .FirstOrDefault(each => task.IsNamed && each.Name == output.Name)
+                                ?.Column
+                            ?? output.Name
+                        )
                     )
                 )
             )
@@ -84,17 +98,27 @@ internal sealed record ComparedOutput(
                         is { Kind: LossKind.Quantile } loss
                         ? loss.Share
                         : null,
-                    named.Count > 1 || requested.Count > 1
+                    !task.IsNamed && (named.Count > 1 || requested.Count > 1)
                         ? WithSingleOutput(signature, pair.Output)
                         : signature
                 )
                 {
-                    Task = TaskRegistry.Of(signature) as TableTask,
+                    Evaluator = task.IsNamed ? task.CreateEvaluator(signature) : null,
+                    QueryColumn = task.FindQueryColumn(signature, requested.ElementAtOrDefault(0)),
                     PositiveClass = PositiveClasses.FindRecorded(version, pair.Output.Name),
                 }.WithBaseline(TrainedOutputs.Find(version, pair.Output.Name))
             ),
         ];
     }
+
+    /// <summary>Returns the outputs of a version's training configuration; empty for an imported version.</summary>
+    public static IReadOnlyList<OutputFeatureConfig> ConfiguredOutputsOf(
+        ModelVersionSnapshot version
+    ) =>
+        version.Lineage.Config is { } yaml
+        && TrainingConfigParser.TryParse(yaml, out var config, out _)
+            ? config.Outputs
+            : [];
 
     /// <summary>Returns the positive class that the labels in a dataset imply; null unless the output has two known classes.</summary>
     public string? InferPositiveClass(DatasetManifest dataset) =>
@@ -109,52 +133,46 @@ internal sealed record ComparedOutput(
 
     /// <summary>Checks whether both outputs predict the same target.</summary>
     public bool IsLike(ComparedOutput other) =>
-        Truth.Name == other.Truth.Name && Share == other.Share && Task == other.Task;
+        Truth.Name == other.Truth.Name
+        && Share == other.Share
+        && Evaluator?.GetType() == other.Evaluator?.GetType();
 
     /// <summary>Extracts this output's predictions from a batch response.</summary>
     public IReadOnlyList<PredictedValue> Read(IReadOnlyList<InferenceTensor> outputs) =>
-        IsVector
-            ? VectorScores.Read(outputs.First(output => output.Name == Name))
-            : PredictedValues.Read(
-                Signature,
-                [.. outputs.Where(output => Signature.Outputs.Any(own => own.Name == output.Name))]
-            );
+        Evaluator is not null ? Evaluator.Decode(outputs)
+        : IsVector ? ReadVectors(outputs.First(output => output.Name == Name))
+        : PredictedValues.Read(
+            Signature,
+            [.. outputs.Where(output => Signature.Outputs.Any(own => own.Name == output.Name))]
+        );
 
     /// <summary>Scores a prediction against the ground truth. Returns null if the ground truth is missing or the prediction is not finite.</summary>
     public ScoredPrediction? Score(PredictedValue prediction, ColumnBatch truths, int row)
     {
-        if (Task is not null)
-            return ScoreTask(Task, prediction, truths, row);
-        if (IsVector)
-            return VectorScores.Score(
-                this,
-                prediction,
-                Baseline,
-                TensorColumns.CellOf(Truth, truths, row)
-            );
+        if (Evaluator is not null)
+            return ScoreTask(Evaluator, prediction, truths, row);
         if (prediction.Label is not null)
             return ReadLabel(prediction, truths, row) is { } label
                 ? ScoreClass(prediction, label)
                 : null;
 
-        var groundTruth = NumberOf(truths, row);
-        if (QualityCounters.Of(prediction, null, groundTruth) is not { } tally)
-            return null;
-        var above = groundTruth - prediction.Number;
-        return new ScoredPrediction(tally, above * (above > 0 ? Share : Share - 1))
-        {
-            Baseline = Baseline is null ? null : QualityCounters.Of(Baseline, null, groundTruth),
-        };
+        var truth = IsVector
+            ? ReadVector(prediction, truths, row)
+            : new GroundTruth(null, NumberOf(truths, row));
+        return Score(Regression, prediction, truth);
     }
 
     /// <summary>Returns a row's true class as the model spells it; null if it is missing.</summary>
     public string? ReadLabel(PredictedValue prediction, ColumnBatch truths, int row)
     {
-        var label =
-            CategoryText.Of(Truth, truths, row)
-            ?? NumberOf(truths, row)?.ToString(CultureInfo.InvariantCulture);
+        var label = TextOf(Truth, truths, row);
         return label is null ? null : NormalizeLabel(label, prediction);
     }
+
+    /// <summary>Reads a row's value as text; null when it is missing.</summary>
+    public static string? TextOf(DatasetColumn? column, ColumnBatch values, int row) =>
+        CategoryText.Of(column, values, row)
+        ?? NumberOf(values, row)?.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>Reads a row's number or time; null when it is missing.</summary>
     public static double? NumberOf(ColumnBatch values, int row)
@@ -164,34 +182,71 @@ internal sealed record ComparedOutput(
         return values.Missing?[row] == true ? null : values.Integers?[row];
     }
 
+    private static PredictedValue[] ReadVectors(InferenceTensor output)
+    {
+        var values = TensorValues.Numbers(output);
+        var rows = (int)output.Shape[0];
+        var width = values.Length / Math.Max(1, rows);
+        return
+        [
+            .. Enumerable
+                .Range(0, rows)
+                .Select(row => new PredictedValue { Vector = values.AsMemory(row * width, width) }),
+        ];
+    }
+
+    private GroundTruth ReadVector(PredictedValue prediction, ColumnBatch truths, int row)
+    {
+        if (TensorColumns.CellOf(Truth, truths, row) is not { } cell)
+            return default;
+
+        var shape = Signature.Outputs.First(tensor => tensor.Name == Name).Shape;
+        if (
+            cell.Length != prediction.Vector.Length
+            || RowShapes.Fit([.. shape.Skip(1)], cell.Shape) is null
+        )
+            throw new InvalidInputException(
+                $"The output '{Name}' has {prediction.Vector.Length} values of the shape [{string.Join(", ", shape.Skip(1))}] per row, but '{Truth.Name}' has the shape [{string.Join(", ", cell.Shape)}]."
+            );
+        return new()
+        {
+            Vector = Enumerable.Range(0, cell.Length).Select(double (i) => cell[i]).ToArray(),
+        };
+    }
+
+    private ScoredPrediction? Score(
+        TaskEvaluator evaluator,
+        PredictedValue prediction,
+        GroundTruth truth
+    ) =>
+        evaluator.Score(prediction, truth) is { } scored
+            ? new(evaluator, scored)
+            {
+                Baseline = Baseline is null ? null : evaluator.Score(Baseline, truth),
+            }
+            : null;
+
     private ScoredPrediction? ScoreTask(
-        TableTask task,
+        TaskEvaluator evaluator,
         PredictedValue prediction,
         ColumnBatch truths,
         int row
     )
     {
-        if (Truth.Kind is not (ColumnKind.Number or ColumnKind.Integer or ColumnKind.Boolean))
-            throw new InvalidInputException(
-                $"Expected numbers or booleans in the ground-truth column '{Truth.Name}', got {DatasetSchemas.Describe(Truth)}."
-            );
+        if (TaskValues.Of(truths, row) is not { } text)
+            return null;
 
-        var target =
-            truths.Booleans is { } flags && truths.Missing?[row] is not true
-                ? Convert.ToDouble(flags[row])
-                : NumberOf(truths, row);
-        return (prediction.Number, target) is ({ } score, { } known)
-            ? new ScoredPrediction(QualityCounters.Empty)
-            {
-                Task = new(task, (float)score, (float)known),
-            }
-            : null;
+        var truth = new GroundTruth(text, null);
+        return evaluator.Accepts(truth)
+            ? Score(evaluator, prediction, truth)
+            : throw new InvalidInputException(
+                $"The ground-truth column '{Truth.Name}': expected {evaluator.ExpectedTruth}, got '{(text.Length > MaxQuoted ? $"{text[..MaxQuoted]}…" : text)}'."
+            );
     }
 
     private ScoredPrediction ScoreClass(PredictedValue prediction, string groundTruth) =>
-        new(QualityCounters.Of(prediction, groundTruth, null)!)
+        Score(Classification, prediction, new GroundTruth(groundTruth, null))!.Value with
         {
-            Baseline = Baseline is null ? null : QualityCounters.Of(Baseline, groundTruth, null),
             UnknownLabel = IsUnknown(groundTruth, prediction) ? groundTruth : null,
             Outcome = ClassOutcome.Of(
                 prediction,
@@ -217,7 +272,9 @@ internal sealed record ComparedOutput(
                 Baseline = new PredictedValue
                 {
                     Number = baseline.Mean,
-                    Vector = baseline.Means.ToArray(),
+                    Vector = !IsVector
+                        ? default
+                        : baseline.Means.DefaultIfEmpty(baseline.Mean).ToArray(),
                 },
             };
 

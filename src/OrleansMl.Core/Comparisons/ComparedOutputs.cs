@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training.Tasks.Classification;
 
 namespace OrleansMl.Core.Comparisons;
 
@@ -14,14 +15,23 @@ internal static class ComparedOutputs
         DatasetManifest dataset
     )
     {
-        var found = models.Select(model => ComparedOutput.Of(model, dataset.Schema)).ToArray();
+        var found = models
+            .Select(
+                IReadOnlyList<ComparedOutput> (model) =>
+                    [
+                        .. ComparedOutput.Of(model, dataset.Schema),
+                        .. ComparedTags.Of(model, models, dataset),
+                    ]
+            )
+            .ToArray();
         for (var i = 0; i < found.Length; i++)
         {
             if (found[i].Count > 0)
                 continue;
             // Other tools name an output 'label' regardless of its target, so assume it predicts the same target as the other model.
             found[i] =
-                models[i].Lineage.Config is null && found[^(i + 1)] is [var only]
+                models[i].Lineage.Config is null
+                && found[^(i + 1)] is [{ Evaluator: not TagEvaluator } only]
                     ?
                     [
                         only with

@@ -2,9 +2,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Updates.Values;
 

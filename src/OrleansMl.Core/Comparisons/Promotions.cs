@@ -139,6 +139,9 @@ public static class Promotions
             );
         var change =
             slice.Gain < 0 ? $"increased by {-slice.Gain:G3}" : $"reduced by {slice.Gain:G3}";
-        return $"{(slice.Output is null ? "" : $"{slice.Output}, ")}{slice.Slice} ({slice.Rows} rows): {string.Join(", ", metrics)}, {slice.Loss ?? "loss"} {change} ± {slice.Noise:G3}";
+        var test = slice.Noise is null
+            ? "too few rows, queries or series with varied ground truth to test the difference"
+            : $"{slice.Loss ?? "loss"} {change} ± {slice.Noise:G3}";
+        return $"{(slice.Output is null ? "" : $"{slice.Output}, ")}{slice.Slice} ({slice.Rows} rows): {string.Join(", ", metrics)}, {test}";
     }
 }

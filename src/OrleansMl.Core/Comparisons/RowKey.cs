@@ -1,4 +1,3 @@
-using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
@@ -17,18 +16,14 @@ internal readonly record struct RowKey(string? Group, double? Time)
     )
     {
         var training = version.Evaluations.ElementAtOrDefault(0);
-        // A ranking's queries are those of its training, however this dataset is split.
-        var group = version.Signature.Objective is null ? dataset.Splits.Group : null;
-        var groups = columns.GetValueOrDefault(group ?? training?.GroupColumn ?? "");
+
+        var groups = columns.GetValueOrDefault(dataset.Splits.Group ?? training?.GroupColumn ?? "");
         var times = columns.GetValueOrDefault(dataset.Splits.Time ?? training?.TimeColumn ?? "");
         if (groups is null && times is null)
             return null;
 
         return new RowKey(
-            groups is null
-                ? null
-                : CategoryText.Of(null, groups, row)
-                    ?? ComparedOutput.NumberOf(groups, row)?.ToString(CultureInfo.InvariantCulture),
+            groups is null ? null : ComparedOutput.TextOf(null, groups, row),
             times is null ? null : ComparedOutput.NumberOf(times, row)
         );
     }

@@ -1,4 +1,7 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Comparisons;
 
@@ -7,47 +10,75 @@ namespace OrleansMl.Core.Comparisons;
 /// <param name="maxScores">The most probabilities to keep per model. The default is small because there may be hundreds of slices.</param>
 internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1024 * 1024)
 {
-    private readonly VersionMetricsAccumulator _model = new(maxScores);
-    private readonly VersionMetricsAccumulator _other = new(maxScores);
-    private readonly PairedLossDifferences _gains = new();
-    private string? _loss;
-    private TaskComparison? _task;
+    private readonly PairedLossDifferences _rowGains = new();
+    private readonly List<RowKey?> _keys = [];
+    private VersionMetricsAccumulator? _model;
+    private VersionMetricsAccumulator? _other;
+    private string? _rowLoss;
 
+    /// <exception cref="InvalidInputException">One version predicts a class and the other a number.</exception>
     public void Add(ScoredPrediction model, ScoredPrediction? other)
     {
-        if (model.Task is { } score)
-        {
-            (_task ??= new(score.Task)).Add(score, other?.Task, model.Key?.Group);
-            return;
-        }
-
+        _model ??= new(model.Evaluator, maxScores);
         _model.Add(model);
         if (other is not { } compared)
             return;
+        if (model.Evaluator.GetType() != compared.Evaluator.GetType())
+            throw new InvalidInputException(
+                "Cannot compare the versions: one predicts classes and the other predicts numbers."
+            );
 
-        _other.Add(compared);
-        _gains.Add(model.GainOver(compared), model.Key);
-        _loss ??= model.NameLoss(compared);
+        // A paired test needs the same units on both sides, even if two tokenizers disagree on which queries are equal.
+        _other ??= new(compared.Evaluator, maxScores);
+        _other.Add(compared with { Row = compared.Row with { Unit = model.Row.Unit } });
+        if (model.Evaluator is not IRowLosses losses)
+        {
+            _keys.Add(model.Key);
+            return;
+        }
+
+        var (gain, loss) = losses.Compare(model.Row, compared.Row);
+        _rowGains.Add(gain, model.Key);
+        _rowLoss ??= loss;
     }
 
     public SliceScore ToScore()
     {
-        if (_task is not null)
-            return _task.ToScore(name);
-
-        var (noise, pValue) = _gains.Test();
+        var (gains, loss) = CompareUnits() ?? (_rowGains, _rowLoss);
+        var (noise, pValue) = gains.Test();
         return new()
         {
             Slice = name,
-            Rows = _model.Rows,
-            Metrics = _model.Metrics(),
-            PositiveClass = _model.PositiveClass,
-            Against = _other.Metrics(),
-            Baseline = _model.BaselineMetrics(),
-            Gain = _gains.Mean,
-            Loss = _loss,
+            Rows = _model?.Rows ?? 0,
+            Metrics = _model?.Metrics() ?? [],
+            PositiveClass = _model?.PositiveClass,
+            Against = _other?.Metrics() ?? [],
+            Baseline = _model?.BaselineMetrics() ?? [],
+            Gain = gains.Mean,
+            Loss = loss,
             Noise = noise,
             PValue = pValue,
         };
+    }
+
+    /// <summary>Pairs the versions over the independent units; null if the rows were not kept, or define no deciding metric.</summary>
+    private (PairedLossDifferences Gains, string? Loss)? CompareUnits()
+    {
+        if (
+            _model?.Scores is not { } own
+            || _other?.Scores is not { } other
+            || own.Evaluator.ChooseMetric(own.Sums, other.Sums) is not { } metric
+        )
+            return null;
+
+        var gains = new PairedLossDifferences();
+        foreach (var (gain, rows) in own.GainsOver(other, metric).Zip(own.Units()))
+        {
+            if (double.IsFinite(gain))
+                gains.Add(gain, _keys[rows[0]]);
+        }
+
+        var words = MetricCatalog.WordsOf(metric.Name);
+        return (gains, metric.IsLowerBetter ? words : $"1 − {words}");
     }
 }

@@ -1,27 +1,25 @@
-using System.Text.Json;
-using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Comparisons;
 
-/// <summary>Sums up one version's predictions on one slice. Not thread-safe.</summary>
-/// <param name="maxScores">The most probabilities to keep for ROC AUC and PR AUC.</param>
-internal sealed class VersionMetricsAccumulator(long maxScores)
+/// <summary>Collects one version's predictions on one slice. Not thread-safe.</summary>
+/// <param name="maxScores">The most probabilities to keep for a classifier's ROC AUC and PR AUC.</param>
+internal sealed class VersionMetricsAccumulator(TaskEvaluator evaluator, long maxScores)
 {
-    /// <summary>The metrics that sums over rows cannot give, with the names that comparisons have for them.</summary>
-    private static readonly (string Training, string Compared)[] Areas =
-    [
-        (MetricNames.RocAuc, "rocAuc"),
-        (MetricNames.PrAuc, "prAuc"),
-    ];
+    private static readonly string[] Areas = [MetricNames.RocAuc, MetricNames.PrAuc];
 
-    private QualityCounters _sums = QualityCounters.Empty;
-    private QualityCounters _baseline = QualityCounters.Empty;
+    private readonly MetricSums _sums = new();
+    private readonly MetricSums _baselineSums = new();
+    private readonly UnitScores _baseline = new(evaluator);
     private CategoryMetrics? _classes;
     private string? _positiveClass;
 
+    /// <summary>The rows; null if the evaluator needs only their sums.</summary>
+    public UnitScores? Scores { get; } = evaluator is IRowLosses ? null : new(evaluator);
+
     /// <summary>The number of rows.</summary>
-    public long Rows => _sums.Count;
+    public long Rows => Scores?.Rows.Count ?? _sums.Rows;
 
     /// <summary>The positive class of two; null if no metric refers to one.</summary>
     public string? PositiveClass => Classes is null ? null : _positiveClass;
@@ -31,8 +29,17 @@ internal sealed class VersionMetricsAccumulator(long maxScores)
 
     public void Add(ScoredPrediction prediction)
     {
-        _sums += prediction.Tally;
-        _baseline += prediction.Baseline ?? QualityCounters.Empty;
+        if (Scores is not null)
+        {
+            Scores.Add(prediction.Row);
+            if ((prediction.Baseline ?? evaluator.ToBaseline(prediction.Row)) is { } row)
+                _baseline.Add(row);
+            return;
+        }
+
+        evaluator.Add(_sums, prediction.Row);
+        if (prediction.Baseline is { } constant)
+            evaluator.Add(_baselineSums, constant);
         if (prediction.Outcome is not { } outcome)
             return;
 
@@ -46,40 +53,33 @@ internal sealed class VersionMetricsAccumulator(long maxScores)
 
     /// <summary>Computes the version's metrics.</summary>
     public Dictionary<string, double> Metrics() =>
-        Named(
-            _sums,
-            Classes?.Compute(),
-            [.. Areas, .. MetricNames.OfTwoClasses.Select(name => (name, name))]
-        );
+        Scores?.Compute()
+        ?? Combine(_sums, Classes?.Compute(), [.. Areas, .. MetricNames.OfTwoClasses]);
 
     /// <summary>Computes the metrics of the version's baseline on the same rows; empty when it has none.</summary>
     public Dictionary<string, double> BaselineMetrics()
     {
-        if (_baseline.Count == 0)
-            return [];
+        if (_baselineSums.Rows == 0)
+            return _baseline.Compute();
 
         // Every constant has the same areas, whichever class it predicts.
         var constant = OutputBaseline.OfClasses(new long[Classes?.Confusion.Classes ?? 0]);
-        return Named(_baseline, Classes?.Compute(constant), Areas);
+        return Combine(_baselineSums, Classes?.Compute(constant), Areas);
     }
 
-    private static Dictionary<string, double> Named(
-        QualityCounters sums,
-        IReadOnlyDictionary<string, double>? more,
-        (string Training, string Compared)[] names
+    private Dictionary<string, double> Combine(
+        MetricSums sums,
+        IReadOnlyDictionary<string, double>? ofClasses,
+        string[] names
     )
     {
-        var metrics = QualityMeasures
-            .Of(sums)
-            .ToDictionary(
-                metric => JsonNamingPolicy.CamelCase.ConvertName($"{metric.Measure}"),
-                metric => metric.Value
-            );
-        foreach (var (training, compared) in names)
+        var metrics = evaluator.Compute(sums);
+        foreach (var name in names)
         {
-            if (more is not null && more.TryGetValue(training, out var value))
-                metrics[compared] = value;
+            if (ofClasses is not null && ofClasses.TryGetValue(name, out var value))
+                metrics[name] = value;
         }
-        return metrics;
+
+        return ComparedMetrics.Rename(metrics);
     }
 }

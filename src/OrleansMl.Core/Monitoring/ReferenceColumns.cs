@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Monitoring;

@@ -1,6 +1,6 @@
-using System.Text.Json;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Quantization;
@@ -68,18 +68,10 @@ public static class QuantizedEvaluations
                     .Select(metric =>
                         (
                             MetricNames.Prefix(slice.Output ?? "", scores.Slices.Count)
-                                + NameOf(metric.Key),
+                                + ComparedMetrics.ToTrainingName(metric.Key),
                             metric.Value
                         )
                     )
             )
             .ToDictionary();
-
-    private static string NameOf(string metric) =>
-        metric switch
-        {
-            "meanAbsoluteError" => MetricNames.MeanAbsoluteError,
-            "rootMeanSquareError" => MetricNames.RootMeanSquaredError,
-            _ => JsonNamingPolicy.SnakeCaseLower.ConvertName(metric),
-        };
 }

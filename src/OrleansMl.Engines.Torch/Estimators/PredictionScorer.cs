@@ -1,6 +1,8 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks.Classification;
+using OrleansMl.Core.Training.Tasks.Regression;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Training;
 
@@ -9,8 +11,6 @@ namespace OrleansMl.Engines.Torch.Estimators;
 /// <summary>Scores predictions against ground truth.</summary>
 internal static class PredictionScorer
 {
-    private const double MinProbability = 1e-15;
-
     /// <summary>Scores the predictions for a range of rows.</summary>
     /// <param name="predictions">One prediction per head.</param>
     /// <param name="first">The index of the first row.</param>
@@ -35,13 +35,11 @@ internal static class PredictionScorer
         {
             foreach (var metrics in into)
             foreach (var (row, score) in predictions[0].Values.Index())
-                metrics
-                    .Task()
-                    .Add(
-                        score,
-                        table.Targets[0].Read(first + row),
-                        table.Groups?[first + row][0] ?? 0
-                    );
+                metrics.AddScore(
+                    score,
+                    table.Targets[0].Read(first + row),
+                    table.Groups?[first + row][0] ?? 0
+                );
             return;
         }
 
@@ -134,7 +132,7 @@ internal static class PredictionScorer
 
         (double, double) Of(double probability, int label) =>
             (
-                -Math.Log(Math.Max(MinProbability, probability)),
+                ClassificationEvaluator.LogLossOf(probability),
                 head.ClassWeights.Count > 0 ? head.ClassWeights[label] : 1.0
             );
     }
@@ -146,7 +144,7 @@ internal static class PredictionScorer
             LossKind.Huber when Math.Abs(error) > head.HuberDelta => head.HuberDelta
                 * (Math.Abs(error) - (head.HuberDelta / 2)),
             LossKind.Huber => error * error / 2,
-            LossKind.Quantile => NumberMetrics.PinballLoss(error, head.Share!.Value),
+            LossKind.Quantile => RegressionEvaluator.PinballLoss(error, head.Share!.Value),
             _ => error * error,
         };
 }

@@ -67,13 +67,10 @@ public sealed class ComparedVersions(
         var rows = await UnseenRows.ChooseAsync(grains, named, models, document, cancellationToken);
         UnseenRows.RequireHoldOut(models, rows, document);
         found[^1] = LineageNodeIds.Of(rows.Id);
-        if (TaskRegistry.Of(models[0].Signature) is GraphTask)
-        {
-            ObjectiveComparer.Check(models, document);
-            return found;
-        }
-
         comparer.PrepareSlices(document, rows)?.Dispose();
+        if (ObjectiveComparer.Applies(models))
+            return found;
+
         found.InsertRange(
             found.Count - 1,
             await comparer.FindFeatureSourcesAsync(models, rows, cancellationToken)
@@ -109,13 +106,13 @@ public sealed class ComparedVersions(
     )
     {
         var (models, rows) = await LoadAsync(found, cancellationToken);
-        if (TaskRegistry.Of(models[0].Signature) is GraphTask)
-            return await new ObjectiveComparer(artifacts, evaluator, File).CompareAsync(
-                models,
-                rows,
-                document,
-                cancellationToken
-            );
+        var objectives = new ObjectiveComparer(comparer, artifacts, evaluator, File);
+        if (
+            ObjectiveComparer.Applies(models)
+            && await objectives.CompareAsync(models, rows, document, cancellationToken)
+                is { } comparison
+        )
+            return comparison;
 
         return await comparer.CompareAsync(
             models[0],

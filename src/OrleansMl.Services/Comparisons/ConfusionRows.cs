@@ -11,6 +11,7 @@ using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Services.Datasets.Browsing;
 using OrleansMl.Services.Scoring;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
@@ -64,69 +65,46 @@ public sealed class ModelComparer(
         var sides = await SidesAsync(models, dataset, featureSources, cancellationToken);
         using var first = sides[0];
         using var second = sides.ElementAtOrDefault(1);
-        var single = SliceColumns(dataset);
         using var program = PrepareSlices(document, dataset);
         var outputs = sides[0].Outputs;
         OutputComparisonAccumulator[] tallies =
         [
             .. outputs.Select(_ => new OutputComparisonAccumulator([.. document.Slices.Keys])),
         ];
-        byte? split =
-            document.Split != "all" && DatasetSplits.TryParse(document.Split, out var parsed)
-                ? parsed
-                : null;
+
         var weakLabels = ProbabilisticLabels.FindAll(
             dataset,
             outputs.Select(output => output.Truth.Name)
         );
         var (done, unanswered) = (0L, 0L);
         using var images = await DatasetImages.OpenAsync(artifacts, dataset, cancellationToken);
-        foreach (var shard in dataset.Shards)
+        await foreach (
+            var (batch, columns, parts) in ReadAsync(dataset, program, cancellationToken)
+        )
         {
-            using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
-            using var batches = shards
-                .ReadRows(file.Path, dataset.Schema, 0, long.MaxValue)
-                .GetEnumerator();
-            while (await ScoringCalls.OffPoolAsync(batches.MoveNext, cancellationToken))
+            var wanted = batch.RowsOf(document.Split == "all" ? null : document.Split);
+            foreach (var labels in document.Split == "test" ? weakLabels : [])
+                wanted = [.. wanted.Where(row => labels.IsScored(columns[labels.Source], row))];
+            List<InputBatch> joined = [];
+            foreach (var side in sides)
+                joined.Add(
+                    await side.JoinAsync(columns, images, batch.Rows, wanted, cancellationToken)
+                );
+            var scored = _calls.OverlapAsync(
+                SplitForAll(joined, wanted),
+                async rows => (rows, await PredictAsync(sides, joined, rows, cancellationToken)),
+                () => sides.TrueForAll(side => side.HasScored)
+            );
+            await foreach (var (rows, predicted) in scored)
             {
-                var batch = batches.Current;
-                var columns = dataset
-                    .Schema.Zip(batch.Columns)
-                    .ToDictionary(pair => pair.First.Name, pair => pair.Second);
-                var parts = program?.Run(
-                    [.. single.Select(column => columns[column.Name])],
-                    batch.Rows
+                var predictions = sides
+                    .Zip(predicted, (side, each) => ScoreOutputs(side, columns, each))
+                    .ToList();
+                unanswered += rows.Count(row =>
+                    !Add(tallies, predictions, parts, row, RowKey.Of(dataset, model, columns, row))
                 );
-                var wanted = batch.RowsOf(split is null ? null : document.Split);
-                foreach (var labels in document.Split == "test" ? weakLabels : [])
-                    wanted = [.. wanted.Where(row => labels.IsScored(columns[labels.Source], row))];
-                List<InputBatch> joined = [];
-                foreach (var side in sides)
-                    joined.Add(
-                        await side.JoinAsync(columns, images, batch.Rows, wanted, cancellationToken)
-                    );
-                var scored = _calls.OverlapAsync(
-                    SplitForAll(joined, wanted),
-                    async rows =>
-                        (rows, await PredictAsync(sides, joined, rows, cancellationToken)),
-                    () => sides.TrueForAll(side => side.HasScored)
-                );
-                await foreach (var (rows, predicted) in scored)
-                {
-                    var predictions = sides
-                        .Zip(predicted, (side, each) => ScoreOutputs(side, columns, each))
-                        .ToList();
-                    unanswered += rows.Count(row =>
-                        !Add(
-                            tallies,
-                            predictions,
-                            parts,
-                            row,
-                            RowKey.Of(dataset, model, columns, row)
-                        )
-                    );
-                    await report(done += rows.Length);
-                }
+                done += rows.Length;
+                await report(done);
             }
         }
         var scores = tallies
@@ -170,27 +148,26 @@ public sealed class ModelComparer(
             throw new InvalidInputException(rejection);
 
         // If the candidate failed to predict rows, report that instead.
-        return unanswered == 0 && scores.Find(score => score.Rows == 0) is { } empty
-            ? throw new InvalidInputException(
-                $"{dataset.Id} has no rows with ground truth in {(empty.Slice == OutputComparisonAccumulator.All ? $"the split '{document.Split}'" : $"the slice '{empty.Slice}'")}.{(dataset.Splits.Test == 0 && split is not null ? " The dataset has no test split: import it with test rows, or specify another dataset." : "")}"
-            )
-            : new ModelComparison
-            {
-                Model = model.Id,
-                Against = other?.Id,
-                Features = first.Features,
-                AgainstFeatures = second?.Features,
-                Imputed = first.Imputed,
-                AgainstImputed = second?.Imputed,
-                Dataset = dataset.Id,
-                Unanswered = unanswered,
-                Warnings = warnings.Count > 0 ? warnings : null,
-                Slices = scores,
-                HasFunctionLabels = weakLabels.Any(labels =>
-                    document.Split == "test" ? !labels.TestsOnHumanLabels : labels.HasFunctionRows
-                ),
-                LabelNote = ProbabilisticLabels.Describe(weakLabels, document.Split),
-            };
+        if (unanswered == 0)
+            RequireRows(scores, dataset, document);
+
+        return new ModelComparison
+        {
+            Model = model.Id,
+            Against = other?.Id,
+            Features = first.Features,
+            AgainstFeatures = second?.Features,
+            Imputed = first.Imputed,
+            AgainstImputed = second?.Imputed,
+            Dataset = dataset.Id,
+            Unanswered = unanswered,
+            Warnings = warnings.Count > 0 ? warnings : null,
+            Slices = scores,
+            HasFunctionLabels = weakLabels.Any(labels =>
+                document.Split == "test" ? !labels.TestsOnHumanLabels : labels.HasFunctionRows
+            ),
+            LabelNote = ProbabilisticLabels.Describe(weakLabels, document.Split),
+        };
     }
 
     /// <summary>Checks that versions can be compared on a dataset, and returns the lineage names of the feature views and tables that they would read.</summary>
@@ -226,6 +203,77 @@ public sealed class ModelComparer(
                     )),
                 ]
             );
+
+    /// <summary>Reads the slice values and the key of each row in the document's split, in the dataset's order.</summary>
+    internal async Task<List<(string?[] Slices, RowKey? Key)>> ReadSlicesAsync(
+        ModelVersionSnapshot model,
+        DatasetManifest dataset,
+        EvaluateDocument document,
+        CancellationToken cancellationToken
+    )
+    {
+        using var program = PrepareSlices(document, dataset);
+        List<(string?[], RowKey?)> rows = [];
+        await foreach (
+            var (batch, columns, parts) in ReadAsync(dataset, program, cancellationToken)
+        )
+        {
+            foreach (var row in batch.RowsOf(document.Split == "all" ? null : document.Split))
+                rows.Add(
+                    (
+                        [.. (parts ?? []).Select(part => part.Texts![row])],
+                        RowKey.Of(dataset, model, columns, row)
+                    )
+                );
+        }
+
+        return rows;
+    }
+
+    /// <summary>Rejects a comparison in which the split or a slice has no rows.</summary>
+    internal static void RequireRows(
+        IEnumerable<SliceScore> scores,
+        DatasetManifest dataset,
+        EvaluateDocument document
+    )
+    {
+        if (scores.FirstOrDefault(score => score.Rows == 0) is { } empty)
+            throw new InvalidInputException(
+                $"{dataset.Id} has no rows with ground truth in {(empty.Slice == OutputComparisonAccumulator.All ? $"the split '{document.Split}'" : $"the slice '{empty.Slice}'")}.{(dataset.Splits.Test == 0 && document.Split != "all" ? " The dataset has no test split: import it with test rows, or specify another dataset." : "")}"
+            );
+    }
+
+    private async IAsyncEnumerable<(
+        DatasetBatch Batch,
+        Dictionary<string, ColumnBatch> Columns,
+        IReadOnlyList<ColumnBatch>? Slices
+    )> ReadAsync(
+        DatasetManifest dataset,
+        IRowProgram? slices,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        var single = SliceColumns(dataset);
+        foreach (var shard in dataset.Shards)
+        {
+            using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
+            using var batches = shards
+                .ReadRows(file.Path, dataset.Schema, 0, long.MaxValue)
+                .GetEnumerator();
+            while (await ScoringCalls.OffPoolAsync(batches.MoveNext, cancellationToken))
+            {
+                var batch = batches.Current;
+                var columns = dataset
+                    .Schema.Zip(batch.Columns)
+                    .ToDictionary(pair => pair.First.Name, pair => pair.Second);
+                yield return (
+                    batch,
+                    columns,
+                    slices?.Run([.. single.Select(column => columns[column.Name])], batch.Rows)
+                );
+            }
+        }
+    }
 
     private static IEnumerable<int[]> SplitForAll(List<InputBatch> sides, int[] rows) =>
         sides[0].Split(rows, BatchRows).SelectMany(part => sides[^1].Split(part, BatchRows));
@@ -330,7 +378,11 @@ public sealed class ModelComparer(
             var scored = new Dictionary<int, ScoredPrediction>();
             foreach (var (value, row) in output.Read(predicted.Outputs).Zip(predicted.Rows))
             {
-                if (output.Score(value, columns[output.Truth.Name], row) is not { } prediction)
+                var query = output.QueryColumn is { } name
+                    ? ComparedOutput.TextOf(null, columns[name], row)
+                    : null;
+                var ranked = query is null ? value : value with { Unit = query };
+                if (output.Score(ranked, columns[output.Truth.Name], row) is not { } prediction)
                     continue;
 
                 scored[row] = prediction;

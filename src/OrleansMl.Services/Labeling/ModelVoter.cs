@@ -4,8 +4,8 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Labeling.Voters;
-using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Labeling;

@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Prediction;

@@ -5,6 +5,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
 

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Serving;

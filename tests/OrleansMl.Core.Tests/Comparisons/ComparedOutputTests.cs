@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Core.Tests.Comparisons;
 
@@ -33,10 +33,10 @@ public sealed class ComparedOutputTests
         var wrong = output.Score(Predict(yes, no), truths, 1)!.Value;
         var labelOnly = output.Score(new PredictedValue { Label = yes }, truths, 0)!.Value;
 
-        Assert.Equal(1, right.Tally.Correct);
+        Assert.Equal(1, MetricsOf(right)["accuracy"]);
         Assert.Equal(right.Outcome!.Positive, right.Outcome.Target);
-        Assert.Equal(-Math.Log(0.2), wrong.Tally.LogLoss, 1e-12);
-        Assert.Equal(1, labelOnly.Tally.Correct);
+        Assert.Equal(-Math.Log(0.2), MetricsOf(wrong)["log_loss"], 1e-12);
+        Assert.Equal(1, MetricsOf(labelOnly)["accuracy"]);
     }
 
     [Fact]
@@ -46,7 +46,10 @@ public sealed class ComparedOutputTests
         output = output with { Signature = output.Signature with { ClassValues = ["0", "1"] } };
         var truths = new ColumnBatch { Numbers = [1, double.NaN] };
 
-        Assert.Equal(1, output.Score(Predict("late", "early"), truths, 0)!.Value.Tally.Correct);
+        Assert.Equal(
+            1,
+            MetricsOf(output.Score(Predict("late", "early"), truths, 0)!.Value)["accuracy"]
+        );
         Assert.Null(output.Score(Predict("late", "early"), truths, 1));
     }
 
@@ -87,6 +90,9 @@ public sealed class ComparedOutputTests
 
         Assert.Equal(expected, slice.ToScore().PositiveClass);
     }
+
+    private static Dictionary<string, double> MetricsOf(ScoredPrediction scored) =>
+        new UnitScores(scored.Evaluator, [scored.Row]).Compute();
 
     private static ComparedOutput Output(ColumnKind kind, string[] classes) =>
         new(

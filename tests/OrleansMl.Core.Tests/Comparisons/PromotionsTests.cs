@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
-using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Tests.Training.Configuration;
+using OrleansMl.Core.Training.Tasks.Regression;
 
 namespace OrleansMl.Core.Tests.Comparisons;
 
@@ -239,7 +239,9 @@ public sealed class PromotionsTests
     }
 
     private static ScoredPrediction Squared(double error) =>
-        new(new QualityCounters { Count = 1, Squares = error });
+        new(Regression, Regression.Score([Math.Sqrt(error)], [0]));
+
+    private static RegressionEvaluator Regression { get; } = new();
 
     private static SliceScore Score(string name, double gain, double noise) =>
         new()

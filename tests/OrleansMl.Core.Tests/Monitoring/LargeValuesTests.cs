@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Core.Tests.Monitoring;
 

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Tests.Operations;
 

@@ -1,3 +1,5 @@
+using OrleansMl.Core.Training.Evaluators;
+
 namespace OrleansMl.Core.Monitoring.Quality;
 
 /// <summary>A prediction row awaiting ground truth.</summary>

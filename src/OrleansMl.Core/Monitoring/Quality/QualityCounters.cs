@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks.Regression;
 
 namespace OrleansMl.Core.Reports.Explanations;
 
@@ -74,7 +75,10 @@ internal sealed class FeatureImportance(
             [
                 .. targets.Select(
                     (target, row) =>
-                        NumberMetrics.PinballLoss(predictions.Values[row] - target, (float)level)
+                        RegressionEvaluator.PinballLoss(
+                            predictions.Values[row] - target,
+                            (float)level
+                        )
                 ),
             ]
             : predictions.Losses(targets);

@@ -4,6 +4,7 @@ using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Metrics.Intervals;
+using OrleansMl.Core.Training.Tasks.Regression;
 
 namespace OrleansMl.Core.Reports.Performance;
 
@@ -188,7 +189,7 @@ internal sealed class ScoredRows
         if (Context.IsClassification)
             return error == 0 ? 0 : 1;
         return Context.Quantile is { } level
-            ? NumberMetrics.PinballLoss(error, (float)level)
+            ? RegressionEvaluator.PinballLoss(error, (float)level)
             : Math.Abs(error);
     }
 }

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 
@@ -87,7 +88,7 @@ internal sealed record ReportTarget(
                 $"label: model {version.Id} has several targets, so 'label' must name one of them. Expected one of {string.Join(", ", targets.Select(target => $"'{target.Name}'"))}, got '{label}'."
             );
 
-        var first = Tensors.TrainedColumns.SignatureOf(version).Outputs[0];
+        var first = TrainedColumns.SignatureOf(version).Outputs[0];
         var only = ComparedOutput.Of(version, [column with { Name = first.Column ?? first.Name }])[
             0
         ];

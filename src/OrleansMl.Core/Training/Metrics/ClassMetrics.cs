@@ -1,13 +1,11 @@
 using OrleansMl.Core.Training.Metrics.Intervals;
+using OrleansMl.Core.Training.Tasks.Classification;
 
 namespace OrleansMl.Core.Training.Metrics;
 
 /// <summary>Scores a classifier: the part that binary and category outputs share. Not thread-safe.</summary>
 public abstract class ClassMetrics : OutputMetrics
 {
-    /// <summary>The smallest probability whose logarithm is taken.</summary>
-    private const double Smallest = 1e-15;
-
     private double _logLoss;
 
     private protected ClassMetrics(int classes, long maxScores)
@@ -64,7 +62,9 @@ public abstract class ClassMetrics : OutputMetrics
             .ToList();
         var metrics = Named(
             Confusion.ForConstantPrediction(baseline.MostFrequent),
-            present.Sum(c => Confusion.Actual(c) * LogLossOf(baseline.ShareOf(c)))
+            present.Sum(c =>
+                Confusion.Actual(c) * ClassificationEvaluator.LogLossOf(baseline.ShareOf(c))
+            )
         );
         if (present.Count < 2)
             return metrics;
@@ -93,7 +93,7 @@ public abstract class ClassMetrics : OutputMetrics
         if (Threshold is { } threshold)
             predicted = scores[0] > threshold ? Positive : 1 - Positive;
 
-        var logLoss = LogLossOf(probability);
+        var logLoss = ClassificationEvaluator.LogLossOf(probability);
         Confusion.Add(target, predicted);
         Predictions.Add(scores, target, predicted, logLoss);
         _logLoss += logLoss;
@@ -104,9 +104,6 @@ public abstract class ClassMetrics : OutputMetrics
         Dictionary<string, double> metrics,
         ConfusionMatrix confusion
     ) { }
-
-    private static double LogLossOf(double probability) =>
-        -Math.Log(Math.Clamp(probability, Smallest, 1));
 
     private Dictionary<string, double> Named(ConfusionMatrix confusion, double logLossSum)
     {

@@ -12,32 +12,48 @@ public static class CommonMetrics
 
     public static MetricInfo Mae { get; } = MetricInfo.Error(MetricNames.MeanAbsoluteError, "MAE");
 
+    public static MetricInfo Accuracy { get; } = new(MetricNames.Accuracy, "accuracy");
+
+    public static MetricInfo LogLoss { get; } = MetricInfo.Error(MetricNames.LogLoss, "log loss");
+
+    public static MetricInfo Precision { get; } = new(MetricNames.Precision, "precision");
+
+    public static MetricInfo Recall { get; } = new(MetricNames.Recall, "recall");
+
+    public static MetricInfo Pinball { get; } =
+        MetricInfo.Error(MetricNames.Pinball, "pinball loss");
+
+    public static MetricInfo Loss { get; } =
+        MetricInfo.Error(MetricNames.Loss, "loss", double.NegativeInfinity);
+
+    public static MetricInfo MicroF1 { get; } = new(MetricNames.MicroF1, "micro F1");
+
     /// <summary>All of them, the most informative first.</summary>
     internal static IReadOnlyList<MetricInfo> All { get; } =
     [
-        new(MetricNames.MicroF1, "micro F1"),
+        MicroF1,
         new(MetricNames.MicroPrecision, "micro precision"),
         new(MetricNames.MicroRecall, "micro recall"),
         new(MetricNames.Matched, "matched views"),
         MetricInfo.Error(MetricNames.PoissonDeviance, "Poisson deviance"),
         MetricInfo.Error(MetricNames.TweedieDeviance, "Tweedie deviance"),
-        MetricInfo.Error(MetricNames.Pinball, "pinball loss"),
+        Pinball,
         new(MetricNames.Covered, "quantile coverage"),
         RocAuc,
-        new(MetricNames.Accuracy, "accuracy"),
+        Accuracy,
         new(MetricNames.F1, "F1"),
         new(MetricNames.MacroF1, "macro F1"),
-        MetricInfo.Error(MetricNames.LogLoss, "log loss"),
+        LogLoss,
         PrAuc,
         Rmse,
         Mae,
         new(MetricNames.R2, "R²", double.NegativeInfinity),
-        new(MetricNames.Precision, "precision"),
-        new(MetricNames.Recall, "recall"),
+        Precision,
+        Recall,
         new(MetricNames.MacroPrecision, "macro precision"),
         new(MetricNames.MacroRecall, "macro recall"),
         MetricInfo.Error(MetricNames.ClassesOff, "mean distance in classes"),
         MetricInfo.Error(MetricNames.Forgetting, "forgetting", double.NegativeInfinity),
-        MetricInfo.Error(MetricNames.Loss, "loss", double.NegativeInfinity),
+        Loss,
     ];
 }

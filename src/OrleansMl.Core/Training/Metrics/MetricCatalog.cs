@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Training.Metrics;
 public static partial class MetricCatalog
 {
     // A segmentation has this metric for each class, followed by the class's name.
-    private const string ClassIou = "iou_";
+    internal const string ClassIou = "iou_";
 
     // The most informative metrics come first.
     private static readonly MetricInfo[] Metrics =
@@ -47,7 +47,7 @@ public static partial class MetricCatalog
             null => (double.NegativeInfinity, double.PositiveInfinity),
         };
 
-    private static bool IsClassIou(string metric) =>
+    internal static bool IsClassIou(string metric) =>
         metric.StartsWith(ClassIou, StringComparison.Ordinal);
 
     // The longest match wins: label_macro_f1 is the macro F1 of "label", not the F1 of "label_macro".

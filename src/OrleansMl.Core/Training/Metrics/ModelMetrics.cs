@@ -2,9 +2,10 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics.Intervals;
 using OrleansMl.Core.Training.Objectives;
-using OrleansMl.Core.Training.Tasks;
+using OrleansMl.Core.Training.Tasks.Classification;
 
 namespace OrleansMl.Core.Training.Metrics;
 
@@ -15,6 +16,7 @@ public sealed class ModelMetrics
     private readonly IReadOnlyList<OutputBaseline> _baselines;
     private readonly object[] _metrics;
     private readonly SortedDictionary<int, (double Sum, double Weight)> _losses = [];
+    private readonly Dictionary<double, string> _units = [];
 
     /// <param name="heads">One or more.</param>
     /// <param name="baselines">The optional baseline for each head.</param>
@@ -32,7 +34,9 @@ public sealed class ModelMetrics
                 (h, i) =>
                     h.Type switch
                     {
-                        _ when h.Task?.Descriptor.CreateMetrics() is { } task => task,
+                        _ when h.Task is { } task => new UnitScores(
+                            TaskEvaluator.Of(task.Describe(h, []))
+                        ),
                         FeatureType.Category => (object)
                             new CategoryMetrics(h.Classes.Count, h.IsOrdered)
                             {
@@ -48,7 +52,7 @@ public sealed class ModelMetrics
                             VariancePower = h.VariancePower,
                         },
                         FeatureType.Representation => new MatchMetrics(),
-                        _ when h.Objective is { } objective => new ObjectiveMetrics(objective),
+                        _ when h.Objective is { } objective => new ObjectiveRows(objective),
                         _ => throw new ArgumentException(
                             $"the output '{h.Name}' has the type {h.Type}, for which no metrics are defined.",
                             nameof(heads)
@@ -64,8 +68,8 @@ public sealed class ModelMetrics
         {
             ClassMetrics classes => classes.Confusion.Total,
             MatchMetrics match => match.Total,
-            ObjectiveMetrics objective => objective.Total,
-            TaskMetrics task => task.Total,
+            ObjectiveRows objective => objective.Total,
+            UnitScores task => task.Rows.Count,
             var number => ((NumberMetrics)number).Total,
         };
 
@@ -82,10 +86,22 @@ public sealed class ModelMetrics
     public MatchMetrics Match(int head) => (MatchMetrics)_metrics[head];
 
     /// <summary>The accumulator of a model's objective, which is its only head.</summary>
-    public ObjectiveMetrics Objective() => (ObjectiveMetrics)_metrics[0];
+    public ObjectiveRows Objective() => (ObjectiveRows)_metrics[0];
 
-    /// <summary>The accumulator of a task on tables, which is the model's only head.</summary>
-    public TaskMetrics Task() => (TaskMetrics)_metrics[0];
+    /// <summary>Adds a row of a task on tables, which is the model's only head.</summary>
+    /// <param name="group">A code of the row's group, if the task has groups.</param>
+    public void AddScore(float score, float target, double group)
+    {
+        if (!_units.TryGetValue(group, out var unit))
+            _units[group] = unit = $"{group}";
+
+        var scores = (UnitScores)_metrics[0];
+        if (
+            scores.Evaluator.Score(new() { Number = score, Unit = unit }, new(null, target)) is
+            { } row
+        )
+            scores.Add(row);
+    }
 
     /// <summary>Applies the decision thresholds of the same heads after tuning, also to the rows that were already added.</summary>
     public void UseThresholds(IReadOnlyList<HeadPlan> heads)
@@ -114,9 +130,9 @@ public sealed class ModelMetrics
     /// <summary>Every metric by its full name, the loss included if any was added.</summary>
     public IReadOnlyDictionary<string, double> Compute()
     {
-        if (_metrics[0] is ObjectiveMetrics objective)
-            return objective.Compute();
-        if (_metrics[0] is TaskMetrics task)
+        if (_metrics[0] is ObjectiveRows objective)
+            return objective.ToScores().Compute();
+        if (_metrics[0] is UnitScores task)
             return task.Compute();
 
         var all = new Dictionary<string, double>();
@@ -133,7 +149,7 @@ public sealed class ModelMetrics
 
     /// <summary>The baseline's metrics on the same rows. Empty without baselines.</summary>
     public IReadOnlyDictionary<string, double> ComputeBaseline() =>
-        _metrics[0] is TaskMetrics task ? task.ComputeBaseline()
+        _metrics[0] is UnitScores task ? task.ToBaseline().Compute()
         : _baselines.Count == 0 ? []
         : Named(
             [],
@@ -168,7 +184,11 @@ public sealed class ModelMetrics
             .ToList();
         foreach (var tags in outputs.Where(output => output.Any(head => head.Tag is not null)))
         {
-            foreach (var (name, value) in TagMetrics.Of([.. tags.Select(head => head.Confusion!)]))
+            foreach (
+                var (name, value) in new TagEvaluator().Compute(
+                    tags.Select(head => head.Confusion!)
+                )
+            )
                 all[MetricNames.Prefix(tags.Key, outputs.Count) + name] = value;
         }
         return all;
@@ -177,7 +197,7 @@ public sealed class ModelMetrics
     /// <summary>The scores as a record, without confidence intervals. The confusion matrix is the first category or binary head's.</summary>
     public Evaluation ToEvaluation(string split)
     {
-        if (_metrics[0] is TaskMetrics task)
+        if (_metrics[0] is UnitScores task)
             return task.ToEvaluation(split, _heads[0].Name);
 
         var metrics = Compute();
@@ -208,7 +228,7 @@ public sealed class ModelMetrics
     {
         ArgumentNullException.ThrowIfNull(evaluation);
         // A task's evaluation has its intervals already.
-        if (_metrics[0] is TaskMetrics)
+        if (_metrics[0] is UnitScores)
             return evaluation;
 
         var estimator = new MetricIntervals(dependence);

@@ -1,8 +1,10 @@
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics.Intervals;
+using OrleansMl.Core.Training.Tasks.Regression;
 
 namespace OrleansMl.Core.Training.Metrics;
 
-/// <summary>Scores a number output, a batch at a time. Not thread-safe.</summary>
+/// <summary>Passes a number output and its baseline to the <see cref="RegressionEvaluator"/>, a batch at a time. Not thread-safe.</summary>
 /// <param name="baseline">The optional baseline to compare with.</param>
 /// <param name="share">The target quantile, for quantile regression.</param>
 /// <param name="width">The values per row, which are added one after another. Metrics are computed over all values.</param>
@@ -12,26 +14,23 @@ public sealed class NumberMetrics(
     int width = 1
 ) : OutputMetrics
 {
-    private double _pinballLoss;
-    private double _constantPinballLoss;
-    private long _covered;
-    private long _constantCovered;
-    private double _absolute;
-    private double _squared;
-    private double _mean;
-    private double _spread;
-    private double _constantAbsolute;
-    private double _constantSquared;
-    private double _deviance;
-    private double _constantDeviance;
-    private double _gain;
-    private double _gainSpread;
-
-    private double _rowGain;
-    private long _values;
+    private readonly MetricSums _sums = new();
+    private readonly MetricSums _baselineSums = new();
+    private readonly double[] _predicted = new double[width];
+    private readonly double[] _targets = new double[width];
+    private readonly double[]? _constant = baseline is null
+        ? null
+        :
+        [
+            .. baseline.Means.Count == width
+                ? baseline.Means
+                : Enumerable.Repeat(baseline.Mean, width),
+        ];
+    private RatioSums _gains;
+    private int _position;
 
     /// <summary>The number of rows.</summary>
-    public long Total => _values / width;
+    public long Total => _sums.Rows;
 
     /// <summary>The variance power of the deviance to report; null reports none.</summary>
     public double? VariancePower { get; init; }
@@ -39,6 +38,8 @@ public sealed class NumberMetrics(
     internal NumberPredictions Predictions { get; } = new(share);
 
     private protected override IPredictedRows Rows => Predictions;
+
+    private RegressionEvaluator Evaluator => field ??= new(share, VariancePower);
 
     /// <param name="predictions">One value per row, in the target's original unit.</param>
     public void Add(ReadOnlySpan<float> predictions, ReadOnlySpan<float> targets)
@@ -55,113 +56,42 @@ public sealed class NumberMetrics(
     /// <summary>Adds one value.</summary>
     public void Add(double predicted, double target)
     {
-        var error = predicted - target;
         Predictions.Add(predicted, target);
-        _absolute += Math.Abs(error);
-        _squared += error * error;
-        if (share is { } part)
-        {
-            _pinballLoss += PinballLoss(error, part);
-            _covered += error >= 0 ? 1 : 0;
-        }
-        var deviance = DevianceOf(predicted, target);
-        _deviance += deviance;
-
-        // Welford's update: the spread around the mean without the cancellation of Σy² − n·mean².
-        var position = (int)(_values++ % width);
-        var before = target - _mean;
-        _mean += before / _values;
-        _spread += before * (target - _mean);
-        if (baseline is null)
+        _predicted[_position] = predicted;
+        _targets[_position] = target;
+        _position = (_position + 1) % width;
+        if (_position > 0)
             return;
-        var constant =
-            (baseline.Means.Count == width ? baseline.Means[position] : baseline.Mean) - target;
-        _constantAbsolute += Math.Abs(constant);
-        _constantSquared += constant * constant;
-        var gain = (constant * constant) - (error * error);
-        if (VariancePower is not null)
-        {
-            gain = DevianceOf(baseline.Mean, target) - deviance;
-            _constantDeviance += gain + deviance;
-        }
-        if (share is { } below)
-        {
-            gain = PinballLoss(constant, below) - PinballLoss(error, below);
-            _constantPinballLoss += PinballLoss(constant, below);
-            _constantCovered += constant >= 0 ? 1 : 0;
-        }
 
-        // The values of one row are not independent, so rows are the unit of the significance test.
-        _rowGain += gain;
-        if (position < width - 1)
+        var row = Evaluator.Score(_predicted, _targets);
+        Evaluator.Add(_sums, row);
+        if (_constant is null)
             return;
-        (gain, _rowGain) = (_rowGain / width, 0);
-        var beforeGain = gain - _gain;
-        _gain += beforeGain / Total;
-        _gainSpread += beforeGain * (gain - _gain);
+
+        var constant = Evaluator.Score(_constant, _targets);
+        Evaluator.Add(_baselineSums, constant);
+        _gains = _gains.Merge(new(1, Evaluator.Compare(row, constant).Gain, 1));
     }
-
-    /// <summary>Computes the pinball loss of an error (prediction minus target).</summary>
-    public static double PinballLoss(double error, float share) =>
-        error < 0 ? -error * share : error * (1 - share);
 
     /// <summary>Whether the squared error, pinball loss or deviance is significantly lower than the baseline's.</summary>
     internal bool IsBetterThanBaseline =>
-        Total > 1
-        && _gain > BaselineInterval.CriticalZ * Math.Sqrt(_gainSpread / (Total - 1) / Total);
+        _gains.Estimate() is { Variance: { } variance } gain
+        && gain.Value > BaselineInterval.CriticalZ * Math.Sqrt(variance);
 
     /// <inheritdoc/>
-    public override IReadOnlyDictionary<string, double> Compute() =>
-        Named(_absolute, _squared, _pinballLoss, _covered, _deviance);
+    public override IReadOnlyDictionary<string, double> Compute() => Evaluator.Compute(_sums);
 
     /// <summary>Computes the baseline's metrics on the same rows; empty if there is no baseline.</summary>
     public IReadOnlyDictionary<string, double> ComputeBaseline() =>
-        baseline is null
-            ? new Dictionary<string, double>()
-            : Named(
-                _constantAbsolute,
-                _constantSquared,
-                _constantPinballLoss,
-                _constantCovered,
-                _constantDeviance
-            );
+        Evaluator.Compute(_baselineSums);
 
     /// <summary>Computes the metrics of always predicting the mean of these rows, for a model without a stored baseline.</summary>
     public IReadOnlyDictionary<string, double> ComputeConstant()
     {
         var constant = new NumberMetrics(share: share);
+        var mean = _sums[RegressionEvaluator.TargetMean].Numerator / Total;
         foreach (var target in Predictions.Targets)
-            constant.Add(_mean, target);
+            constant.Add(mean, target);
         return constant.Compute();
-    }
-
-    private double DevianceOf(double predicted, double target) =>
-        VariancePower is { } power ? Deviance.Of(predicted, target, power) : 0;
-
-    private Dictionary<string, double> Named(
-        double absolute,
-        double squared,
-        double missed,
-        long covered,
-        double deviance
-    )
-    {
-        if (Total == 0)
-            return [];
-        var metrics = new Dictionary<string, double>
-        {
-            [MetricNames.MeanAbsoluteError] = absolute / _values,
-            [MetricNames.RootMeanSquaredError] = Math.Sqrt(squared / _values),
-        };
-        if (share is not null)
-        {
-            metrics[MetricNames.Pinball] = missed / _values;
-            metrics[MetricNames.Covered] = (double)covered / _values;
-        }
-        if (VariancePower is { } power)
-            metrics[Deviance.NameOf(power)] = deviance / _values;
-        if (_spread > 0)
-            metrics[MetricNames.R2] = 1 - (squared / _spread);
-        return metrics;
     }
 }

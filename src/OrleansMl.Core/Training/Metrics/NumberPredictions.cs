@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Metrics.Intervals;
+using OrleansMl.Core.Training.Tasks.Regression;
 
 namespace OrleansMl.Core.Training.Metrics;
 
@@ -70,7 +71,7 @@ internal sealed class NumberPredictions(float? quantile) : IPredictedRows
         if (quantile is { } level)
             yield return Mean(
                 MetricNames.Pinball,
-                error => NumberMetrics.PinballLoss(error, level)
+                error => RegressionEvaluator.PinballLoss(error, level)
             );
 
         var squared = Mean(MetricNames.RootMeanSquaredError, error => error * error);

@@ -1,10 +1,12 @@
+using OrleansMl.Core.Training.Evaluators;
+
 namespace OrleansMl.Core.Training.Metrics;
 
 /// <summary>Rows of two classes ranked by score. Rows with equal scores form one level; level 0 has the highest score.</summary>
 internal sealed class RankedScores
 {
-    private readonly bool[] _isPositive;
-    private readonly int[] _order;
+    private readonly bool[] _isPositive = [];
+    private readonly int[] _order = [];
     private readonly List<Level> _levels = [];
 
     private RankedScores(float[] scores, bool[] isPositive)
@@ -23,11 +25,22 @@ internal sealed class RankedScores
         }
     }
 
+    private RankedScores(Dictionary<float, ScoreCounts> histogram)
+    {
+        var negatives = 0;
+        foreach (var (score, counts) in histogram.OrderByDescending(level => level.Key))
+        {
+            Positives += counts.Positives;
+            negatives += counts.Negatives;
+            _levels.Add(new Level(score, Positives, negatives));
+        }
+    }
+
     /// <summary>The number of positive rows.</summary>
     public int Positives { get; }
 
     /// <summary>The number of negative rows.</summary>
-    public int Negatives => _order.Length - Positives;
+    public int Negatives => _levels[^1].FalsePositives;
 
     /// <summary>The distinct scores, highest first.</summary>
     public IReadOnlyList<Level> Levels => _levels;
@@ -39,6 +52,22 @@ internal sealed class RankedScores
         isPositive.Contains(true) && isPositive.Contains(false) && !scores.Any(float.IsNaN)
             ? new RankedScores(scores, isPositive)
             : null;
+
+    /// <summary>Ranks counted rows, for which <see cref="AddInfluence"/> is not available. Returns null when only one class occurs.</summary>
+    public static RankedScores? Of(Dictionary<float, ScoreCounts> histogram) =>
+        histogram.Count > 0
+        && new RankedScores(histogram) is { Positives: > 0, Negatives: > 0 } ranked
+            ? ranked
+            : null;
+
+    /// <summary>Returns the influence on ROC AUC of a positive and of a negative row with each score, as in DeLong's test.</summary>
+    public Dictionary<float, (double Positive, double Negative)> RocInfluences()
+    {
+        var roc = RocAuc();
+        return Enumerable
+            .Range(0, _levels.Count)
+            .ToDictionary(i => _levels[i].Score, i => RocInfluenceAt(i, roc));
+    }
 
     /// <summary>Computes the probability that a positive row scores above a negative one; ties count half (Mann and Whitney 1947).</summary>
     public double RocAuc()
@@ -81,22 +110,32 @@ internal sealed class RankedScores
             gain += weight;
             dilution += weight * level.Precision;
 
-            var positivesAbove = ((double)level.TruePositives + above.TruePositives) / 2;
-            var negativesAbove = ((double)level.FalsePositives + above.FalsePositives) / 2;
+            var influence = RocInfluenceAt(i, roc);
             foreach (var row in _order.AsSpan(above.Rows..level.Rows))
             {
                 if (_isPositive[row])
                 {
-                    rocAuc[row] += (1 - (negativesAbove / Negatives) - roc) / Positives;
+                    rocAuc[row] += influence.Positive;
                     prAuc[row] += (level.Precision - pr + gain - dilution) / Positives;
                 }
                 else
                 {
-                    rocAuc[row] += ((positivesAbove / Positives) - roc) / Negatives;
+                    rocAuc[row] += influence.Negative;
                     prAuc[row] -= dilution / Positives;
                 }
             }
         }
+    }
+
+    private (double Positive, double Negative) RocInfluenceAt(int level, double roc)
+    {
+        var above = level == 0 ? default : _levels[level - 1];
+        var positivesAbove = ((double)_levels[level].TruePositives + above.TruePositives) / 2;
+        var negativesAbove = ((double)_levels[level].FalsePositives + above.FalsePositives) / 2;
+        return (
+            (1 - (negativesAbove / Negatives) - roc) / Positives,
+            ((positivesAbove / Positives) - roc) / Negatives
+        );
     }
 
     /// <summary>A distinct score, with the positive and negative rows that score at least as high.</summary>

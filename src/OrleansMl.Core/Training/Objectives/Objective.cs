@@ -1,7 +1,9 @@
+using System.Numerics.Tensors;
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Embeddings;
 using OrleansMl.Core.Training.Tasks.Entities;
 using OrleansMl.Core.Training.Tasks.LanguageModels;
@@ -32,6 +34,9 @@ public abstract record Objective(string Tensor)
     [JsonIgnore]
     public virtual int Width => 2;
 
+    /// <summary>Computes the metrics from <see cref="ObjectiveRows"/>.</summary>
+    internal virtual TaskEvaluator Evaluator => new LossEvaluator();
+
     /// <summary>Whether rows have different weights, such as their numbers of tokens.</summary>
     internal virtual bool WeightsRows => true;
 
@@ -57,16 +62,15 @@ public abstract record Objective(string Tensor)
     /// <summary>Adds the nodes of the served outputs that the start version lacks.</summary>
     internal virtual void WriteOutputs(ObjectiveGraph graph) { }
 
-    /// <summary>Adds a row's statistics to the <see cref="Width"/> sums from which metrics are computed.</summary>
-    internal virtual void Accumulate(ReadOnlySpan<float> row, Span<double> sums)
+    /// <summary>Reduces a row's statistics to what the <see cref="Evaluator"/> needs.</summary>
+    /// <param name="position">The number of earlier rows.</param>
+    internal virtual ScoredRow Score(ReadOnlySpan<float> row, int position)
     {
-        for (var i = 0; i < row.Length; i++)
-            sums[i] += row[i];
+        var statistics = new double[row.Length];
+        TensorPrimitives.ConvertChecked<float, double>(row, statistics);
+        return new(statistics);
     }
 
-    /// <summary>Computes the metrics other than the loss.</summary>
-    internal virtual Dictionary<string, double> ComputeMetrics(ReadOnlySpan<double> sums) => [];
-
-    /// <summary>Creates the metrics that compare rows with each other, which sums cannot express; null if there are none.</summary>
-    internal virtual IRankingMetrics? CreateRanking() => null;
+    /// <summary>Computes the statistics that depend on all rows of a split.</summary>
+    internal virtual IReadOnlyList<ScoredRow> Complete(IReadOnlyList<ScoredRow> rows) => rows;
 }

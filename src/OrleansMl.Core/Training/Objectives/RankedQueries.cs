@@ -2,8 +2,8 @@ using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Training.Objectives;
 
-/// <summary>Averages ranking metrics over queries. Not thread-safe.</summary>
-internal sealed class RankedQueries
+/// <summary>Scores the order of a query's passages.</summary>
+internal static class RankedQueries
 {
     /// <summary>A passage with a graded label counts as relevant from this value on.</summary>
     public const float MinRelevant = 0.5f;
@@ -13,48 +13,38 @@ internal sealed class RankedQueries
 
     private const int Depth = 10;
 
-    private readonly List<double> _gains = [];
-    private readonly List<double> _reciprocalRanks = [];
-
     public static MetricInfo Ndcg { get; } = new(MetricNames.NdcgAt10, "NDCG");
 
     public static MetricInfo Mrr { get; } = new(MetricNames.MrrAt10, "MRR");
 
-    /// <summary>Adds a query's passages. Equal scores rank the less relevant first, so that a constant model earns nothing from the rows' order.</summary>
-    public void Add(IReadOnlyList<(float Score, float Relevance)> passages)
+    /// <summary>Returns a query's metrics, or NaN for one that it does not define. Equal scores rank the less relevant first, so that a constant model earns nothing from the rows' order.</summary>
+    public static (double Ndcg, double ReciprocalRank) Score(
+        IReadOnlyList<(float Score, float Relevance)> passages
+    )
     {
-        var best = GainOf(
+        var best = Discount(
             passages
-                .Select(passage => passage.Relevance)
+                .Select(passage => (double)passage.Relevance)
                 .Where(relevance => relevance > 0)
                 .OrderDescending()
                 .Take(Depth)
         );
         if (best == 0)
-            return;
+            return (double.NaN, double.NaN);
 
         var ranked = passages
             .OrderByDescending(passage => passage.Score)
             .ThenBy(passage => passage.Relevance)
             .Take(Depth)
-            .Select(passage => passage.Relevance)
+            .Select(passage => (double)passage.Relevance)
             .ToList();
-        _gains.Add(GainOf(ranked) / best);
-
         var first = ranked.FindIndex(relevance => relevance >= MinRelevant);
-        if (passages.Any(passage => passage.Relevance >= MinRelevant))
-            _reciprocalRanks.Add(first < 0 ? 0 : 1.0 / (first + 1));
+        var reciprocalRank = first < 0 ? 0 : 1.0 / (first + 1);
+        var hasRelevant = passages.Any(passage => passage.Relevance >= MinRelevant);
+        return (Discount(ranked) / best, hasRelevant ? reciprocalRank : double.NaN);
     }
 
-    /// <summary>Adds the metrics that some query defines.</summary>
-    public void AddTo(Dictionary<string, double> metrics)
-    {
-        if (_gains.Count > 0)
-            metrics[MetricNames.NdcgAt10] = _gains.Average();
-        if (_reciprocalRanks.Count > 0)
-            metrics[MetricNames.MrrAt10] = _reciprocalRanks.Average();
-    }
-
-    private static double GainOf(IEnumerable<float> relevances) =>
-        relevances.Select((relevance, rank) => relevance / Math.Log2(rank + 2)).Sum();
+    /// <summary>Computes the discounted cumulative gain of ranked rows.</summary>
+    public static double Discount(IEnumerable<double> gains) =>
+        gains.Select((gain, rank) => gain / Math.Log2(rank + 2)).Sum();
 }

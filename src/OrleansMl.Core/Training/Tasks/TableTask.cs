@@ -22,9 +22,6 @@ public abstract class TableTask : TaskDescriptor
     /// <summary>Returns the columns that <c>input_features: all</c> leaves out, besides the target.</summary>
     private protected virtual IEnumerable<string> OwnColumns(OutputFeatureConfig output) => [];
 
-    /// <summary>Creates the metrics of one score per row; null if predictions are scored like those of a regression.</summary>
-    internal virtual TaskMetrics? CreateMetrics() => null;
-
     /// <summary>Resolves <c>input_features: all</c>.</summary>
     internal virtual (
         TrainingConfig Config,

@@ -1,16 +1,18 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Tasks;
 
 /// <summary>
-/// A named task: an output type that brings its own metrics, checks and plan. <see cref="TaskRegistry"/> lists one descriptor per task,
-/// and shared code asks the descriptor instead of naming the task.
+/// What a version does: classification, regression, or a named task, which is an output type with its own checks and plan.
+/// <see cref="TaskRegistry"/> has one descriptor per task, and shared code asks the descriptor instead of naming the task.
 /// </summary>
 public abstract class TaskDescriptor
 {
@@ -20,7 +22,7 @@ public abstract class TaskDescriptor
     public abstract FeatureType Type { get; }
 
     /// <summary>The type as configurations and signatures spell it.</summary>
-    public string Key => field ??= JsonNamingPolicy.SnakeCaseLower.ConvertName($"{Type}");
+    public virtual string Key => field ??= JsonNamingPolicy.SnakeCaseLower.ConvertName($"{Type}");
 
     /// <summary>The metrics other than the loss, the most informative first.</summary>
     public abstract IReadOnlyList<MetricInfo> Metrics { get; }
@@ -31,17 +33,33 @@ public abstract class TaskDescriptor
     /// <summary>The baseline, as words that follow "better than".</summary>
     public abstract string Baseline { get; }
 
+    /// <summary>Whether the task is neither classification nor regression.</summary>
+    public bool IsNamed => this is GraphTask or TableTask;
+
+    /// <summary>Creates the evaluator of a version that has this task.</summary>
+    internal abstract TaskEvaluator CreateEvaluator(ModelSignature signature);
+
+    /// <summary>Returns whether a signature that names no task, such as an imported one, has this task's inputs and outputs.</summary>
+    internal virtual bool Recognizes(ModelSignature signature) => false;
+
+    /// <summary>Returns the column with each row's query; null unless the task ranks rows.</summary>
+    /// <param name="output">Null for an imported version.</param>
+    internal virtual string? FindQueryColumn(
+        ModelSignature signature,
+        OutputFeatureConfig? output
+    ) => output?.Query;
+
     /// <summary>Describes a target that is not a column of the dataset; null if it is one.</summary>
     internal virtual string? DescribeMissingTarget(string column, DatasetManifest dataset) => null;
 
     /// <summary>Reports the settings that do not suit the task.</summary>
-    internal abstract void Check(TrainingConfig config, DocumentParseContext reading);
+    internal virtual void Check(TrainingConfig config, DocumentParseContext reading) { }
 
     /// <summary>Reports a dataset or a start version that the task cannot be trained with.</summary>
-    internal abstract void Check(
+    internal virtual void Check(
         TrainingConfig config,
         DatasetManifest dataset,
         ModelStart? start,
         DocumentParseContext reading
-    );
+    ) { }
 }

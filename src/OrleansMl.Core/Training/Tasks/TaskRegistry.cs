@@ -1,22 +1,29 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks.Anomalies;
+using OrleansMl.Core.Training.Tasks.Classification;
 using OrleansMl.Core.Training.Tasks.Embeddings;
 using OrleansMl.Core.Training.Tasks.Entities;
 using OrleansMl.Core.Training.Tasks.Forecasts;
 using OrleansMl.Core.Training.Tasks.LanguageModels;
 using OrleansMl.Core.Training.Tasks.OwnLosses;
 using OrleansMl.Core.Training.Tasks.Rankings;
+using OrleansMl.Core.Training.Tasks.Regression;
 using OrleansMl.Core.Training.Tasks.Rerankers;
 using OrleansMl.Core.Training.Tasks.Segmentation;
 
 namespace OrleansMl.Core.Training.Tasks;
 
-/// <summary>Lists the named tasks.</summary>
+/// <summary>Lists the tasks, and finds that of a version.</summary>
 public static class TaskRegistry
 {
-    /// <summary>Every task, once.</summary>
+    public static TaskDescriptor Classification { get; } = new ClassificationTask();
+
+    public static TaskDescriptor Regression { get; } = new RegressionTask();
+
+    /// <summary>Every named task, once.</summary>
     public static IReadOnlyList<TaskDescriptor> All { get; } =
     [
         new OwnLossTask(),
@@ -46,9 +53,11 @@ public static class TaskRegistry
     public static TaskDescriptor? Find(FeatureType type) =>
         All.FirstOrDefault(task => task.Type == type);
 
-    /// <summary>Returns the task that a signature names, or null.</summary>
-    public static TaskDescriptor? Of(ModelSignature signature) =>
-        All.FirstOrDefault(task => task.Key == signature.Objective);
+    /// <summary>Returns a version's task. It follows from the signature, so imported versions and those of earlier releases have one too.</summary>
+    public static TaskDescriptor Of(ModelSignature signature) =>
+        All.FirstOrDefault(task =>
+            signature.Objective is { } key ? task.Key == key : task.Recognizes(signature)
+        ) ?? (PredictedValues.HasClasses(signature) ? Classification : Regression);
 
     /// <summary>Returns the task of an output type that must have one.</summary>
     public static TaskDescriptor Get(FeatureType type) =>

@@ -30,7 +30,12 @@ public static class ModelHistories
                 .OfType<Evaluation>()
                 .SelectMany(evaluation => evaluation.Metrics.Keys)
                 .FirstOrDefault(IsScore)
-            ?? (versions is [var latest, ..] ? TaskRegistry.Of(latest.Signature)?.Score : null)
+            ?? (
+                versions is [var latest, ..]
+                && TaskRegistry.Of(latest.Signature) is { IsNamed: true } task
+                    ? task.Score
+                    : null
+            )
             ?? MetricNames.Accuracy;
         var forgetting =
             metric[..^Scores.FirstOrDefault(score => IsScoreOf(metric, score), metric).Length]

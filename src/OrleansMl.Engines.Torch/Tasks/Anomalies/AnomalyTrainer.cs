@@ -129,7 +129,14 @@ internal sealed class AnomalyTrainer(
         var scores = labeled is null
             ? []
             : Score(labeled).Select((score, row) => (score, labeled.Targets[0].Read(row)));
-        var evaluation = AnomalyPlan.Evaluate(table.Split, _head.Name, scores, table.Rows, flagged);
+        var evaluation = AnomalyPlan.Evaluate(
+            table.Split,
+            _head.Name,
+            scores,
+            table.Rows,
+            flagged,
+            _threshold
+        );
 
         var point = new MetricPoint
         {

@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training;
 
 namespace OrleansMl.Services.Serving.Routing;
 

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Core.Tests.Monitoring.Quality;
 

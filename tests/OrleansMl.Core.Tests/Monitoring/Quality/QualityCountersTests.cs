@@ -1,6 +1,7 @@
 using CsCheck;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Core.Tests.Monitoring.Quality;
 

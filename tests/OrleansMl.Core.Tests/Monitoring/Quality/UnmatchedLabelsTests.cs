@@ -1,4 +1,5 @@
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Core.Tests.Monitoring.Quality;
 

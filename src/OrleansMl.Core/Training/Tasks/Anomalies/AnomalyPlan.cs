@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Core.Training.Tasks.Anomalies;
 
@@ -36,17 +37,29 @@ public sealed record AnomalyPlan(double Rate) : TaskPlan
         string output,
         IEnumerable<(float Score, float Label)> labeled,
         long rows,
-        double flagged
+        double flagged,
+        double threshold
     )
     {
-        var metrics = new AnomalyMetrics();
-        foreach (var (score, label) in labeled)
-            metrics.Add(score, label, group: 0);
+        var evaluator = new AnomalyEvaluator();
+        var metrics = new UnitScores(
+            evaluator,
+            labeled
+                .Select(row =>
+                    evaluator.Score(
+                        new() { Number = row.Score, Flag = row.Score > threshold },
+                        new(null, row.Label)
+                    )
+                )
+                .OfType<ScoredRow>()
+        );
 
         var evaluation = metrics.ToEvaluation(split, output);
         return evaluation with
         {
-            Examples = evaluation.Metrics.Count > 0 ? metrics.Total : rows,
+            Examples = evaluation.Metrics.ContainsKey(evaluator.Primary.Name)
+                ? evaluation.Examples
+                : rows,
             Metrics = new Dictionary<string, double>(evaluation.Metrics)
             {
                 [AnomalyTask.Rate.Name] = flagged,

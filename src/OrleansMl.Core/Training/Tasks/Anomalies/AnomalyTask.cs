@@ -1,8 +1,10 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Training.Tasks.Anomalies;
@@ -15,14 +17,21 @@ internal sealed class AnomalyTask : TableTask
     public override FeatureType Type => FeatureType.Anomaly;
 
     public override IReadOnlyList<MetricInfo> Metrics { get; } =
-    [CommonMetrics.RocAuc, CommonMetrics.PrAuc, Rate];
+    [
+        CommonMetrics.RocAuc,
+        CommonMetrics.PrAuc,
+        CommonMetrics.Precision,
+        CommonMetrics.Recall,
+        Rate,
+    ];
 
     public override string Baseline => "random scores";
 
     private protected override IEnumerable<string> Unsupported =>
         [.. base.Unsupported, "cross_validation"];
 
-    internal override TaskMetrics CreateMetrics() => new AnomalyMetrics();
+    internal override TaskEvaluator CreateEvaluator(ModelSignature signature) =>
+        new AnomalyEvaluator();
 
     internal override string? DescribeMissingTarget(string column, DatasetManifest dataset) =>
         dataset.Schema.Any(each => each.Name == column) ? null : "trained without labels";

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Updates.Numbers;
 using static OrleansMl.Core.Graphs.GraphWriter;
@@ -32,6 +33,8 @@ public sealed record TextEmbedding(string Tensor, int Dimensions, int MaxTokens)
     /// <inheritdoc/>
     [JsonIgnore]
     public override int Width => FirstValue + (2 * Dimensions);
+
+    internal override TaskEvaluator Evaluator => new RetrievalEvaluator();
 
     internal override bool WeightsRows => false;
 
@@ -85,7 +88,11 @@ public sealed record TextEmbedding(string Tensor, int Dimensions, int MaxTokens)
         );
     }
 
-    internal override IRankingMetrics CreateRanking() => new RetrievalMetrics(Dimensions);
+    internal override ScoredRow Score(ReadOnlySpan<float> row, int position) =>
+        base.Score(position < RetrievalEvaluator.MaxRows ? row : row[..FirstValue], position);
+
+    internal override IReadOnlyList<ScoredRow> Complete(IReadOnlyList<ScoredRow> rows) =>
+        RetrievalEvaluator.Rank(rows, Dimensions);
 
     private static Symbol Normalize(Symbol vectors) =>
         vectors / ((vectors * vectors).Sum(1) + 1e-24).Sqrt();

@@ -83,7 +83,7 @@ internal static class TextEmbeddingPlanner
     {
         yield return $"Each text in '{anchor}' learns to find its '{request.Output.Column}' among those of its batch, by cosine similarity times {TextEmbedding.Scale}. Batches are never split, and texts are truncated to {maxTokens:N0} tokens.";
         yield return request.Columns.HasRows
-            ? $"The reported loss depends on trainer.evaluation_batch_size. The ranking metrics do not: they search all positives in the first {RetrievalMetrics.MaxRows:N0} rows of a split."
+            ? $"The reported loss depends on trainer.evaluation_batch_size. The ranking metrics do not: they search all positives in the first {RetrievalEvaluator.MaxRows:N0} rows of a split."
             : "A device's batch needs at least 2 examples. A text that occurs twice in it becomes a false negative, so remove repeated texts.";
     }
 }

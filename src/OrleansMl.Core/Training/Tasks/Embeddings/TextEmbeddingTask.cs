@@ -1,5 +1,7 @@
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Objectives;
 
@@ -12,6 +14,9 @@ internal sealed class TextEmbeddingTask : GraphTask
 
     public override IReadOnlyList<MetricInfo> Metrics { get; } =
     [RankedQueries.Ndcg, RankedQueries.Mrr];
+
+    internal override TaskEvaluator CreateEvaluator(ModelSignature signature) =>
+        new RetrievalEvaluator();
 
     internal override PlannedObjective? Plan(TrainingConfig config, ObjectiveRequest request) =>
         TextEmbeddingPlanner.Plan(config, request);

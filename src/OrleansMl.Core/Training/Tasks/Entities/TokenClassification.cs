@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures.Layers;
-using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Updates.Tasks;
 using static OrleansMl.Core.Graphs.GraphWriter;
@@ -22,17 +22,14 @@ public sealed record TokenClassification(string Tensor, SpanOutput Spans, int Ma
 {
     private const int FirstCode = 2;
 
-    // The positions of the entity counts among the sums.
-    private const int Correct = 2;
-    private const int Predicted = 3;
-    private const int Actual = 4;
-
     /// <summary>The new layer that computes the logits; null if the graph has one.</summary>
     public LinearLayer? Layer { get; init; }
 
     /// <inheritdoc/>
     [JsonIgnore]
     public override int Width => FirstCode + MaxTokens;
+
+    internal override TaskEvaluator Evaluator => new EntityEvaluator();
 
     internal override OutputPostprocessing Postprocessing => Spans;
 
@@ -75,10 +72,8 @@ public sealed record TokenClassification(string Tensor, SpanOutput Spans, int Ma
         );
     }
 
-    internal override void Accumulate(ReadOnlySpan<float> row, Span<double> sums)
+    internal override ScoredRow Score(ReadOnlySpan<float> row, int position)
     {
-        base.Accumulate(row[..FirstCode], sums);
-
         List<int> codes = [];
         foreach (var code in row[FirstCode..])
         {
@@ -87,19 +82,14 @@ public sealed record TokenClassification(string Tensor, SpanOutput Spans, int Ma
         }
 
         var actual = Scheme.Decode(codes.ConvertAll(code => code / Spans.Tags.Count)).ToHashSet();
-        var predicted = Scheme.Decode(codes.ConvertAll(code => code % Spans.Tags.Count)).ToList();
-        sums[Correct] += predicted.Count(actual.Contains);
-        sums[Predicted] += predicted.Count;
-        sums[Actual] += actual.Count;
+        var predicted = Scheme
+            .Decode(codes.ConvertAll(code => code % Spans.Tags.Count))
+            .ToHashSet();
+        return EntityEvaluator.Score(
+            row[LossEvaluator.Loss],
+            row[LossEvaluator.Weight],
+            predicted,
+            actual
+        );
     }
-
-    // As in seqeval, a ratio without any entities is 0.
-    internal override Dictionary<string, double> ComputeMetrics(ReadOnlySpan<double> sums) =>
-        new()
-        {
-            [MetricNames.EntityF1] =
-                2 * sums[Correct] / Math.Max(1, sums[Predicted] + sums[Actual]),
-            [MetricNames.EntityPrecision] = sums[Correct] / Math.Max(1, sums[Predicted]),
-            [MetricNames.EntityRecall] = sums[Correct] / Math.Max(1, sums[Actual]),
-        };
 }

@@ -6,6 +6,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.WarmStart;
 
@@ -36,6 +37,11 @@ internal sealed class ForecastTask : TableTask
             "trees.early_stopping_rounds",
             "input_features.encoders",
         ];
+
+    internal override TaskEvaluator CreateEvaluator(ModelSignature signature) =>
+        new ForecastEvaluator(signature.Outputs[0].Name);
+
+    internal override bool Recognizes(ModelSignature signature) => signature.Horizon is not null;
 
     internal override void Check(TrainingConfig config, DocumentParseContext reading)
     {

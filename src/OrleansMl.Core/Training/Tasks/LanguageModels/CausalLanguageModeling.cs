@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.FineTuning;
-using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Objectives;
 
 namespace OrleansMl.Core.Training.Tasks.LanguageModels;
@@ -11,6 +11,8 @@ namespace OrleansMl.Core.Training.Tasks.LanguageModels;
 /// <param name="Tensor">The logits, rows × tokens × vocabulary.</param>
 public sealed record CausalLanguageModeling(string Tensor) : Objective(Tensor)
 {
+    internal override TaskEvaluator Evaluator => new LanguageModelEvaluator();
+
     /// <summary>Plans the task. The input is the prompt, unless it reads the same column as the output. Returns null when errors were reported.</summary>
     internal static PlannedObjective? Plan(ObjectiveRequest request)
     {
@@ -65,12 +67,4 @@ public sealed record CausalLanguageModeling(string Tensor) : Objective(Tensor)
 
         return ObjectiveGraph.CrossEntropy(graph.Floats(Tensor), next);
     }
-
-    internal override Dictionary<string, double> ComputeMetrics(ReadOnlySpan<double> sums) =>
-        sums[1] > 0
-            ? new()
-            {
-                [MetricNames.Perplexity] = Math.Min(Math.Exp(sums[0] / sums[1]), double.MaxValue),
-            }
-            : [];
 }

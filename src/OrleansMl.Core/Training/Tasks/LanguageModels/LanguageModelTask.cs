@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Objectives;
 
@@ -16,6 +17,16 @@ internal sealed class LanguageModelTask : GraphTask
     [MetricInfo.Error(MetricNames.Perplexity, "perplexity", min: 1)];
 
     public override string Score => MetricNames.Loss;
+
+    internal override bool Recognizes(ModelSignature signature) =>
+        signature
+            is {
+                Inputs: [{ Preprocessed: true }],
+                Outputs: [{ Name: LanguageModelInfo.Output }, ..]
+            };
+
+    internal override TaskEvaluator CreateEvaluator(ModelSignature signature) =>
+        new LanguageModelEvaluator();
 
     // Any other text column is more likely an ID or a source than a prompt.
     internal override List<DatasetColumn> ChooseInputs(

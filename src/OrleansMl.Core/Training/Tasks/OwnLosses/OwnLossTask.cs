@@ -1,7 +1,9 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Objectives;
 
@@ -17,6 +19,9 @@ internal sealed class OwnLossTask : GraphTask
     public override string Score => MetricNames.Loss;
 
     internal override ColumnKind? TargetKind => null;
+
+    internal override TaskEvaluator CreateEvaluator(ModelSignature signature) =>
+        new LossEvaluator();
 
     internal override string DescribeMissingTarget(string column, DatasetManifest dataset) =>
         "computed by the graph";

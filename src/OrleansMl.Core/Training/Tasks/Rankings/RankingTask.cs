@@ -1,10 +1,12 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Training.WarmStart;
@@ -14,24 +16,24 @@ namespace OrleansMl.Core.Training.Tasks.Rankings;
 /// <summary>Learns to order the rows of a query by their relevance, with LightGBM's LambdaRank.</summary>
 internal sealed class RankingTask : TableTask
 {
-    /// <summary>LightGBM's default gains end here.</summary>
-    private const int MaxRelevance = 30;
+    private const int MaxRelevance = RankingEvaluator.MaxRelevance;
 
     public override FeatureType Type => FeatureType.Ranking;
 
     public override IReadOnlyList<MetricInfo> Metrics { get; } =
     [
-        .. RankingMetrics.Cutoffs.Select(cutoff =>
+        .. RankingEvaluator.Cutoffs.Select(cutoff =>
             RankedQueries.Ndcg with
             {
-                Name = RankingMetrics.NameOf(cutoff),
+                Name = RankingEvaluator.NameOf(cutoff),
             }
         ),
     ];
 
     public override string Baseline => "a random order";
 
-    internal override TaskMetrics CreateMetrics() => new RankingMetrics();
+    internal override TaskEvaluator CreateEvaluator(ModelSignature signature) =>
+        new RankingEvaluator();
 
     internal override void Check(TrainingConfig config, DocumentParseContext reading)
     {

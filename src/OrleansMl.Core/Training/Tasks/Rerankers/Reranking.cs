@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Training.Architectures.Layers;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Objectives;
 using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 
@@ -24,6 +25,8 @@ public sealed record Reranking(string Tensor, string Name) : Objective(Tensor)
     /// <inheritdoc/>
     [JsonIgnore]
     public override int Width => 3 + LabelCount;
+
+    internal override TaskEvaluator Evaluator => new RerankingEvaluator();
 
     internal override bool WeightsRows => false;
 
@@ -72,5 +75,12 @@ public sealed record Reranking(string Tensor, string Name) : Objective(Tensor)
         );
     }
 
-    internal override IRankingMetrics CreateRanking() => new RerankingMetrics();
+    internal override ScoredRow Score(ReadOnlySpan<float> row, int position) =>
+        RerankingEvaluator.Score(
+            loss: row[0],
+            weight: row[1],
+            logit: row[2],
+            relevance: row[3],
+            query: $"{row[4]} {row[5]}"
+        );
 }

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Objectives;
@@ -18,6 +19,23 @@ internal sealed class RerankingTask : GraphTask
     [RankedQueries.Ndcg, RankedQueries.Mrr, CommonMetrics.RocAuc];
 
     internal override ColumnKind? TargetKind => ColumnKind.Number;
+
+    internal override bool Recognizes(ModelSignature signature) =>
+        signature
+            is {
+                Task: not "regression",
+                Outputs: [{ Shape: [_] or [_, 1] }, ..],
+                Inputs: [{ Name: TextInput.Query, Preprocessed: true }, { Name: TextInput.Passage }]
+            }
+        && !PredictedValues.HasClasses(signature);
+
+    internal override string? FindQueryColumn(
+        ModelSignature signature,
+        OutputFeatureConfig? output
+    ) => signature.Inputs[0].Column ?? signature.Inputs[0].Name;
+
+    internal override TaskEvaluator CreateEvaluator(ModelSignature signature) =>
+        new RerankingEvaluator();
 
     // A cross-encoder keeps its columns and their order. Otherwise, the names or the dataset's order say which text is the query.
     internal override List<DatasetColumn> ChooseInputs(

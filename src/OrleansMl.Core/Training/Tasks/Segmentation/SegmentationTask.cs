@@ -1,6 +1,9 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Objectives;
 
@@ -12,9 +15,19 @@ internal sealed class SegmentationTask : GraphTask
     public override FeatureType Type => FeatureType.SemanticSegmentation;
 
     public override IReadOnlyList<MetricInfo> Metrics { get; } =
-    [new(MetricNames.MeanIou, "mean IoU"), new(MetricNames.PixelAccuracy, "pixel accuracy")];
+    [SegmentationEvaluator.MeanIou, new(MetricNames.PixelAccuracy, "pixel accuracy")];
 
     internal override ColumnKind? TargetKind => ColumnKind.ImageFile;
+
+    internal override bool Recognizes(ModelSignature signature) =>
+        signature
+            is {
+                Inputs: [{ Preprocessed: true }],
+                Outputs: [{ Name: MaskOutput.Mask, Datatype: "BYTES" }]
+            };
+
+    internal override TaskEvaluator CreateEvaluator(ModelSignature signature) =>
+        new SegmentationEvaluator(signature.ClassLabels);
 
     internal override PlannedObjective? Plan(TrainingConfig config, ObjectiveRequest request) =>
         SegmentationPlanner.Plan(request);

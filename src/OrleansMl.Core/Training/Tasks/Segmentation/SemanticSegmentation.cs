@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures.Layers;
-using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Objectives;
 using static OrleansMl.Core.Graphs.GraphWriter;
 using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
@@ -28,11 +28,6 @@ public sealed record SemanticSegmentation(
     /// <summary>The name of the graph's input with each pixel's class index.</summary>
     internal const string MaskInput = "task/mask";
 
-    /// <summary>With more classes, one metric for each would bury the others.</summary>
-    private const int MaxClassMetrics = 32;
-
-    private const int FirstCount = 2;
-
     /// <summary>The new layer that computes the logits; null if the graph has one.</summary>
     public LinearLayer? Layer { get; init; }
 
@@ -41,7 +36,9 @@ public sealed record SemanticSegmentation(
 
     /// <inheritdoc/>
     [JsonIgnore]
-    public override int Width => FirstCount + (2 * Classes);
+    public override int Width => SegmentationEvaluator.FirstCount + (2 * Classes);
+
+    internal override TaskEvaluator Evaluator => new SegmentationEvaluator(Mask.Classes);
 
     internal override OutputPostprocessing Postprocessing => Mask;
 
@@ -86,29 +83,6 @@ public sealed record SemanticSegmentation(
             weights.ScatterAdd(shape, actual, axis: 1)
                 + weights.ScatterAdd(shape, predicted, axis: 1)
         );
-    }
-
-    internal override Dictionary<string, double> ComputeMetrics(ReadOnlySpan<double> sums)
-    {
-        List<(string Name, double Correct, double Union)> present = [];
-        foreach (var (i, name) in Mask.Classes.Index())
-        {
-            var correct = sums[FirstCount + i];
-            if (sums[FirstCount + Classes + i] - correct is > 0 and var union)
-                present.Add((name, correct, union));
-        }
-        if (present.Count == 0)
-            return [];
-
-        // Comparisons show the first metric.
-        Dictionary<string, double> metrics = new()
-        {
-            [MetricNames.MeanIou] = present.Average(each => each.Correct / each.Union),
-            [MetricNames.PixelAccuracy] = present.Sum(each => each.Correct) / sums[1],
-        };
-        foreach (var (name, correct, union) in Classes <= MaxClassMetrics ? present : [])
-            metrics[$"iou_{name}"] = correct / union;
-        return metrics;
     }
 
     /// <summary>Returns rows × classes × pixels.</summary>

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets.Arrays;
-using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Tensors;
 
-namespace OrleansMl.Core.Tensors;
+namespace OrleansMl.Core.Training.FineTuning;
 
 /// <summary>Builds the request that a caller of a fine-tuned graph sends for some rows.</summary>
 public static class GraphRequest

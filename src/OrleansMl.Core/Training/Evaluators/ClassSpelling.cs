@@ -1,7 +1,6 @@
-using OrleansMl.Core.Tensors;
 using OrleansMl.Updates.Values;
 
-namespace OrleansMl.Core.Monitoring.Quality;
+namespace OrleansMl.Core.Training.Evaluators;
 
 /// <summary>Matches a true label to a model's class when the two are spelled differently, such as <c>yes</c> and <c>true</c>.</summary>
 internal static class ClassSpelling

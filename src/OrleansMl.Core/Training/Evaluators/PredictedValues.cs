@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Tensors;
 
-namespace OrleansMl.Core.Monitoring.Quality;
+namespace OrleansMl.Core.Training.Evaluators;
 
 /// <summary>
 /// Reads a model's predictions from its outputs. A classifier's scores count as probabilities if they are from 0 to 1 and sum to 1.
@@ -36,16 +36,42 @@ public static class PredictedValues
         )
             return [];
 
-        if (signature.Task != "regression")
+        // A named task's text, such as a list of spans, is not a class.
+        if (signature is { Task: not "regression", Objective: null })
         {
             if (ModelOutputs.FindClasses(signature, outputs) is { } classes)
                 return OfClassifier(signature, classes);
 
-            // A named task's text, such as a list of spans, is not a class.
-            var label = outputs.FirstOrDefault(output => IsLabel(output) && IsOne(output));
-            if (label is not null && signature.Objective is null)
+            if (outputs.FirstOrDefault(IsLabel) is { } label)
                 return [.. Texts(label).Select(text => new PredictedValue { Label = text ?? "" })];
         }
+        return ReadNumbers(outputs);
+    }
+
+    /// <summary>Returns whether the responses of a version without a named task hold a class.</summary>
+    internal static bool HasClasses(ModelSignature signature)
+    {
+        if (signature.Task == "regression")
+            return false;
+
+        InferenceTensor[] outputs =
+        [
+            .. signature.Outputs.Select(output => new InferenceTensor
+            {
+                Name = output.Name,
+                Datatype = output.Datatype,
+                Shape = [.. output.Shape.Select(Math.Abs).DefaultIfEmpty(1)],
+                Data = ReadOnlyMemory<byte>.Empty,
+            }),
+        ];
+        return signature.ClassLabels.Count > 0
+            || ModelOutputs.FindClasses(signature, outputs) is not null
+            || outputs.Any(IsLabel);
+    }
+
+    /// <summary>Reads the first output with one number per row; empty if there is none.</summary>
+    internal static IReadOnlyList<PredictedValue> ReadNumbers(IEnumerable<InferenceTensor> outputs)
+    {
         var number = outputs.FirstOrDefault(output => IsScore(output) && IsOne(output));
         return number is null
             ? []
@@ -149,7 +175,7 @@ public static class PredictedValues
         };
     }
 
-    private static string?[] Texts(InferenceTensor label)
+    internal static string?[] Texts(InferenceTensor label)
     {
         var texts = new string?[TensorElement.Rows(label)];
         var offset = 0;
@@ -162,7 +188,9 @@ public static class PredictedValues
         tensor.Datatype is "FP32" or "FP64" or "FP16" && tensor.Shape.Count > 0;
 
     private static bool IsLabel(InferenceTensor tensor) =>
-        tensor.Datatype is "BYTES" or "INT64" or "INT32" or "BOOL" && tensor.Shape.Count > 0;
+        tensor.Datatype is "BYTES" or "INT64" or "INT32" or "BOOL"
+        && tensor.Shape.Count > 0
+        && IsOne(tensor);
 
     private static bool IsOne(InferenceTensor tensor) => tensor.Shape.Skip(1).All(d => d == 1);
 }

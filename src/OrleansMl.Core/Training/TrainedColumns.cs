@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Configuration;
 
-namespace OrleansMl.Core.Tensors;
+namespace OrleansMl.Core.Training;
 
 /// <summary>Recovers column names from the training configuration of versions whose signatures predate column metadata.</summary>
 public static class TrainedColumns

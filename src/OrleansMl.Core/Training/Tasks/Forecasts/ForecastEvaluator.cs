@@ -1,0 +1,100 @@
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Core.Training.Metrics;
+
+namespace OrleansMl.Core.Training.Tasks.Forecasts;
+
+/// <summary>Scores forecasts and their intervals. The caller adds each prediction's series, step and scale.</summary>
+/// <param name="output">The name of the forecast's output.</param>
+public sealed class ForecastEvaluator(string output) : TaskEvaluator
+{
+    /// <summary>The mean of the forecast minus the true value.</summary>
+    public const string Bias = "bias";
+
+    // The positions of a row's statistics.
+    private const int Error = 0;
+    private const int ScaledError = 1;
+    private const int IsCovered = 2;
+    private const int Step = 3;
+
+    public override EvaluationUnit Unit => EvaluationUnit.Series;
+
+    // A constant series has no scale.
+    public override IReadOnlyList<MetricInfo> Deciding { get; } =
+    [ForecastTask.Mase, CommonMetrics.Mae];
+
+    public override string ExpectedTruth => "a number";
+
+    /// <summary>Returns the name under which <see cref="TaskEvaluator.Estimate"/> gives the MASE, the MAE or the coverage of one step.</summary>
+    public static string AtStep(string metric, int step) => $"{metric}_at_{step}";
+
+    public override IReadOnlyList<PredictedValue> Decode(IReadOnlyList<InferenceTensor> outputs)
+    {
+        var names = ForecastPlan.OutputsAfter(output);
+        var lower = Read(names.Lower);
+        var upper = Read(names.Upper);
+        return
+        [
+            .. Read(output)
+                .Select(
+                    (value, row) =>
+                        value with
+                        {
+                            Lower = lower.ElementAtOrDefault(row)?.Number,
+                            Upper = upper.ElementAtOrDefault(row)?.Number,
+                        }
+                ),
+        ];
+
+        IReadOnlyList<PredictedValue> Read(string name) =>
+            PredictedValues.ReadNumbers(outputs.Where(tensor => tensor.Name == name));
+    }
+
+    public override bool Accepts(GroundTruth truth) => truth.AsNumber() is not null;
+
+    public override ScoredRow? Score(PredictedValue prediction, GroundTruth truth)
+    {
+        // The variance of the squared errors must be finite too.
+        var actual = truth.AsNumber();
+        if (prediction.Number - actual is not { } error || !double.IsFinite(Math.Pow(error, 4)))
+            return null;
+
+        var scaled = prediction.Scale is > 0 and var scale ? Math.Abs(error) / scale : double.NaN;
+        var isCovered = prediction is { Lower: { } lower, Upper: { } upper }
+            ? Convert.ToDouble(actual >= lower && actual <= upper)
+            : double.NaN;
+        return new([error, scaled, isCovered, prediction.Step ?? double.NaN], prediction.Unit);
+    }
+
+    private protected override void AddUnit(MetricSums sums, ReadOnlySpan<ScoredRow> unit)
+    {
+        var series = new MetricSums();
+        foreach (var row in unit)
+        {
+            series.Add(Bias, row[Error]);
+            series.Add(SquaredError, row[Error] * row[Error]);
+            AddWithStep(ForecastTask.Mase.Name, row[ScaledError], row[Step]);
+            AddWithStep(ForecastTask.Coverage.Name, row[IsCovered], row[Step]);
+            AddWithStep(MetricNames.MeanAbsoluteError, Math.Abs(row[Error]), row[Step]);
+        }
+
+        foreach (var (name, ratio) in series.Ratios)
+            sums.Add(name, ratio.Numerator, ratio.Denominator);
+
+        void AddWithStep(string metric, double value, double step)
+        {
+            series.AddDefined(metric, value);
+            if (!double.IsNaN(step))
+                series.AddDefined(AtStep(metric, (int)step), value);
+        }
+    }
+
+    private protected override IEnumerable<string> NameMetrics(MetricSums sums) =>
+        [
+            ForecastTask.Mase.Name,
+            ForecastTask.Coverage.Name,
+            MetricNames.MeanAbsoluteError,
+            MetricNames.RootMeanSquaredError,
+            Bias,
+        ];
+}
