@@ -115,7 +115,6 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<RunSubmission>();
         services.AddSingleton<RunEvents>();
         services.AddStorageMaintenance().AddSingleton<StorageUsageReader>();
-        services.AddSingleton<ServingMetrics>();
         services.AddSingleton<InferenceService>();
         services.AddSingleton<PredictionStream>();
         services.AddSingleton<FilePredictions>();

@@ -38,6 +38,7 @@ public static class ServingServiceCollectionExtensions
             )
             .AddSingleton<VersionWarmUp>()
             .AddSingleton<ResponseCache>()
+            .AddSingleton<PredictionMetrics>()
             .AddSingleton<ModelPredictor>()
             .AddSingleton<PipelinePlans>()
             .AddSingleton<BulkCompute>()

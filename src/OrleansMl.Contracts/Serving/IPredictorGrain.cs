@@ -11,7 +11,7 @@ namespace OrleansMl.Contracts.Serving;
 [GrainResource(ResourceKind.Model)]
 public interface IPredictorGrain : IGrainWithStringKey
 {
-    /// <summary>Runs the model.</summary>
+    /// <summary>Runs the model, like any request for a version number: it is monitored, but gets no prediction ID.</summary>
     /// <exception cref="InvalidInputException">A tensor's name, type, rank, shape or values are invalid.</exception>
     /// <exception cref="NotFoundException">No such version.</exception>
     /// <exception cref="UnavailableException">The version can't be loaded now.</exception>

@@ -39,7 +39,7 @@ public sealed record InferenceResponse
     public Datasets.FeatureJoinSummary? Features { get; init; }
 
     /// <summary>
-    /// The ID with which to report the outcome, over HTTP and grain calls. Null unless the model's serving policy has a <c>traffic</c> section.
+    /// The ID with which to report the outcome. Null unless the model's serving policy has a <c>traffic</c> section.
     /// </summary>
     [Id(7)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -10,6 +11,8 @@ namespace OrleansMl.Core.Keys;
 internal sealed class SharedOutput
 {
     private readonly IReadOnlyList<string> _classes = [];
+    private readonly IReadOnlyList<string> _labelValues = [];
+    private readonly string? _label;
     private readonly int _positive = 1;
     private readonly double _threshold = 0.5;
 
@@ -54,6 +57,8 @@ internal sealed class SharedOutput
             ? output.Name
             : ScoredBy(signature, output)
                 ?? throw Unsupported(version, "a class without probabilities");
+        _label = isNumber ? null : output.Name;
+        _labelValues = signature.ClassValues is { Count: 2 } values ? values : _classes;
         _positive =
             output.Threshold?.PositiveIndex ?? (signature.PositiveClass == _classes[0] ? 0 : 1);
         _threshold = output.Threshold?.Value ?? _threshold;
@@ -117,6 +122,60 @@ internal sealed class SharedOutput
             values[row] = width == 1 && _positive == 0 ? 1 - value : value;
         }
         return values;
+    }
+
+    /// <summary>Returns the outputs with other numbers or probabilities, and with the classes that follow from them.</summary>
+    public InferenceTensor[] Replace(IReadOnlyList<InferenceTensor> outputs, double[] values) =>
+        [
+            .. outputs.Select(tensor =>
+                tensor.Name == Name ? tensor with { Data = WriteValues(tensor, values) }
+                : tensor.Name == _label ? tensor with { Data = WriteLabels(tensor, values) }
+                : tensor
+            ),
+        ];
+
+    private byte[] WriteValues(InferenceTensor tensor, double[] values)
+    {
+        var count = TensorElement.Elements(tensor);
+        var width = count / values.Length;
+        var data = new byte[tensor.Data.Length];
+        var size = data.Length / count;
+        for (var i = 0; i < count; i++)
+        {
+            // A single probability is that of the second class.
+            var isPositive = (width == 1 ? 1 : i % 2) == _positive;
+            var value = values[i / width];
+            TensorValues.Write(
+                tensor.Datatype,
+                data.AsSpan(i * size, size),
+                isPositive ? value : 1 - value,
+                whole: 0
+            );
+        }
+        return data;
+    }
+
+    private byte[] WriteLabels(InferenceTensor tensor, double[] probabilities)
+    {
+        var classes = Array.ConvertAll(
+            probabilities,
+            probability => probability > _threshold ? _positive : 1 - _positive
+        );
+        if (tensor.Datatype == "BYTES")
+            return TensorValues.OfTexts(classes.Select(index => _labelValues[index]));
+
+        var data = new byte[tensor.Data.Length];
+        var size = data.Length / classes.Length;
+        foreach (var (row, index) in classes.Index())
+        {
+            var value =
+                tensor.Datatype != "BOOL"
+                && long.TryParse(_labelValues[index], CultureInfo.InvariantCulture, out var own)
+                    ? own
+                    : index;
+            TensorValues.Write(tensor.Datatype, data.AsSpan(row * size, size), value, value);
+        }
+        return data;
     }
 
     private static TensorSignature? Choose(ModelSignature signature, string? target)

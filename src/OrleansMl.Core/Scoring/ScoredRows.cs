@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Core.Scoring;
@@ -8,7 +9,8 @@ namespace OrleansMl.Core.Scoring;
 internal sealed record ScoredRows(
     DatasetBatch Batch,
     int[] Rows,
-    IReadOnlyList<InferenceTensor> Outputs
+    IReadOnlyList<InferenceTensor> Outputs,
+    PredictionId? Id = null
 )
 {
     /// <summary>Builds a batch of the kept columns and output columns, preserving each row's split.</summary>
@@ -21,8 +23,18 @@ internal sealed record ScoredRows(
                     (column, i) => Take(Batch.Columns[plan.Rows.Columns.Count + i], column)
                 ),
                 .. plan.Outputs.ToColumns(Outputs, Rows.Length),
+                .. IdColumns(),
             ]
         );
+
+    private ColumnBatch[] IdColumns() =>
+        Id is { } id
+            ?
+            [
+                new() { Texts = [.. Enumerable.Repeat(id.ToString(), Rows.Length)] },
+                new() { Integers = [.. Rows.Select((_, position) => (long)position)] },
+            ]
+            : [];
 
     private ColumnBatch Take(ColumnBatch values, DatasetColumn column)
     {

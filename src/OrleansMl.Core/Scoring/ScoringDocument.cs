@@ -40,6 +40,11 @@ public sealed record ScoringDocument
     [Text("a string of 1 to 50 characters", 50)]
     public string Prefix { get; init; } = "";
 
+    [Key(
+        "Adds the columns prediction_id and prediction_row, with which to report ground truth. The model's quality must be monitored."
+    )]
+    public bool PredictionIds { get; init; }
+
     /// <summary>The dataset that receives the results as a new version.</summary>
     [Key(
         "The output dataset. The scored rows are saved as its next version.",
@@ -96,6 +101,7 @@ public sealed record ScoringDocument
             Split = Split,
             Keep = Keep,
             Prefix = Prefix,
+            PredictionIds = PredictionIds,
             Output = Output,
             WriteTo = WriteTo?.ToDestination(),
             Accelerator = Compute?.Accelerator,

@@ -9,12 +9,23 @@ namespace OrleansMl.Core.Scoring;
 /// <summary>The input and output columns for scoring a dataset version with a model. Validated at submission, and identical when the job runs.</summary>
 public sealed class ScoringPlan
 {
-    private ScoringPlan(RowInputs rows, OutputColumns outputs, IReadOnlyList<DatasetColumn> kept)
+    private static readonly DatasetColumn[] IdColumns =
+    [
+        new() { Name = "prediction_id", Kind = ColumnKind.Text },
+        new() { Name = "prediction_row", Kind = ColumnKind.Integer },
+    ];
+
+    private ScoringPlan(
+        RowInputs rows,
+        OutputColumns outputs,
+        IReadOnlyList<DatasetColumn> kept,
+        bool hasIds
+    )
     {
         Rows = rows;
         Outputs = outputs;
         Kept = kept;
-        Schema = [.. kept, .. outputs.Columns];
+        Schema = [.. kept, .. outputs.Columns, .. hasIds ? IdColumns : []];
         Read = [.. rows.Columns, .. kept];
     }
 
@@ -47,7 +58,12 @@ public sealed class ScoringPlan
 
     /// <summary>Checks that the rows can be scored, with the features that they are joined with.</summary>
     /// <exception cref="InvalidInputException">A column or output does not fit; the message names it.</exception>
-    public static ScoringPlan Of(RowInputs rows, IReadOnlyList<string> keep, string prefix)
+    public static ScoringPlan Of(
+        RowInputs rows,
+        IReadOnlyList<string> keep,
+        string prefix,
+        bool hasIds = false
+    )
     {
         ArgumentNullException.ThrowIfNull(rows);
         ArgumentNullException.ThrowIfNull(keep);
@@ -61,7 +77,12 @@ public sealed class ScoringPlan
                 )
             ),
         ];
-        var plan = new ScoringPlan(rows, OutputColumns.Of(rows.Signature, prefix), kept);
+        if (hasIds && Array.Find(IdColumns, column => keep.Contains(column.Name)) is { } taken)
+            throw new InvalidInputException(
+                $"keep: 'prediction_ids' adds its own column '{taken.Name}'. Remove that name from 'keep'."
+            );
+
+        var plan = new ScoringPlan(rows, OutputColumns.Of(rows.Signature, prefix), kept, hasIds);
         var twice = plan.Schema.GroupBy(column => column.Name).FirstOrDefault(g => g.Count() > 1);
         return twice is null && plan.Schema.All(c => c.Name != DatasetSplits.ColumnName)
             ? plan

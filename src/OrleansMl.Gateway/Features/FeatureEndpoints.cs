@@ -16,6 +16,7 @@ using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving;
 using OrleansMl.Services.Features;
+using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Gateway.Features;
 

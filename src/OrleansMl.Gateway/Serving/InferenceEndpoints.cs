@@ -12,6 +12,7 @@ using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.OpenInference;
 using OrleansMl.Gateway.Serving.Repository;
+using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Gateway.Serving;
 

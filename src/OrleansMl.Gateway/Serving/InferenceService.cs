@@ -20,7 +20,6 @@ internal sealed class InferenceService(
     ModelPredictor models,
     ModelSignatures signatures,
     IVersionPredictor predictor,
-    ServingMetrics metrics,
     RequestLimits limits
 )
 {
@@ -109,7 +108,7 @@ internal sealed class InferenceService(
             await limits.ChargeAsync(context, route, parsed.Request, body.Length);
             isRunning = true;
             response = await PredictAsync(route, parsed.Request, context, aborted);
-            Name(route, parsed.Request, response, context);
+            SetHeaders(response, context);
             // A sequence that began on an earlier version needs that version's labels.
             if (response.Version != version.Version)
                 labels = await LabelsAsync(
@@ -220,7 +219,7 @@ internal sealed class InferenceService(
             await limits.ChargeAsync(context, route, request, body.Length);
             isRunning = true;
             response = await PredictAsync(route, request, context, context.RequestAborted);
-            Name(route, request, response, context);
+            SetHeaders(response, context);
         }
         catch (InvalidInputException)
             when (!isRunning
@@ -247,15 +246,7 @@ internal sealed class InferenceService(
         try
         {
             if (format is null)
-                PredictionWriter.Write(
-                    json,
-                    response,
-                    signature,
-                    parsed.Unseen,
-                    route.Prediction.IsNone
-                        ? null
-                        : context.Response.Headers[PredictionHeader].ToString()
-                );
+                PredictionWriter.Write(json, response, signature, parsed.Unseen);
             else
                 format.Write(json, response, signature, parsed.Unseen);
         }
@@ -278,7 +269,7 @@ internal sealed class InferenceService(
     {
         await limits.ChargeAsync(context, route, request, bodyBytes);
         var response = await PredictAsync(route, request, context, context.RequestAborted);
-        Name(route, request, response, context);
+        SetHeaders(response, context);
         return response;
     }
 
@@ -337,7 +328,15 @@ internal sealed class InferenceService(
             using var json = new PooledBufferWriter(InitialBufferSize);
             try
             {
-                PredictionWriter.Write(json, response, signature, parsed.Unseen);
+                PredictionWriter.Write(
+                    json,
+                    response with
+                    {
+                        PredictionId = null,
+                    },
+                    signature,
+                    parsed.Unseen
+                );
             }
             finally
             {
@@ -377,48 +376,28 @@ internal sealed class InferenceService(
         return size;
     }
 
-    // Sets the cache header and the prediction ID for feedback. Only requests under a traffic policy have an ID.
-    private static void Name(
-        in InferenceRoute route,
-        InferenceRequest request,
-        InferenceResponse response,
-        HttpContext context
-    )
+    private static void SetHeaders(InferenceResponse response, HttpContext context)
     {
         if (response.IsCached)
             context.Response.Headers[CacheHeader] = "hit";
-        if (!route.Prediction.IsNone && !route.IsSequence(request))
-            context.Response.Headers[PredictionHeader] = route.Prediction.ToString();
+        if (response.PredictionId is { } id)
+            context.Response.Headers[PredictionHeader] = id.ToString();
     }
 
-    private async ValueTask<InferenceResponse> PredictAsync(
-        InferenceRoute route,
+    private ValueTask<InferenceResponse> PredictAsync(
+        in InferenceRoute route,
         InferenceRequest request,
         HttpContext context,
         CancellationToken cancellationToken
-    )
-    {
-        Exception? failure = null;
-        var servedVersion = route.Version;
-        var started = metrics.Start();
-        try
-        {
-            var response = await models.PredictAsync(route, request, cancellationToken);
-            // A sequence stays on the version that it began on.
-            if (response.Version != servedVersion.Version)
-                servedVersion = new ModelVersionId(servedVersion.Name, response.Version);
-            return response;
-        }
-        catch (Exception error)
-        {
-            failure = error;
-            throw;
-        }
-        finally
-        {
-            metrics.End(context, servedVersion, started, failure);
-        }
-    }
+    ) =>
+        models.PredictAsync(
+            route with
+            {
+                Served = context.Feature<ServedCall>(),
+            },
+            request,
+            cancellationToken
+        );
 
     // Only classes need labels; most requests ask for none and need no signature.
     private ValueTask<IReadOnlyList<string>> LabelsAsync(

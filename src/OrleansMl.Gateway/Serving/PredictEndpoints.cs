@@ -9,6 +9,7 @@ using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.Files;
 using OrleansMl.Gateway.Serving.OpenInference;
+using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Gateway.Serving;
 

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Core.Serving.Batching;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Gateway.Serving;
 
@@ -8,11 +9,11 @@ namespace OrleansMl.Gateway.Serving;
 internal sealed class ServingTimeMiddleware
 {
     private readonly RequestDelegate _next;
-    private readonly ServingMetrics _metrics;
+    private readonly PredictionMetrics _metrics;
     private readonly Func<object, Task> _completed;
     private readonly Action<object?> _sent;
 
-    public ServingTimeMiddleware(RequestDelegate next, ServingMetrics metrics)
+    public ServingTimeMiddleware(RequestDelegate next, PredictionMetrics metrics)
     {
         (_next, _metrics) = (next, metrics);
         _completed = call => Complete((ServedCall)call);

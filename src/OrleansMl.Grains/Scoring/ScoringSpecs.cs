@@ -37,6 +37,10 @@ internal static class ScoringSpecs
             throw new InvalidInputException(
                 $"job '{id}': 'write_to' only applies when scoring a dataset."
             );
+        if (spec is { Request: not null, PredictionIds: true })
+            throw new InvalidInputException(
+                $"job '{id}': 'prediction_ids' only applies when scoring a dataset."
+            );
         if (spec is { Request: not null, Accelerator: not null })
             throw new InvalidInputException(
                 $"job '{id}': 'accelerator' only applies when scoring a dataset."

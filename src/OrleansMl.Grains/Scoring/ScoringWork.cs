@@ -72,7 +72,9 @@ internal sealed class ScoringWork(
                 await delivery.CheckAsync(
                     job.Id,
                     destination,
-                    ScoringPlan.Of(inputs, job.Spec.Keep, job.Spec.Prefix).Schema,
+                    ScoringPlan
+                        .Of(inputs, job.Spec.Keep, job.Spec.Prefix, job.Spec.PredictionIds)
+                        .Schema,
                     stop
                 );
 

@@ -19,41 +19,23 @@ namespace OrleansMl.Grains.Serving;
 internal sealed class PredictorGrain(
     PipelinePredictor predictor,
     ModelSignatures signatures,
-    ModelPredictor models
+    InClusterPredictions predictions
 ) : Grain, IPredictorGrain
 {
-    public async Task<InferenceResponse> PredictAsync(
+    public Task<InferenceResponse> PredictAsync(
         InferenceRequest request,
         CancellationToken cancellationToken
     )
     {
         var version = Version();
-        await signatures.CheckDatesAsync(version, request, cancellationToken);
-        return request.Parameters?.SequenceId is null
-            ? await predictor.PredictAsync(version, request, cancellationToken)
-            : await StepAsync(version, request, cancellationToken);
+        var call = new InferenceCall(version.Name, version.Version.ToString());
+        return predictions.InferAsync(call, request, cancellationToken).AsTask();
     }
 
     public async Task<ModelSignature> GetSignatureAsync(CancellationToken cancellationToken)
     {
         await predictor.LoadAsync(Version(), cancellationToken);
         return await signatures.GetAsync(Version(), cancellationToken);
-    }
-
-    // Routes the request to its sequence's grain if the model has a sequence policy.
-    private async Task<InferenceResponse> StepAsync(
-        ModelVersionId version,
-        InferenceRequest request,
-        CancellationToken cancellationToken
-    )
-    {
-        var route = await models.RouteAsync(
-            new InferenceCall(version.Name, version.Version.ToString()),
-            cancellationToken
-        );
-        return route.IsSequence(request)
-            ? await models.PredictAsync(route, request, cancellationToken)
-            : await predictor.PredictAsync(version, request, cancellationToken);
     }
 
     private ModelVersionId Version() =>

@@ -111,16 +111,16 @@ public sealed class InferenceEventHandler(
             throw new InvalidInputException(
                 $"Model {route.Version} returned {predictions.GetArrayLength()} predictions for {indexes.Length} events: expected one output row per event."
             );
-        var row = 0;
-        foreach (var prediction in predictions.EnumerateArray())
+        foreach (var (row, prediction) in predictions.EnumerateArray().Index())
         {
-            var e = events[indexes[row++]];
-            results[indexes[row - 1]] = CreateOutputEvent(
+            results[indexes[row]] = CreateOutputEvent(
                 group,
-                e,
+                events[indexes[row]],
                 response,
                 writer =>
                 {
+                    if (response.PredictionId is not null)
+                        writer.WriteNumber("predictionRow", row);
                     writer.WritePropertyName("prediction");
                     prediction.WriteTo(writer);
                 }
@@ -202,6 +202,8 @@ public sealed class InferenceEventHandler(
             writer.WriteString("event", e.Message.Id);
             writer.WriteString("model", response.Model);
             writer.WriteNumber("version", response.Version);
+            if (response.PredictionId is { } id)
+                writer.WriteString("predictionId", id.ToString());
             result(writer);
             writer.WriteEndObject();
         }

@@ -18,7 +18,7 @@ public interface ILearnerKeys
         CancellationToken cancellationToken
     );
 
-    /// <param name="run">Runs the shared model with the caller's limits and metrics; null runs it directly.</param>
+    /// <param name="run">Runs the shared model with the caller's limits; null runs it directly.</param>
     ValueTask<KeyPredictions> PredictAsync(
         GroupId learner,
         string key,

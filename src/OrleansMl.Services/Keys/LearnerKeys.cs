@@ -149,8 +149,10 @@ internal sealed class LearnerKeys(
 
         // The owner's version is used, not the newest one, because the correction belongs to it.
         var binding = await entry.BindAsync(view.Version, services.Signatures, cancellationToken);
-        var (inputs, ignored) = (new ArrayBufferWriter<byte>(), new HashSet<string>());
-        var (parsed, written) = (new KeyRow[rows.Count], new Range[rows.Count]);
+        var inputs = new ArrayBufferWriter<byte>();
+        var ignored = new HashSet<string>();
+        var parsed = new KeyRow[rows.Count];
+        var written = new Range[rows.Count];
         for (var i = 0; i < rows.Count; i++)
         {
             var start = inputs.WrittenCount;
@@ -176,24 +178,16 @@ internal sealed class LearnerKeys(
             Inputs = model.ToTensors(services.Json, inputs, written, unseen),
         };
         var terms = model.Terms.Read(request.Inputs, rows.Count);
+        var stage = new CorrectionStage(model, view, terms, explain, warnings);
         var route = await services.Models.RouteAsync(model.Call, cancellationToken);
+        route = services.Models.WithCorrection(route, entry.Spec.Version, stage);
         var response = await (
             run?.Invoke(route, request)
             ?? services.Models.PredictAsync(route, request, cancellationToken)
         );
-        var shared = model.Output.Read(response.Outputs, rows.Count);
         response.Release();
 
-        var predictions = new KeyPrediction[rows.Count];
-        for (var i = 0; i < predictions.Length; i++)
-            predictions[i] = Correct(
-                model,
-                view,
-                shared[i],
-                terms.AsSpan(i * model.Terms.Count, model.Terms.Count),
-                explain,
-                warnings
-            );
+        var predictions = stage.Predictions;
         foreach (var (row, column, text) in unseen)
             predictions[row] = predictions[row] with
             {
@@ -203,7 +197,7 @@ internal sealed class LearnerKeys(
                         $"Training never saw '{text}' in '{column}'.",
                     ],
             };
-        return new() { Predictions = predictions };
+        return new() { Predictions = predictions, PredictionId = response.PredictionId };
     }
 
     private static string ToKey(string? text)
@@ -211,47 +205,6 @@ internal sealed class LearnerKeys(
         var key = ValueText.ToKey(text ?? "");
         EventChecks.Text(key, 1, "key");
         return key;
-    }
-
-    private static KeyPrediction Correct(
-        SharedModel model,
-        KeyView view,
-        double shared,
-        Span<double> terms,
-        bool explain,
-        string[]? warnings
-    )
-    {
-        var score = terms[1] = KeyCorrection.ToScore(shared, model.Output.IsBinary);
-        var contributions = explain
-            ? new Dictionary<string, double> { ["shared model"] = score }
-            : null;
-        var value = shared;
-        if (view.Correction is [var weights, var means, var deviations, [var recent]])
-        {
-            var correction = new KeyCorrection(weights, means, deviations, recent);
-            score += recent;
-            contributions?["recent errors"] = recent;
-            for (var term = 0; term < terms.Length; term++)
-            {
-                var part = correction.Of(term, terms[term]);
-                score += part;
-                contributions?[model.Terms.Names[term]] =
-                    part + contributions.GetValueOrDefault(model.Terms.Names[term]);
-            }
-            value = KeyCorrection.ToValue(score, model.Output.IsBinary);
-        }
-
-        return new()
-        {
-            Value = value,
-            Events = view.Events,
-            Version = view.Version,
-            Shared = shared,
-            Label = model.Output.LabelOf(value),
-            Contributions = contributions,
-            Warnings = warnings,
-        };
     }
 
     private KeyPrediction[] Detect(

@@ -169,6 +169,7 @@ public static class LineageNodeIds
             job.Prefix,
             job.Output ?? "",
             .. job.Keep,
+            .. job.PredictionIds ? ["with prediction IDs"] : Array.Empty<string>(),
             // Release 0.2.0 scored every row with the latest feature values; the marker keeps those results from being reused.
             .. job.FeatureSources?.Prepend("point-in-time") ?? [],
         ]);

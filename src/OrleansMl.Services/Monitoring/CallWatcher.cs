@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Monitoring;
@@ -58,13 +59,17 @@ internal sealed partial class CallWatcher(
         if (route.Snapshot.Serving.Policy.Watch is not { } watch || route.Call.IsUnmonitored)
             return;
         Copy(route, watch, request, response);
-        Identified(route, response);
+        if (watch.Quality is { } quality)
+            predictions.Take(route, quality, response);
     }
 
-    public void Identified(in InferenceRoute route, InferenceResponse response)
+    public async Task FlushAsync(string model, CancellationToken cancellationToken)
     {
-        if (route.Snapshot.Serving.Policy.Watch?.Quality is { } quality)
-            predictions.Take(route, quality, response);
+        await predictions.FlushAsync(cancellationToken);
+        if (predictions.HasFailed(model))
+            throw new UnavailableException(
+                $"The predictions of model '{model}' could not be stored for their ground truth. The silo's log has the cause."
+            );
     }
 
     /// <summary>Discards a version's counts. Its next request starts from zero.</summary>

@@ -35,6 +35,7 @@ internal sealed partial class PredictionLog(
     private readonly Dictionary<string, DateTimeOffset> _cleanedUpAt = [];
     private readonly SemaphoreSlim _flushing = new(1, 1);
     private List<Waiting> _taken = [];
+    private volatile HashSet<string> _failed = [];
     private int _queued;
     private long _bytes;
 
@@ -53,14 +54,11 @@ internal sealed partial class PredictionLog(
             if (!PredictedValues.MayBeNeeded(output) || output.Shape[0] > MaxRows)
                 continue;
             bytes += output.Data.Length;
-            if (Volatile.Read(ref _bytes) + bytes > options.Value.QueuedBytes)
+            if (!HasCapacity(route, bytes))
                 break;
             outputs.Add(output with { Data = output.Data.ToArray(), Shape = [.. output.Shape] });
         }
-        if (
-            Volatile.Read(ref _bytes) + bytes > options.Value.QueuedBytes
-            || Volatile.Read(ref _queued) >= options.Value.QueuedCalls
-        )
+        if (!HasCapacity(route, bytes))
         {
             WatchTelemetry.Dropped.Add(1, GrainTelemetry.Tag("reason", "predictions"));
             return;
@@ -113,12 +111,16 @@ internal sealed partial class PredictionLog(
                 }
             }
             _taken = left;
+            _failed = [.. left.Select(waiting => waiting.Version.Name)];
         }
         finally
         {
             _flushing.Release();
         }
     }
+
+    /// <summary>Checks whether the last flush left predictions of a model unwritten.</summary>
+    public bool HasFailed(string model) => _failed.Contains(model);
 
     public void Dispose() => _flushing.Dispose();
 
@@ -175,6 +177,13 @@ internal sealed partial class PredictionLog(
             cancellationToken
         );
     }
+
+    private bool HasCapacity(in InferenceRoute route, long bytes) =>
+        route.AwaitsStorage
+        || (
+            Volatile.Read(ref _bytes) + bytes <= options.Value.QueuedBytes
+            && Volatile.Read(ref _queued) < options.Value.QueuedCalls
+        );
 
     private void Done(Waiting waiting)
     {

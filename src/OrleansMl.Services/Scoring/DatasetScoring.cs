@@ -23,6 +23,9 @@ public sealed class DatasetScoring(
     ILocalArtifacts artifacts
 )
 {
+    // The most rows that an outcome can address.
+    private const int MaxRowsPerId = 10_000;
+
     private ISlotModels? Slot { get; init; }
 
     /// <inheritdoc cref="ScoringCalls.OnSlot"/>
@@ -51,7 +54,9 @@ public sealed class DatasetScoring(
         ArgumentNullException.ThrowIfNull(manifest);
         ArgumentNullException.ThrowIfNull(report);
         var spec = job.Spec;
-        var plan = ScoringPlan.Of(inputs, spec.Keep, spec.Prefix);
+        var plan = ScoringPlan.Of(inputs, spec.Keep, spec.Prefix, spec.PredictionIds);
+        if (spec.PredictionIds)
+            batchRows = Math.Min(batchRows, MaxRowsPerId);
         List<JobChunk> chunks = [.. job.Chunks];
         var notes = job.Notes;
         var warnings = RecordedUnits.CompareWithTraining(
@@ -66,7 +71,7 @@ public sealed class DatasetScoring(
             cancellationToken.ThrowIfCancellationRequested();
             var chunk = await ScoreAsync(
                 plan,
-                spec,
+                job,
                 manifest.Shards[shard].Artifact,
                 images,
                 (manifest.Shards.Take(shard).Sum(s => s.Rows), skip, take),
@@ -115,7 +120,7 @@ public sealed class DatasetScoring(
 
     private async Task<JobChunk> ScoreAsync(
         ScoringPlan plan,
-        InferenceJobSpec spec,
+        InferenceJobSnapshot job,
         ArtifactId shard,
         IImageFiles images,
         (long Before, long Skip, long Take) place,
@@ -124,6 +129,9 @@ public sealed class DatasetScoring(
         CancellationToken cancellationToken
     )
     {
+        var spec = job.Spec;
+        var ids = TableIds.Of(job);
+        var before = place.Before + place.Skip;
         List<ScoredRows> scored = [];
         var notes = plan.Inputs.Note is { } match ? new JobNotes { ColumnMatch = match } : null;
         using (var file = await artifacts.AcquireAsync(shard, cancellationToken))
@@ -135,7 +143,7 @@ public sealed class DatasetScoring(
                         .ToList(),
                 cancellationToken
             );
-            var before = place.Before + place.Skip;
+
             foreach (var batch in read)
             {
                 var (parts, features) = await ConvertAsync(
@@ -154,9 +162,20 @@ public sealed class DatasetScoring(
                 {
                     notes = RowNotes.Join(notes, PredictionNotes.Of(predicted, before, batch));
                     if (predicted.Rows.Length > 0)
-                        scored.Add(new ScoredRows(batch, predicted.Rows, predicted.Outputs));
+                        scored.Add(
+                            new ScoredRows(
+                                batch,
+                                predicted.Rows,
+                                predicted.Outputs,
+                                predicted.PredictionId
+                            )
+                        );
                 }
                 before += batch.Rows;
+
+                // A recorded chunk is never scored again, so its predictions are stored first.
+                if (ids is not null)
+                    await calls.FlushAsync(spec.Model.Name, cancellationToken);
             }
         }
 
@@ -187,8 +206,18 @@ public sealed class DatasetScoring(
 
         bool HasScored() => hasScored || scored.Count > 0;
 
-        async Task<PredictedBatch> ScorePartAsync(Task<InputRows> part) =>
-            await calls.ScoreAsync(spec.Model, await part, HasScored(), cancellationToken);
+        async Task<PredictedBatch> ScorePartAsync(Task<InputRows> part)
+        {
+            var rows = await part;
+            var partIds = ids?.Skip(before + rows.Rows.FirstOrDefault());
+            return await calls.ScoreAsync(
+                spec.Model,
+                rows,
+                HasScored(),
+                partIds,
+                cancellationToken
+            );
+        }
     }
 
     /// <summary>Converts the batch's rows of a split to tensors, one part for each call of the model.</summary>

@@ -106,7 +106,7 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
         ModelVersionId model,
         IReadOnlyList<InferenceTensor> inputs,
         CancellationToken cancellationToken
-    ) => CallAsync(model, inputs, isJoined: false, imputed: null, cancellationToken);
+    ) => CallAsync(model, inputs, isJoined: false, imputed: null, ids: null, cancellationToken);
 
     /// <summary>Scores rows of a table, whose features <see cref="RowInputs"/> has joined. If the model <paramref name="hasScored"/> earlier rows, it may reject all of these.</summary>
     /// <exception cref="UnavailableException">The version was unavailable in several attempts.</exception>
@@ -115,13 +115,23 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
         InputRows rows,
         bool hasScored,
         CancellationToken cancellationToken
+    ) => ScoreAsync(model, rows, hasScored, ids: null, cancellationToken);
+
+    /// <summary>Scores rows of a table under the first of the given prediction IDs.</summary>
+    /// <exception cref="UnavailableException">The version was unavailable in several attempts.</exception>
+    public async Task<PredictedBatch> ScoreAsync(
+        ModelVersionId model,
+        InputRows rows,
+        bool hasScored,
+        TableIds? ids,
+        CancellationToken cancellationToken
     )
     {
         // The predictor takes the keys out again, and passes them to the payload log.
         if (Model is null && !IsUnmonitored && rows.Keys.Count > 0)
             rows = rows with { Tensors = [.. rows.Tensors, .. rows.Keys] };
 
-        return PredictedBatch.ScoreAsync(
+        var predicted = await PredictedBatch.ScoreAsync(
             rows,
             inputs =>
                 CallAsync(
@@ -129,17 +139,34 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
                     inputs,
                     isJoined: true,
                     ReferenceEquals(inputs, rows.Tensors) ? rows.GetImputedInTensors() : null,
+                    ids,
                     cancellationToken
                 ),
+            inputs =>
+                WithoutMonitoring()
+                    .CallAsync(
+                        model,
+                        inputs,
+                        isJoined: true,
+                        imputed: null,
+                        ids: null,
+                        cancellationToken
+                    ),
             hasScored
         );
+        return predicted with { PredictionId = ids?.Id };
     }
+
+    /// <inheritdoc cref="IInferenceObserver.FlushAsync"/>
+    internal Task FlushAsync(string model, CancellationToken cancellationToken) =>
+        models.FlushAsync(model, cancellationToken);
 
     private async Task<IReadOnlyList<InferenceTensor>> CallAsync(
         ModelVersionId model,
         IReadOnlyList<InferenceTensor> inputs,
         bool isJoined,
         IReadOnlyList<CellNote>? imputed,
+        TableIds? ids,
         CancellationToken cancellationToken
     )
     {
@@ -152,13 +179,26 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
         {
             try
             {
-                var response = await predictor.PredictAsync(
+                var route = await predictor.RouteAsync(
                     new InferenceCall(model.Name, $"{model.Version}", Caller: "job")
                     {
                         IsJoined = isJoined,
                         Imputed = imputed,
                         IsUnmonitored = IsUnmonitored,
+                        IsBatch = true,
                     },
+                    cancellationToken
+                );
+                if (ids is not null)
+                    route = route with
+                    {
+                        Call = route.Call with { Reference = ids.Reference },
+                        Prediction = ids.Id,
+                        AwaitsStorage = ids.AwaitsStorage,
+                    };
+
+                var response = await predictor.PredictAsync(
+                    route,
                     new InferenceRequest
                     {
                         Inputs = inputs,

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Tensors;
@@ -13,7 +14,8 @@ namespace OrleansMl.Services.Scoring;
 public sealed class ScoringPlanner(
     IModelSource models,
     ModelSignatures signatures,
-    BulkCompute compute
+    BulkCompute compute,
+    IClusterUpgrade? upgrade = null
 )
 {
     public const int DefaultChunkRows = 8_192;
@@ -61,7 +63,7 @@ public sealed class ScoringPlanner(
             cancellationToken
         );
         var keep = ScoringDestinations.KeepWithKey(request.Keep, request.WriteTo, manifest.Schema);
-        var plan = ScoringPlan.Of(inputs, keep, request.Prefix);
+        var plan = ScoringPlan.Of(inputs, keep, request.Prefix, request.PredictionIds);
         if (request.WriteTo is { } destination)
             _ = ScoringDestinations.SelectColumns(destination, plan.Schema);
 
@@ -72,6 +74,9 @@ public sealed class ScoringPlanner(
             throw new InvalidInputException(
                 $"Dataset {manifest.Id} has no rows{(request.Split is null ? "" : $" in the split '{request.Split}'")}."
             );
+        if (request.PredictionIds && known is null)
+            await RequireJoinableAsync(model, rows, cancellationToken);
+
         var width = plan
             .Read.Concat(plan.Schema)
             .Sum(column => 16 + (4L * column.Shape.Aggregate(1L, (a, b) => a * b)));
@@ -90,6 +95,7 @@ public sealed class ScoringPlanner(
                 cancellationToken
             ),
             Prefix = request.Prefix,
+            PredictionIds = request.PredictionIds,
             Output = request.Output,
             ChunkRows =
                 request.ChunkRows
@@ -126,5 +132,26 @@ public sealed class ScoringPlanner(
                 ?? throw new NotFoundException($"Model '{model}' was not found."),
             reference
         );
+    }
+
+    private async Task RequireJoinableAsync(
+        ModelVersionId model,
+        long rows,
+        CancellationToken cancellationToken
+    )
+    {
+        var serving = await models.GetPolicyAsync(model.Name, cancellationToken);
+        if (serving.Policy is not { Traffic: not null, Watch.Quality: { } quality })
+            throw new InvalidInputException(
+                $"prediction_ids: model '{model.Name}' stores no predictions for ground truth. Add 'traffic' and 'watch.quality' to its serving policy."
+            );
+        if (rows * quality.Sample > quality.MaxPredictions)
+            throw new InvalidInputException(
+                $"prediction_ids: the job has {rows} rows, but model '{model.Name}' keeps {quality.MaxPredictions} predictions. Raise watch.quality.maxPredictions, or lower watch.quality.sample."
+            );
+        if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
+            throw new ConflictException(
+                "prediction_ids: silos of the previous release cannot write them. Finish the rolling upgrade first: oml upgrade finish"
+            );
     }
 }

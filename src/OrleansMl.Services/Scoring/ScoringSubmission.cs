@@ -66,8 +66,8 @@ public sealed class ScoringSubmission(
         if (!ScoringDocument.TryParse(text, out var document, out var errors))
             throw DocumentError.ToException("job", errors);
 
-        // The destination may have changed since the earlier job wrote to it.
-        if (document.WriteTo is not null)
+        // The destination may have changed since the earlier job wrote to it, and its IDs may have expired.
+        if (document.WriteTo is not null || document.PredictionIds)
             return null;
 
         var spec = await planner.PlanAsync(

@@ -73,9 +73,7 @@ def predict(
         # The key keeps all requests of this call on one version of a split or canary.
         request_key = new_id()
 
-    # Printable ASCII is sent as it is, so that a key selects the same version as over HTTP.
-    headers = {} if request_key is None else {"X-Request-Key": quote(str(request_key), safe=_PRINTABLE)}
-    call = _Call(transport, name, reference, headers, ids)
+    call = _Call(transport, name, reference, key_headers(request_key), ids)
     version = _find_version(transport, name, reference)
 
     if images := _image_rows.find(rows, version, columns_read_by(version) if version else None):
@@ -88,7 +86,7 @@ def predict(
         scored = _score_arrays(call, arrays)
     elif ids:
         scored = _score_frame(call, rows, max(len(rows), 1))
-    elif len(rows) and _has_traffic_policy(call):
+    elif len(rows) and has_traffic_policy(transport, name, reference):
         scored = _score_frame_as_traffic(call, rows, version["signature"]["inputs"])
     else:
         # Every chunk goes to the same version, even if an alias moves meanwhile.
@@ -109,11 +107,16 @@ def predict(
     return frame
 
 
-def _has_traffic_policy(call: _Call) -> bool:
-    if call.reference is not None and call.reference.isdecimal():
+def key_headers(request_key: str | None) -> dict[str, str]:
+    # Printable ASCII is sent as it is, so that a key selects the same version as over HTTP.
+    return {} if request_key is None else {"X-Request-Key": quote(str(request_key), safe=_PRINTABLE)}
+
+
+def has_traffic_policy(transport: Transport, name: str, reference: str | None) -> bool:
+    if reference is not None and reference.isdecimal():
         return False
-    traffic = call.transport.get(api("models", call.name, "serving"))["policy"].get("traffic")
-    return traffic is not None and (call.reference is None or call.reference in traffic["aliases"])
+    traffic = transport.get(api("models", name, "serving"))["policy"].get("traffic")
+    return traffic is not None and (reference is None or reference in traffic["aliases"])
 
 
 def _score_frame_as_traffic(call: _Call, frame: pd.DataFrame, inputs: list[Json]) -> Iterator[Json]:
@@ -298,13 +301,13 @@ def _score_instances(call: _Call, instances: list[Any]) -> list[Json]:
     ]
 
 
-def _require_id(prediction: Json) -> tuple[str, int]:
-    if "id" not in prediction:
+def require_id(prediction_id: str | None) -> str:
+    if not prediction_id:
         raise InvalidInputError(
             "ids: the cluster issued no prediction IDs. The model's serving policy needs a traffic section, and the "
             "model must be named without a version, or by an alias that is listed in traffic.aliases."
         )
-    return prediction["id"][0], prediction["id"][1]
+    return prediction_id
 
 
 def _collect(
@@ -323,7 +326,8 @@ def _collect(
                 raise InvalidInputError(f"{failures[0]} To score the other rows, pass errors='coerce'.")
             continue
         if wants_ids:
-            ids.append(_require_id(prediction))
+            prediction_id, row = prediction.get("id") or (None, 0)
+            ids.append((require_id(prediction_id), row))
         positions.append(position)
         notes.update(prediction.get("notes", []))
         builder.add(prediction)

@@ -1,20 +1,49 @@
 """The requests of forecasts and rankings."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from typing import Any
 
 import pandas as pd
 
 from ._bodies import given, json_body
-from ._predictions import columns_read_by
-from ._transport import Json, Transport, api
+from ._predictions import columns_read_by, has_traffic_policy, key_headers, require_id
+from ._transport import TRANSFER_TIMEOUT, Json, Transport, api, read_json
 from ._warnings import warn
 from .errors import DataWarning, InvalidInputError
 
 
+@dataclass(frozen=True)
+class Call:
+    """A call on a version that was looked up by `reference`, which is None for the model's name alone."""
+
+    transport: Transport
+    version: Json
+    reference: str | None
+    request_key: str | None
+    wants_ids: bool
+
+    def send(self, action: str, body: Json) -> Json:
+        name, _, number = self.version["id"].rpartition("@")
+        reference = self.reference if has_traffic_policy(self.transport, name, self.reference) else number
+        path = api("models", name, action) if reference is None else api("models", name, "versions", reference, action)
+        headers = key_headers(self.request_key)
+        response: Json = self.transport.call(
+            "POST", path, read_json, body=json_body(body), timeout=TRANSFER_TIMEOUT, headers=headers
+        )
+        return response
+
+    def identify(self, frame: pd.DataFrame, response: Json, rows: Sequence[int]) -> pd.DataFrame:
+        """Adds the version and the ID to a result. `rows` are the positions of its rows in the request."""
+        prediction = response.get("predictionId")
+        if self.wants_ids:
+            frame = frame.assign(prediction_id=require_id(prediction), prediction_row=list(rows))
+        frame.attrs.update(model=f"{response['model']}@{response['version']}", prediction_id=prediction)
+        return frame
+
+
 def forecast(
-    transport: Transport,
-    version: Json,
+    call: Call,
     series: Mapping[str, object] | None,
     steps: int | None,
     known: pd.DataFrame | None,
@@ -22,38 +51,31 @@ def forecast(
 ) -> pd.DataFrame:
     observed = None if history is None else [{"time": time, "value": value} for time, value in history.dropna().items()]
     body = given(series=series, steps=steps, known=None if known is None else _records(known), history=observed)
-    response = _send(transport, version, "forecast", body)
+    response = call.send("forecast", body)
     if note := response.get("note"):
         warn(note, DataWarning)
 
     frame = pd.DataFrame(response["points"], columns=["time", "value", "lower", "upper"])
-    is_date = version["signature"]["inputs"][0].get("kind") == "date"
+    is_date = call.version["signature"]["inputs"][0].get("kind") == "date"
     frame["time"] = pd.to_datetime(frame["time"], format="ISO8601") if is_date else frame["time"].astype(int)
-    frame.attrs.update(interval=response["interval"], prediction_id=response.get("predictionId"))
-    return frame.set_index("time")
+    frame.attrs.update(interval=response["interval"])
+    return call.identify(frame.set_index("time"), response, range(len(frame)))
 
 
-def rank(
-    transport: Transport, version: Json, candidates: pd.DataFrame, context: Mapping[str, object] | None, top: int | None
-) -> pd.DataFrame:
+def rank(call: Call, candidates: pd.DataFrame, context: Mapping[str, object] | None, top: int | None) -> pd.DataFrame:
     if "score" in candidates.columns:
         raise InvalidInputError("candidates: the result adds the column 'score', so rename the existing one.")
 
-    inputs = candidates[[name for name in candidates.columns if name in columns_read_by(version)]]
-    response = _send(transport, version, "rank", given(candidates=_records(inputs), context=context, top=top))
+    inputs = candidates[[name for name in candidates.columns if name in columns_read_by(call.version)]]
+    response = call.send("rank", given(candidates=_records(inputs), context=context, top=top))
     for message in response.get("warnings") or []:
         warn(message, DataWarning)
 
     ranking = response["ranking"]
-    return candidates.iloc[[each["index"] for each in ranking]].assign(score=[each["score"] for each in ranking])
+    rows = [each["index"] for each in ranking]
+    return call.identify(candidates.iloc[rows].assign(score=[each["score"] for each in ranking]), response, rows)
 
 
 def _records(frame: pd.DataFrame) -> list[Json]:
     rows = frame.to_dict("records")
     return [{str(name): None if pd.isna(value) is True else value for name, value in row.items()} for row in rows]
-
-
-def _send(transport: Transport, version: Json, action: str, body: Json) -> Json:
-    name, _, number = version["id"].rpartition("@")
-    response: Json = transport.send("POST", api("models", name, "versions", number, action), json_body(body))
-    return response

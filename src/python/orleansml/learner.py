@@ -8,6 +8,7 @@ import pandas as pd
 
 from . import _frames, _instances
 from ._bodies import json_body, to_json
+from ._predictions import require_id
 from ._transport import Json, Transport, api, new_id
 from ._warnings import warn
 from .errors import DataWarning, UnavailableError
@@ -64,8 +65,11 @@ class Learner:
         result: Json = self._transport.send("POST", self._path("learn"), body)
         return result
 
-    def predict(self, key: str | int, rows: pd.DataFrame, *, explain: bool = False) -> pd.DataFrame:
-        """Returns a key's predictions with the index of `rows`. `explain` adds a column for each contribution."""
+    def predict(self, key: str | int, rows: pd.DataFrame, *, explain: bool = False, ids: bool = False) -> pd.DataFrame:
+        """Returns a key's predictions with the index of `rows`. `explain` adds a column for each contribution.
+
+        `ids` adds the columns that `report_outcomes` needs, as for `Client.predict`.
+        """
         predictions = []
         for batch in _batches(rows):
             body = json_body({"key": key, "instances": batch, "explain": explain})
@@ -73,6 +77,11 @@ class Learner:
 
         for warning in dict.fromkeys(text for each in predictions for text in each.pop("warnings", [])):
             warn(warning, DataWarning)
+        for each in predictions:
+            prediction_id = each.pop("predictionId", None)
+            row = each.pop("predictionRow", None)
+            if ids:
+                each.update(prediction_id=require_id(prediction_id), prediction_row=row)
         return pd.json_normalize(predictions).set_axis(rows.index)
 
     def history(self, key: str | int) -> pd.DataFrame:

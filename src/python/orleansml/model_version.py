@@ -5,7 +5,7 @@ from typing import Any
 
 import pandas as pd
 
-from . import _metrics, _predictions, _shap, _tasks
+from . import _metrics, _predictions, _references, _shap, _tasks
 from ._display import Displayed
 from ._transport import Json, Transport, api
 from .trainability import Trainability
@@ -19,6 +19,13 @@ class ModelVersion(Displayed):
         self._transport = transport
         self.raw = raw
         """The version as the HTTP API returned it."""
+        self._reference: str | None = self.id.rpartition("@")[2]
+
+    @classmethod
+    def _find(cls, transport: Transport, name: str, reference: str | None) -> "ModelVersion":
+        found = cls(transport, _references.find_version(transport, name, reference))
+        found._reference = reference
+        return found
 
     @property
     def id(self) -> str:
@@ -63,19 +70,35 @@ class ModelVersion(Displayed):
         *,
         known: pd.DataFrame | None = None,
         history: "pd.Series[Any] | None" = None,
+        request_key: str | None = None,
+        ids: bool = False,
     ) -> pd.DataFrame:
         """Returns the `value`, `lower` and `upper` of a series' next steps, indexed by time.
 
         `known` has one row per step with the columns that are known ahead. `history`, indexed by time, replaces the
         series' observations in the model's dataset.
+
+        If `get_model` was given a name or alias that has a traffic policy, the policy chooses the version.
+        `request_key`, `ids` and the result's `attrs` are as for `Client.predict`.
         """
-        return _tasks.forecast(self._transport, self.raw, series, steps, known, history)
+        call = _tasks.Call(self._transport, self.raw, self._reference, request_key, ids)
+        return _tasks.forecast(call, series, steps, known, history)
 
     def rank(
-        self, candidates: pd.DataFrame, context: Mapping[str, object] | None = None, *, top: int | None = None
+        self,
+        candidates: pd.DataFrame,
+        context: Mapping[str, object] | None = None,
+        *,
+        top: int | None = None,
+        request_key: str | None = None,
+        ids: bool = False,
     ) -> pd.DataFrame:
-        """Returns the candidates with their `score`, the best first. `context` holds the values that they share."""
-        return _tasks.rank(self._transport, self.raw, candidates, context, top)
+        """Returns the candidates with their `score`, the best first. `context` holds the values that they share.
+
+        A traffic policy applies as for `forecast`.
+        """
+        call = _tasks.Call(self._transport, self.raw, self._reference, request_key, ids)
+        return _tasks.rank(call, candidates, context, top)
 
     def shap_values(
         self,

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Gateway.Serving.Grpc.Protocol;
 
 namespace OrleansMl.Client.Serving.Transports;
@@ -64,6 +65,15 @@ internal static class GrpcMessages
             Version = int.Parse(message.ModelVersion, CultureInfo.InvariantCulture),
             Id = message.Id.Length > 0 ? message.Id : null,
             Outputs = outputs,
+            PredictionId =
+                message.Parameters.TryGetValue("prediction_id", out var given)
+                && PredictionId.TryParse(
+                    given.StringParam,
+                    CultureInfo.InvariantCulture,
+                    out var id
+                )
+                    ? id
+                    : null,
         };
     }
 

@@ -73,4 +73,12 @@ public sealed record BatchAsk
     [Id(11)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Accelerator { get; init; }
+
+    /// <summary>
+    /// Whether the result gets the columns <c>prediction_id</c> and <c>prediction_row</c>, with which to report each row's ground truth.
+    /// The model's serving policy needs <c>traffic</c> and <c>watch.quality</c>.
+    /// </summary>
+    [Id(12)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool PredictionIds { get; init; }
 }

@@ -59,6 +59,13 @@ public sealed record BatchScoringRequest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Accelerator { get; init; }
 
+    /// <summary>
+    /// Whether the result gets the columns <c>prediction_id</c> and <c>prediction_row</c>, with which to report each row's ground truth.
+    /// The model's serving policy needs <c>traffic</c> and <c>watch.quality</c>.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool PredictionIds { get; init; }
+
     /// <summary>Converts from the equivalent type that earlier releases used.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator BatchScoringRequest?(BatchAsk? value) =>
@@ -78,6 +85,7 @@ public sealed record BatchScoringRequest
                 KeepFor = value.KeepFor,
                 WriteTo = value.WriteTo,
                 Accelerator = value.Accelerator,
+                PredictionIds = value.PredictionIds,
             };
 
     /// <summary>Converts to the equivalent type that earlier releases used.</summary>
@@ -99,5 +107,6 @@ public sealed record BatchScoringRequest
                 KeepFor = value.KeepFor,
                 WriteTo = value.WriteTo,
                 Accelerator = value.Accelerator,
+                PredictionIds = value.PredictionIds,
             };
 }

@@ -36,4 +36,12 @@ public sealed record KeyPrediction
     /// <summary>Reasons to doubt the prediction; null if there are none.</summary>
     [Id(7)]
     public IReadOnlyList<string>? Warnings { get; init; }
+
+    /// <summary>The <see cref="Traffic.OutcomeReport.Prediction"/> of this row's outcome; null unless the shared model's traffic policy applies.</summary>
+    [Id(8)]
+    public Traffic.PredictionId? PredictionId { get; init; }
+
+    /// <summary>The <see cref="Traffic.OutcomeReport.Row"/> of this row's outcome; null without an ID.</summary>
+    [Id(9)]
+    public int? PredictionRow { get; init; }
 }

@@ -19,4 +19,9 @@ public sealed record RankResponse
 
     /// <summary>A warning for each column with categories that training did not see; null if there are none.</summary>
     public IReadOnlyList<string>? Warnings { get; init; }
+
+    /// <summary>
+    /// The ID with which to report outcomes, whose row is the candidate's <see cref="RankedCandidate.Index"/>. Null unless a traffic policy applies.
+    /// </summary>
+    public string? PredictionId { get; init; }
 }

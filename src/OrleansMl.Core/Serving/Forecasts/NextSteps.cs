@@ -5,7 +5,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Forecasts;
-using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Tasks.Forecasts;
 
@@ -107,7 +106,7 @@ public sealed class NextSteps
     }
 
     /// <summary>Reads the prediction of <see cref="ToRequest"/>, and releases it.</summary>
-    public SeriesForecast ToForecast(InferenceResponse response, PredictionId prediction)
+    public SeriesForecast ToForecast(InferenceResponse response)
     {
         var outputs = _signature
             .Outputs.Select(output => response.Outputs.First(tensor => tensor.Name == output.Name))
@@ -139,7 +138,7 @@ public sealed class NextSteps
                 ),
             ],
             Note = note.Length == 0 ? null : note,
-            PredictionId = prediction.IsNone ? null : prediction.ToString(),
+            PredictionId = response.PredictionId?.ToString(),
         };
     }
 

@@ -24,4 +24,10 @@ public readonly record struct InferenceCall(
 
     /// <summary>Whether the call only tries or evaluates the model, so that monitoring and the payload log must not count the call.</summary>
     public bool IsUnmonitored { get; init; }
+
+    /// <summary>Whether the rows are a batch of a file or a job, whose size and low priority would distort a version's latency.</summary>
+    public bool IsBatch { get; init; }
+
+    /// <summary>Whether the call is a part of another prediction, which accounts for its latency and errors.</summary>
+    public bool IsNested { get; init; }
 }

@@ -14,6 +14,7 @@ using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.Repository;
+using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Serving.Embeddings;

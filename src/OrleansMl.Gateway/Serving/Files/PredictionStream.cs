@@ -2,7 +2,6 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Trust;
@@ -77,7 +76,7 @@ internal sealed class PredictionStream(
             : null;
 
         var output = context.Response.BodyWriter;
-        var batches = 0UL;
+        var ids = hasIds ? new TableIds(route.Prediction, route.Call.Reference) : null;
         await foreach (var (batch, wanted) in table.Read(inputs.Columns))
         {
             var joined = (await rowInputs.JoinAsync(batch.Columns, batch.Rows, aborted)).WithImages(
@@ -110,19 +109,16 @@ internal sealed class PredictionStream(
                     read,
                     // Unreadable photos at the start do not mean that the model does not fit the table.
                     context.Response.HasStarted || rowInputs.Mapping.ReadsImageFiles,
+                    ids,
                     aborted
                 );
+                ids = ids?.Skip(1);
                 var response = new InferenceResponse
                 {
                     Model = version.Name,
                     Version = version.Version,
                     Outputs = predicted.Outputs,
                 };
-
-                var id =
-                    hasIds && predicted.Rows.Length > 0
-                        ? Identify(route, batches++, response, rowInputs.Signature)
-                        : null;
 
                 if (!context.Response.HasStarted)
                     Begin(context, format, table, features);
@@ -134,9 +130,6 @@ internal sealed class PredictionStream(
                         predicted,
                         predicted.Rows.Length == 0 ? null : response
                     )
-                    {
-                        PredictionId = id,
-                    }
                 );
                 await output.FlushAsync(aborted);
             }
@@ -147,18 +140,6 @@ internal sealed class PredictionStream(
             Begin(context, format, table, features);
             await output.FlushAsync(aborted);
         }
-    }
-
-    // An explanation's outputs follow the model's own, and are not predictions.
-    private string Identify(
-        InferenceRoute route,
-        ulong batch,
-        InferenceResponse response,
-        ModelSignature signature
-    )
-    {
-        var own = response with { Outputs = [.. response.Outputs.Take(signature.Outputs.Count)] };
-        return models.Identify(route, batch, own).ToString();
     }
 
     // Each call must stay within the cost limit of an explanation.

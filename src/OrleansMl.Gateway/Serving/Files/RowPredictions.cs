@@ -23,7 +23,7 @@ internal sealed record RowPredictions(
     private ILookup<int, CellNote>? _imputed;
 
     /// <summary>The ID for reporting the outcomes of these rows, each with its place among the predictions; null if there is none.</summary>
-    public string? PredictionId { get; init; }
+    public string? PredictionId { get; } = Answered.PredictionId?.ToString();
 
     /// <summary>Enumerates each row with its prediction index, or -1 and its rejection reason.</summary>
     public IEnumerable<(int Row, int Answer, string? Refused)> Each()

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.Grpc.Protocol;
+using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Gateway.Serving.Grpc;
 

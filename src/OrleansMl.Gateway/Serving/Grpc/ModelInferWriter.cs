@@ -21,6 +21,11 @@ internal static class ModelInferWriter
         };
         if (response.IsCached)
             message.Parameters["cached"] = new InferParameter { BoolParam = true };
+        if (response.PredictionId is { } id)
+            message.Parameters["prediction_id"] = new InferParameter
+            {
+                StringParam = id.ToString(),
+            };
         if (response.FeatureSnapshot is { } snapshot)
             message.Parameters["feature_snapshot"] = new InferParameter { Int64Param = snapshot };
         foreach (var tensor in response.Outputs)

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
+using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Gateway.Serving.Invocations;
 

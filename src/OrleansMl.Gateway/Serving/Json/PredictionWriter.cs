@@ -15,21 +15,19 @@ internal static class PredictionWriter
     /// <summary>Writes the response body.</summary>
     /// <param name="signature">The signature of the version that served the request.</param>
     /// <param name="unseen">Categories not seen in training, in instance order.</param>
-    /// <param name="predictionId">The ID for reporting outcomes; null if there is none.</param>
     public static void Write(
         IBufferWriter<byte> target,
         InferenceResponse response,
         ModelSignature signature,
-        IReadOnlyList<CellNote> unseen,
-        string? predictionId = null
+        IReadOnlyList<CellNote> unseen
     )
     {
         using var writer = new Utf8JsonWriter(target, Options);
         writer.WriteStartObject();
         writer.WriteString("model"u8, response.Model);
         writer.WriteNumber("version"u8, response.Version);
-        if (predictionId is not null)
-            writer.WriteString("predictionId"u8, predictionId);
+        if (response.PredictionId is { } id)
+            writer.WriteString("predictionId"u8, id.ToString());
         if (response.FeatureSnapshot is { } snapshot)
             writer.WriteNumber("featureSnapshot"u8, snapshot);
         if (response.Features is { } features)

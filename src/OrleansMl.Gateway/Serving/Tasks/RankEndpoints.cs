@@ -92,6 +92,7 @@ internal static class RankEndpoints
             Version = response.Version,
             Ranking = [.. ranking.Take(body.Top ?? int.MaxValue)],
             Features = response.Features,
+            PredictionId = response.PredictionId?.ToString(),
             Warnings = warnings.Count > 0 ? warnings : null,
         };
     }

@@ -169,7 +169,10 @@ internal sealed class InputFeatures(
             given.Add(tensor with { Name = declared.Name });
         }
         var response = await models.PredictAsync(
-            new InferenceCall(model.Name, $"{model.Version}", Caller: "feature"),
+            new InferenceCall(model.Name, $"{model.Version}", Caller: "feature")
+            {
+                IsNested = true,
+            },
             new InferenceRequest { Inputs = given },
             cancellationToken
         );

@@ -28,6 +28,6 @@ public sealed class Forecaster(SeriesHistories histories, ModelSignatures signat
         );
         var table =
             steps.ReadHistory() ?? await histories.GetTableAsync(route.Version, cancellationToken);
-        return steps.ToForecast(await predict(steps.ToRequest(table)), route.Prediction);
+        return steps.ToForecast(await predict(steps.ToRequest(table)));
     }
 }

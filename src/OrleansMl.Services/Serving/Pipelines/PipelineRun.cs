@@ -113,7 +113,7 @@ internal sealed class PipelineRun(
         try
         {
             var response = await models.PredictAsync(
-                new InferenceCall(model.Model, model.Reference),
+                new InferenceCall(model.Model, model.Reference) { IsNested = true },
                 new InferenceRequest
                 {
                     Id = request.Id,

@@ -15,6 +15,7 @@ public interface IInferenceObserver
         InferenceResponse response
     );
 
-    /// <summary>Called when rows of a table, which <see cref="OnPrediction"/> has seen without an ID, get the route's prediction ID. The same rules apply.</summary>
-    void Identified(in InferenceRoute route, InferenceResponse response) { }
+    /// <summary>Stores a model's observed predictions for their ground truth.</summary>
+    /// <exception cref="Contracts.UnavailableException">They could not be stored.</exception>
+    Task FlushAsync(string model, CancellationToken cancellationToken) => Task.CompletedTask;
 }

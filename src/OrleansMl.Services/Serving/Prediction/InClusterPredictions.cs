@@ -19,13 +19,7 @@ public sealed class InClusterPredictions(ModelPredictor models, ModelSignatures 
     {
         var route = await RouteAsync(call, cancellationToken);
         await signatures.CheckDatesAsync(route.Version, request, cancellationToken);
-        var response = await models.PredictAsync(route, request, cancellationToken);
-        return route.Prediction.IsNone || route.IsSequence(request)
-            ? response
-            : response with
-            {
-                PredictionId = route.Prediction,
-            };
+        return await models.PredictAsync(route, request, cancellationToken);
     }
 
     /// <inheritdoc cref="IModelInferenceGrain.DescribeAsync"/>

@@ -16,6 +16,18 @@ public readonly record struct InferenceRoute(
     PredictionId Prediction = default
 )
 {
+    /// <summary>The network request that is timed until its response is sent; null to time only the prediction.</summary>
+    public ServedCall? Served { get; init; }
+
+    /// <summary>Changes the version's outputs before the observers see them; null to keep them.</summary>
+    internal IOutputCorrection? Correction { get; init; }
+
+    /// <summary>Whether the caller waits for <see cref="IInferenceObserver.FlushAsync"/>, so that a full queue must not drop its prediction.</summary>
+    internal bool AwaitsStorage { get; init; }
+
+    /// <summary>Whether the request counts in the traffic statistics, and may be mirrored to a shadow.</summary>
+    internal bool IsInExperiment => !Prediction.IsNone && !Call.IsBatch && Correction is null;
+
     /// <summary>Checks whether a request has a sequence ID and the model has a sequence policy.</summary>
     public bool IsSequence(InferenceRequest request)
     {

@@ -3,7 +3,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
-using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Caching;
@@ -16,8 +15,8 @@ using OrleansMl.Services.Serving.Traffic;
 namespace OrleansMl.Services.Serving.Prediction;
 
 /// <summary>
-/// The single prediction path for all entry points: HTTP, gRPC, jobs, events and pipelines. It routes the request to a version
-/// using an immutable snapshot, then runs that version. Thread-safe.
+/// The single prediction path for all entry points. It routes a request to a version using an immutable snapshot, completes its inputs,
+/// runs the version, applies a learner's correction, notifies the observers, attaches the ID, and records latency and errors. Thread-safe.
 /// </summary>
 public sealed class ModelPredictor(
     ModelRoutes routes,
@@ -29,7 +28,8 @@ public sealed class ModelPredictor(
     ResponseCache? cache = null,
     ModelSignatures? signatures = null,
     Lazy<IInputFeatures>? features = null,
-    Lazy<SeriesHistories>? histories = null
+    Lazy<SeriesHistories>? histories = null,
+    PredictionMetrics? metrics = null
 )
 {
     private readonly IInferenceObserver[] _observers = [.. observers];
@@ -51,23 +51,43 @@ public sealed class ModelPredictor(
     /// <exception cref="Contracts.InvalidInputException">An input tensor is invalid.</exception>
     /// <exception cref="Contracts.OverloadedException">The version's request queue is full.</exception>
     /// <exception cref="Contracts.UnavailableException">The version is temporarily unavailable.</exception>
-    public ValueTask<InferenceResponse> PredictAsync(
+    public async ValueTask<InferenceResponse> PredictAsync(
         InferenceRoute route,
         InferenceRequest request,
         CancellationToken cancellationToken
     )
     {
-        if (PredictionTraces.IsOn)
-            return PredictWithTracingAsync(route, request, cancellationToken);
-        if (
-            signatures is null
-            || (
-                signatures.HasNoFeatures(route.Version)
-                && !signatures.NeedsPreparation(route.Version)
-            )
-        )
-            return PredictCoreAsync(route, request, cancellationToken);
-        return PrepareAndPredictAsync(route, request, cancellationToken);
+        using var span = PredictionTraces.IsOn ? PredictionTraces.Begin(route) : null;
+        var timing =
+            metrics is { IsOn: true } && route.Call is { IsUnmonitored: false, IsNested: false }
+                ? metrics
+                : null;
+        var started = timing?.Start() ?? 0;
+        try
+        {
+            var response = await (
+                signatures is null
+                || (
+                    signatures.HasNoFeatures(route.Version)
+                    && !signatures.NeedsPreparation(route.Version)
+                )
+                    ? PredictCoreAsync(route, request, cancellationToken)
+                    : PrepareAndPredictAsync(route, request, cancellationToken)
+            );
+
+            // A sequence stays on the version that it began on.
+            if (response.Version != route.Version.Version)
+                route = route with { Version = new(route.Version.Name, response.Version) };
+            timing?.End(route, started, error: null, cancellationToken);
+            return response;
+        }
+        catch (Exception error)
+        {
+            timing?.End(route, started, error, cancellationToken);
+            span?.SetStatus(ActivityStatusCode.Error, error.Message)
+                .SetTag("error.type", error.GetType().FullName);
+            throw;
+        }
     }
 
     /// <summary>Routes the request and runs the selected version.</summary>
@@ -76,27 +96,6 @@ public sealed class ModelPredictor(
         InferenceRequest request,
         CancellationToken cancellationToken
     ) => await PredictAsync(await RouteAsync(call, cancellationToken), request, cancellationToken);
-
-    /// <summary>
-    /// Issues the prediction ID of one batch of a table, and keeps the batch's predictions for their ground truth. The batch is not
-    /// counted in the traffic statistics, where its size and low priority would distort the version's latency.
-    /// </summary>
-    /// <param name="route">The table's route, which has a prediction ID.</param>
-    /// <param name="batch">The batch's number within the table.</param>
-    /// <param name="response">The model's outputs for the batch.</param>
-    public PredictionId Identify(InferenceRoute route, ulong batch, InferenceResponse response)
-    {
-        var table = route.Prediction;
-        var id = new PredictionId(
-            table.Version,
-            table.Experiment,
-            table.Milliseconds,
-            unchecked(table.Number + batch)
-        );
-        foreach (var observer in _observers)
-            observer.Identified(route with { Prediction = id }, response);
-        return id;
-    }
 
     /// <summary>Returns how many rows with these inputs one request can explain within the cost limit; at least 1.</summary>
     /// <exception cref="Contracts.InvalidInputException">The inputs cannot be split into features.</exception>
@@ -125,6 +124,26 @@ public sealed class ModelPredictor(
         return await PredictAsync(route, request, cancellationToken);
     }
 
+    /// <summary>Adds a correction to the route of the version that it was learned for.</summary>
+    /// <param name="reference">The learner's reference. The call gets an ID if the traffic policy applies to it.</param>
+    internal InferenceRoute WithCorrection(
+        in InferenceRoute route,
+        string reference,
+        IOutputCorrection correction
+    ) =>
+        route with
+        {
+            Call = route.Call with { Reference = reference },
+            Correction = correction,
+            Prediction = route.Snapshot.Traffic?.Governs(reference) is true
+                ? traffic.IssueId(route.Version.Version)
+                : default,
+        };
+
+    /// <inheritdoc cref="IInferenceObserver.FlushAsync"/>
+    internal Task FlushAsync(string model, CancellationToken cancellationToken) =>
+        Task.WhenAll(_observers.Select(observer => observer.FlushAsync(model, cancellationToken)));
+
     /// <summary>Returns the same path with another way to run versions. It bypasses the response cache.</summary>
     internal ModelPredictor With(IVersionPredictor other) =>
         new(
@@ -137,7 +156,8 @@ public sealed class ModelPredictor(
             cache: null,
             signatures,
             features,
-            histories
+            histories,
+            metrics
         );
 
     /// <summary>Runs the routed version, bypassing the response cache.</summary>
@@ -146,28 +166,9 @@ public sealed class ModelPredictor(
         InferenceRequest request,
         CancellationToken cancellationToken
     ) =>
-        route.Prediction.IsNone
-            ? predictor.PredictAsync(route.Version, request, cancellationToken)
-            : PredictWithTrafficPolicyAsync(route, request, cancellationToken);
-
-    private async ValueTask<InferenceResponse> PredictWithTracingAsync(
-        InferenceRoute route,
-        InferenceRequest request,
-        CancellationToken cancellationToken
-    )
-    {
-        using var span = PredictionTraces.Begin(route);
-        try
-        {
-            return await PrepareAndPredictAsync(route, request, cancellationToken);
-        }
-        catch (Exception error)
-        {
-            span?.SetStatus(ActivityStatusCode.Error, error.Message)
-                .SetTag("error.type", error.GetType().FullName);
-            throw;
-        }
-    }
+        route.IsInExperiment
+            ? PredictWithTrafficPolicyAsync(route, request, cancellationToken)
+            : predictor.PredictAsync(route.Version, request, cancellationToken);
 
     /// <summary>Decodes base64 images, adds the features or the history that the caller omitted, and then makes the prediction.</summary>
     private async ValueTask<InferenceResponse> PrepareAndPredictAsync(
@@ -176,11 +177,8 @@ public sealed class ModelPredictor(
         CancellationToken cancellationToken
     )
     {
-        if (signatures is null)
-            return await PredictCoreAsync(route, request, cancellationToken);
-
         // Fetching the signature records whether the version has features.
-        var signature = await signatures.GetAsync(route.Version, cancellationToken);
+        var signature = await signatures!.GetAsync(route.Version, cancellationToken);
         if (signature.Horizon is not null && histories is not null)
             request = await histories.Value.CompleteAsync(
                 route.Version,
@@ -243,6 +241,11 @@ public sealed class ModelPredictor(
             response = await cache.GetOrRunAsync(caching, route, request, this, cancellationToken);
         else
             response = await RunAsync(route, request, cancellationToken);
+
+        if (route.Correction is { } correction)
+            response = correction.Apply(route, response);
+        if (!route.Prediction.IsNone)
+            response = response with { PredictionId = route.Prediction };
 
         // The explanation can still fail the request, so it comes before the observers. They see only the model's own outputs.
         var result = request.Parameters.Explain is { } explain

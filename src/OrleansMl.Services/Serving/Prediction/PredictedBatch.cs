@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Tensors;
 
@@ -20,13 +21,18 @@ public sealed record PredictedBatch(
     /// <summary>Missing cells that were imputed, in rows that were scored.</summary>
     public IReadOnlyList<CellNote> Imputed { get; init; } = [];
 
+    /// <summary>The ID for reporting the outcomes of the scored rows, each with its position among them; null if there is none.</summary>
+    public PredictionId? PredictionId { get; init; }
+
     /// <summary>Scores rows. If the model rejects a value that only it can validate, splits the batch until the bad rows are isolated.</summary>
     /// <param name="call">Runs the model.</param>
+    /// <param name="probe">Runs the model unobserved, because the rows that pass are predicted again.</param>
     /// <param name="hasScored">Whether the model has scored other rows of the same table, which shows that it fits the table.</param>
     /// <exception cref="InvalidInputException">The model rejects every row, and has not scored any before.</exception>
     public static async Task<PredictedBatch> ScoreAsync(
         InputRows rows,
         Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> call,
+        Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> probe,
         bool hasScored = false
     )
     {
@@ -52,7 +58,7 @@ public sealed record PredictedBatch(
             rejection = error;
         }
         var bad = new Dictionary<int, string>();
-        await FindAsync(rows.Tensors, 0, rows.Rows.Length, call, bad);
+        await FindAsync(rows.Tensors, 0, rows.Rows.Length, probe, bad);
         if (bad.Count == rows.Rows.Length && !hasScored)
             throw rejection;
         int[] good = [.. Enumerable.Range(0, rows.Rows.Length).Where(i => !bad.ContainsKey(i))];

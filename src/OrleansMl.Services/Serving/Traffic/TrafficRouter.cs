@@ -17,6 +17,9 @@ public sealed class TrafficRouter(
     TimeProvider time
 )
 {
+    /// <summary>The experiment of predictions that were not randomized, whose outcomes would bias a comparison of versions.</summary>
+    internal const long NoExperiment = 0;
+
     /// <summary>Chooses a request's version, and assigns a prediction ID if a traffic policy applies.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
     public InferenceRoute Route(InferenceCall call, RouteSnapshot snapshot)
@@ -40,6 +43,10 @@ public sealed class TrafficRouter(
             )
         );
     }
+
+    /// <summary>Issues the ID of a prediction whose version the traffic policy did not choose.</summary>
+    internal PredictionId IssueId(int version) =>
+        new(version, NoExperiment, time.GetUtcNow().ToUnixTimeMilliseconds(), random.NextBits());
 
     /// <summary>Returns a start timestamp for <see cref="RecordSuccess"/>.</summary>
     public long Start() => time.GetTimestamp();

@@ -68,7 +68,7 @@ class ModelCalls(TaskCalls):
     def get_model(self, model: Model) -> ModelVersion:
         """Returns a version. A name alone means the champion, or the newest version if there is none."""
         name, reference = _references.split(model_id(model))
-        return ModelVersion(self._transport, _references.find_version(self._transport, name, reference))
+        return ModelVersion._find(self._transport, name, reference)
 
     def list_models(self) -> pd.DataFrame:
         """Returns a row per model, newest first."""

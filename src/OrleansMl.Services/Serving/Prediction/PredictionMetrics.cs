@@ -1,14 +1,13 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Gateway.Operations;
+using OrleansMl.Contracts.Trust;
 
-namespace OrleansMl.Gateway.Serving;
+namespace OrleansMl.Services.Serving.Prediction;
 
-/// <summary>Records prediction latency as seen by callers.</summary>
-internal sealed class ServingMetrics(IMeterFactory meters, TimeProvider time)
+/// <summary>Records prediction latency and errors per model, as the callers of every entry point see them.</summary>
+public sealed class PredictionMetrics(IMeterFactory meters, TimeProvider time)
 {
     private const int MaxCached = 4096;
     private static readonly string[] Outcomes =
@@ -16,8 +15,9 @@ internal sealed class ServingMetrics(IMeterFactory meters, TimeProvider time)
         .. Enum.GetNames<CallOutcome>().Select(name => name.ToLowerInvariant()),
     ];
 
+    // Deployed alerts and dashboards select the metric by the names that it got when only the gateway recorded it.
     private readonly Histogram<double> _duration = meters
-        .Create(GatewayMeter.Name)
+        .Create("OrleansMl.Gateway")
         .CreateHistogram<double>(
             "oml.gateway.inference.duration",
             "s",
@@ -35,20 +35,6 @@ internal sealed class ServingMetrics(IMeterFactory meters, TimeProvider time)
     public long Start(TimeSpan ago = default) =>
         time.GetTimestamp() - (long)(ago.TotalSeconds * time.TimestampFrequency);
 
-    /// <summary>Marks the end of inference. A message of a streaming request is recorded now; other requests are recorded when the response is sent.</summary>
-    /// <param name="started">The timestamp at which inference started.</param>
-    /// <param name="error">The failure, or null on success.</param>
-    public void End(HttpContext context, ModelVersionId version, long started, Exception? error)
-    {
-        if (!_duration.Enabled)
-            return;
-        var outcome = OutcomeOf(context, error);
-        if (context.Feature<ServedCall>() is { } call)
-            call.End(version, outcome);
-        else
-            Record(version, started, time.GetTimestamp(), outcome);
-    }
-
     /// <summary>Records a completed request, unless it never reached a version.</summary>
     public void Record(ServedCall call)
     {
@@ -64,6 +50,37 @@ internal sealed class ServingMetrics(IMeterFactory meters, TimeProvider time)
         );
     }
 
+    /// <summary>Marks the end of a prediction. A <see cref="ServedCall"/> is recorded when its response is sent, and any other call now.</summary>
+    /// <param name="started">The timestamp at which the prediction started.</param>
+    /// <param name="error">The failure, or null on success.</param>
+    internal void End(
+        in InferenceRoute route,
+        long started,
+        Exception? error,
+        CancellationToken cancellationToken
+    )
+    {
+        // A batch gives way to online requests, and is retried.
+        if (route.Call.IsBatch && error is OverloadedException)
+            return;
+
+        var outcome = error switch
+        {
+            null => route.Call.IsBatch ? CallOutcome.Batch : CallOutcome.Success,
+            OperationCanceledException when cancellationToken.IsCancellationRequested =>
+                CallOutcome.Cancelled,
+            InvalidInputException
+            or NotFoundException
+            or ConflictException
+            or AccessRefusedException => CallOutcome.Invalid,
+            _ => CallOutcome.Error,
+        };
+        if (route.Served is { } call)
+            call.End(route.Version, outcome);
+        else
+            Record(route.Version, started, time.GetTimestamp(), outcome);
+    }
+
     private void Record(ModelVersionId version, long started, long ended, CallOutcome outcome)
     {
         if (!_tags.TryGetValue(version, out var tags))
@@ -74,19 +91,6 @@ internal sealed class ServingMetrics(IMeterFactory meters, TimeProvider time)
         }
         _duration.Record(time.GetElapsedTime(started, ended).TotalSeconds, tags[(int)outcome]);
     }
-
-    private static CallOutcome OutcomeOf(HttpContext context, Exception? error) =>
-        error switch
-        {
-            null => CallOutcome.Success,
-            OperationCanceledException when context.RequestAborted.IsCancellationRequested =>
-                CallOutcome.Cancelled,
-            InvalidInputException => CallOutcome.Invalid,
-            _ when ErrorResult.Of(error).Status
-                    is < 500
-                        and not StatusCodes.Status429TooManyRequests => CallOutcome.Invalid,
-            _ => CallOutcome.Error,
-        };
 
     private static KeyValuePair<string, object?>[] Tags(ModelVersionId version, string outcome) =>
         [new("model", version.Name), new("version", version.Version), new("outcome", outcome)];

@@ -1,13 +1,13 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Serving.Batching;
 
-namespace OrleansMl.Gateway.Serving;
+namespace OrleansMl.Services.Serving.Prediction;
 
 /// <summary>
 /// A single-prediction request, timed from its headers to the end of its response. Set as a request feature on endpoints that have
 /// <see cref="Metadata"/>.
 /// </summary>
-internal sealed class ServedCall(long started, ISocketTimes? socket)
+public sealed class ServedCall(long started, ISocketTimes? socket)
 {
     /// <summary>Marks an endpoint that serves one prediction per request.</summary>
     public static object Metadata { get; } = new ServedCall(0, null);
@@ -21,9 +21,12 @@ internal sealed class ServedCall(long started, ISocketTimes? socket)
     /// <summary>The version that served the request, or null if it never reached one.</summary>
     public ModelVersionId? Version { get; private set; }
 
-    public CallOutcome Outcome { get; private set; }
+    internal CallOutcome Outcome { get; private set; }
 
     /// <summary>Records the version and outcome once inference ends.</summary>
-    public void End(ModelVersionId version, CallOutcome outcome) =>
-        (Version, Outcome) = (version, outcome);
+    internal void End(ModelVersionId version, CallOutcome outcome)
+    {
+        Version = version;
+        Outcome = outcome;
+    }
 }

@@ -1,4 +1,4 @@
-namespace OrleansMl.Gateway.Serving;
+namespace OrleansMl.Services.Serving.Prediction;
 
 /// <summary>The outcome of an inference request, for failure monitoring.</summary>
 internal enum CallOutcome
@@ -13,4 +13,7 @@ internal enum CallOutcome
 
     /// <summary>The caller disconnected first, after timing out or getting a response elsewhere.</summary>
     Cancelled,
+
+    /// <summary>A batch of a table succeeded. Its size and low priority would distort the latency of <see cref="Success"/>.</summary>
+    Batch,
 }
