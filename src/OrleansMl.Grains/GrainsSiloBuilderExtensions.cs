@@ -38,6 +38,7 @@ using OrleansMl.Grains.Training;
 using OrleansMl.Grains.Work;
 using OrleansMl.Services;
 using OrleansMl.Services.Comparisons;
+using OrleansMl.Services.Comparisons.Forecasts;
 using OrleansMl.Services.Connections;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Datasets.Sources;
@@ -123,6 +124,8 @@ public static class GrainsSiloBuilderExtensions
 
         services.AddSingleton<ModelComparer>();
         services.AddSingleton<ComparedVersions>();
+        services.AddSingleton<ForecastScorer>();
+        services.AddSingleton<ForecastComparer>();
         services.AddSingleton<CanaryRollout>();
         services.AddSingleton<ServedCalls>();
         services.AddSingleton<ModelReports>();

@@ -7,6 +7,9 @@ public sealed record ChartSeries(string Name, IReadOnlyList<ChartPoint> Points)
     /// <summary>The number that selects its color and dashes, so that it looks the same in several charts; null uses its position.</summary>
     public int? Style { get; init; }
 
+    /// <summary>The value in the legend; null shows the last point's.</summary>
+    public double? Summary { get; init; }
+
     /// <summary>Whether each point is marked, instead of being joined by a line.</summary>
     public bool IsScatter { get; init; }
 }

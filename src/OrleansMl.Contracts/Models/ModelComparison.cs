@@ -37,8 +37,8 @@ public sealed record ModelComparison
     public long Unanswered { get; init; }
 
     /// <summary>
-    /// A note that says whether the ground truth for these scores came from people or from labeling functions. Null if no labeling
-    /// functions were used to label the dataset.
+    /// A note that says whether the ground truth for these scores came from people or from labeling functions. For forecasts,
+    /// it says which windows were scored. Otherwise, it is null if no labeling functions were used to label the dataset.
     /// </summary>
     public string? LabelNote { get; init; }
 

@@ -66,6 +66,11 @@ public sealed record ModelSignature
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Horizon { get; init; }
 
+    /// <summary>The length of a forecast's step, such as <c>1 day</c>. Null for other models, and for forecasts of earlier releases.</summary>
+    [Id(23)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TimeStep { get; init; }
+
     /// <summary>Returns the class label that corresponds to a value of the output <see cref="LabelOutput"/>.</summary>
     public string LabelOf(string value)
     {

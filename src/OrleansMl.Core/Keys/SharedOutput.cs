@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Keys;
@@ -21,12 +22,16 @@ internal sealed class SharedOutput
     public SharedOutput(ModelVersionId version, ModelSignature signature, string? target)
     {
         var output = Choose(signature, target);
-        if (output is null || signature.Horizon is not null || signature.Objective is not null)
+        if (
+            output is null
+            || TaskRegistry.Of(signature).ReadsHistory
+            || signature.Objective is not null
+        )
             throw Unsupported(
                 version,
                 output is null
                     ? "several outputs, of which 'target' names none"
-                    : $"the task '{signature.Objective}'"
+                    : $"the task '{signature.Objective ?? TaskRegistry.Of(signature).Key}'"
             );
 
         Column = output.Column ?? output.Name;

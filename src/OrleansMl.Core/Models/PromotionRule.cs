@@ -49,6 +49,9 @@ public sealed class PromotionRule
     /// <summary>Whether the rule needs a report.</summary>
     public bool TestsReports => ReportedMetrics.Count > 0;
 
+    /// <summary>Whether the rule names a training metric of the champion.</summary>
+    public bool TestsChampion => Metrics.Any(metric => metric.OfChampion);
+
     /// <summary>The training metrics that it names.</summary>
     internal IReadOnlyList<PromotionMetric> Metrics { get; }
 
@@ -125,6 +128,8 @@ public sealed class PromotionRule
         IReadOnlyList<ReportSummary> reports
     )
     {
+        private bool _isPaired;
+
         public List<string> Sources { get; } = [];
 
         public List<string> Findings { get; } = [];
@@ -155,6 +160,11 @@ public sealed class PromotionRule
                 );
                 return !negated;
             }
+
+            _isPaired = comparison.Names.Any(name =>
+                PromotionMetric.Of(name)
+                    is { OfChampion: true, CountsWarnings: false, Reported: null }
+            );
             var (left, leftText) = Compute(comparison.Parts[0]);
             var (right, rightText) = Compute(comparison.Parts[1]);
             if (left is not { } l || right is not { } r)
@@ -214,6 +224,11 @@ public sealed class PromotionRule
                 return CountWarnings(name, metric, who);
             if (metric.Reported is { } reported)
                 return FindReported(reported, who);
+            if (_isPaired && champion?.Paired is { } paired)
+            {
+                evaluations = metric.OfChampion ? paired.Champion : paired.Candidate;
+                Sources.Add("both versions were scored again on the same rows and scale");
+            }
 
             foreach (
                 var split in metric.Split is null

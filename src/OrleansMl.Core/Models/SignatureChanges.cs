@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Models.Forecasts;
 
 namespace OrleansMl.Core.Models;
 
@@ -15,6 +16,9 @@ public static class SignatureChanges
     {
         ArgumentNullException.ThrowIfNull(served);
         ArgumentNullException.ThrowIfNull(next);
+
+        served = ForecastSignatures.WithoutHistory(served);
+        next = ForecastSignatures.WithoutHistory(next);
         return served
             .Inputs.Select(input => OfInput(input, Named(next.Inputs, input.Name)))
             .Concat(next.Inputs.Select(input => OfAdded(input, Named(served.Inputs, input.Name))))
@@ -24,6 +28,7 @@ public static class SignatureChanges
                     OfImportedColumns(input, Named(next.Inputs, input.Name))
                 )
             )
+            .Append(ForecastSignatures.FindChange(served, next))
             .Append(OfClasses(served.ClassLabels, next.ClassLabels))
             .Concat(
                 served.Outputs.Select(output => OfOutput(output, Named(next.Outputs, output.Name)))

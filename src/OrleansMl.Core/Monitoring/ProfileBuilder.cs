@@ -11,6 +11,7 @@ using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Monitoring.Descriptors;
 using OrleansMl.Core.Monitoring.Distance;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Monitoring;
 
@@ -50,13 +51,11 @@ public static class ProfileBuilder
                 $"{reference.Id} has no rows in the split '{policy.ReferenceSplit}' to compare with."
             );
         var signature = PackedInputs.Expand(version.Signature);
+        var task = TaskRegistry.Of(version.Signature);
         var tensors = signature
             .Inputs.Select(tensor => (Tensor: tensor, IsOutput: false))
             .Concat(signature.Outputs.Select(tensor => (Tensor: tensor, IsOutput: true)))
-            // A forecast's history and interval are derived by the cluster, and have no reference.
-            .Where(each =>
-                signature.Horizon is null || each.Tensor is { Optional: false, Auxiliary: false }
-            )
+            .Where(each => task.CanDrift(signature, each.Tensor))
             .ToList();
         if (tensors.Count > MaxFeatures)
             problems.Add(

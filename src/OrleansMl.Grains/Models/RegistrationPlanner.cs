@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Bundles;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Reports.Automatic;
@@ -82,7 +83,7 @@ internal sealed class RegistrationPlanner(
         };
     }
 
-    /// <summary>Applies the rules that need no report. A report cannot exist before its version does, so a task checks the other rules later.</summary>
+    /// <summary>Applies the rules that the stored scores decide. Reports and comparisons need a registered version, so a task checks the other rules later.</summary>
     private async Task<(
         PromotionDecision? Decision,
         DeferredPromotion? Deferred
@@ -95,25 +96,35 @@ internal sealed class RegistrationPlanner(
     {
         var alias = registration.PromotionAlias;
         var previous = ModelAliases.Find(state.Aliases, alias);
+        var champion =
+            rules.Count == 0 ? null : await FindChampionAsync(registration, cancellationToken);
+        var needsComparison =
+            champion is not null
+            && TaskRegistry
+                .Of(registration.Signature)
+                .NeedsRescoring(registration.Evaluations, champion.Evaluations);
+        var deferred = rules
+            .Where(rule => rule.TestsReports || (needsComparison && rule.TestsChampion))
+            .ToList();
         var decision = PromotionPolicy.Decide(
             alias,
             previous,
-            [.. rules.Where(rule => !rule.TestsReports)],
+            [.. rules.Except(deferred)],
             registration.Evaluations,
-            rules.Count == 0 ? null : await FindChampionAsync(registration, cancellationToken),
+            champion,
             registration.Warnings
         );
-        if (decision is { Promoted: false } || !rules.Any(rule => rule.TestsReports))
+        if (decision is { Promoted: false } || deferred.Count == 0)
             return (decision, null);
 
         var task = projects.Qualify(
             projects.OwnerOf(name),
             $"promote-{Derivations.HashOf($"{id}")[..16]}"
         );
-        var waiting = string.Join(
-            " and ",
-            rules.Where(rule => rule.TestsReports).Select(rule => $"'{rule.Text}'")
-        );
+        var needed = deferred.Exists(rule => rule.TestsReports)
+            ? "report"
+            : "comparison with the champion";
+        var waiting = string.Join(" and ", deferred.Select(rule => $"'{rule.Text}'"));
         return (
             new PromotionDecision
             {
@@ -121,7 +132,7 @@ internal sealed class RegistrationPlanner(
                 Promoted = false,
                 Previous = previous,
                 Reason =
-                    $"{waiting} cannot be checked until the version's report is ready. A background task will compute the report and then decide whether to promote the version. To follow the task, run: oml task watch {task}",
+                    $"{waiting} cannot be checked until the version's {needed} is ready. A background task will compute the {needed} and then decide whether to promote the version. To follow the task, run: oml task watch {task}",
             },
             new DeferredPromotion
             {

@@ -3,11 +3,14 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Training.Tasks;
+using OrleansMl.Services.Comparisons.Forecasts;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Scoring;
 
@@ -17,6 +20,7 @@ namespace OrleansMl.Services.Comparisons;
 public sealed class ComparedVersions(
     IGrainFactory grains,
     ModelComparer comparer,
+    ForecastComparer forecasts,
     ILocalArtifacts artifacts,
     IRoundEvaluator? evaluator = null
 )
@@ -65,6 +69,13 @@ public sealed class ComparedVersions(
 
         var (models, named) = await LoadAsync(found, cancellationToken);
         var rows = await UnseenRows.ChooseAsync(grains, named, models, document, cancellationToken);
+        if (ForecastComparer.Covers(models))
+        {
+            rows = await forecasts.ChooseRowsAsync(models, rows, document, cancellationToken);
+            found[^1] = LineageNodeIds.Of(rows.Id);
+            return found;
+        }
+
         UnseenRows.RequireHoldOut(models, rows, document);
         found[^1] = LineageNodeIds.Of(rows.Id);
         comparer.PrepareSlices(document, rows)?.Dispose();
@@ -83,11 +94,11 @@ public sealed class ComparedVersions(
     internal ComparedVersions WithModel(
         string path,
         Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
-    ) => new(grains, comparer.WithModel(model), artifacts, evaluator) { File = path };
+    ) => new(grains, comparer.WithModel(model), forecasts, artifacts, evaluator) { File = path };
 
     /// <inheritdoc cref="ModelComparer.OnSlot"/>
     internal ComparedVersions OnSlot(ISlotModels? slot) =>
-        new(grains, comparer.OnSlot(slot), artifacts, evaluator) { File = File };
+        new(grains, comparer.OnSlot(slot), forecasts, artifacts, evaluator) { File = File };
 
     /// <summary>Returns the model versions among the results of <see cref="FindAsync"/>.</summary>
     internal static IEnumerable<ModelVersionId> ModelsOf(IReadOnlyList<string> found) =>
@@ -106,6 +117,9 @@ public sealed class ComparedVersions(
     )
     {
         var (models, rows) = await LoadAsync(found, cancellationToken);
+        if (ForecastComparer.Covers(models))
+            return await forecasts.CompareAsync(models, rows, document, report, cancellationToken);
+
         var objectives = new ObjectiveComparer(comparer, artifacts, evaluator, File);
         if (
             ObjectiveComparer.Applies(models)
@@ -121,6 +135,45 @@ public sealed class ComparedVersions(
             found,
             document,
             report,
+            cancellationToken
+        );
+    }
+
+    /// <summary>Scores both versions on the same rows for the rules that compare them; null if their stored scores are comparable.</summary>
+    /// <param name="dataset">The dataset that the promotion names, or null.</param>
+    /// <exception cref="InvalidInputException">The versions have no such rows.</exception>
+    internal async Task<(IReadOnlyList<Evaluation>, IReadOnlyList<Evaluation>)?> RescoreAsync(
+        ModelVersionSnapshot candidate,
+        ModelVersionSnapshot champion,
+        IReadOnlyList<PromotionRule> rules,
+        DatasetVersionId? dataset,
+        CancellationToken cancellationToken
+    )
+    {
+        var metrics = rules
+            .Where(rule => rule.TestsChampion)
+            .SelectMany(rule => rule.Metrics)
+            .ToList();
+        if (
+            metrics.Count == 0
+            || !TaskRegistry
+                .Of(candidate.Signature)
+                .NeedsRescoring(candidate.Evaluations, champion.Evaluations)
+        )
+            return null;
+
+        var document = new EvaluateDocument
+        {
+            Model = $"{candidate.Id}",
+            Against = $"{champion.Id}",
+            Dataset = dataset?.ToString(),
+        };
+        var found = await FindAsync(document, PromotionPolicy.ChampionAlias, cancellationToken);
+        var (models, rows) = await LoadAsync(found, cancellationToken);
+        return await forecasts.RescoreAsync(
+            models,
+            rows,
+            metrics.Select(metric => metric.Split),
             cancellationToken
         );
     }

@@ -15,11 +15,20 @@ internal static class ComparisonServiceCollectionExtensions
         var slots = roles.Contains(SiloRoles.Serve) ? 4 : 0;
         services.AddWork<EvaluateWork>(
             EvaluateWork.Kind,
-            options => (options.Slots, options.Version) = (_ => slots, 2)
+            options =>
+            {
+                options.Slots = _ => slots;
+                options.Version = 3;
+            }
         );
         services.AddWork<PromoteWork>(
             PromoteWork.Kind,
-            options => (options.Slots, options.WaitsForComputeSlots) = (_ => slots, true)
+            options =>
+            {
+                options.Slots = _ => slots;
+                options.WaitsForComputeSlots = true;
+                options.Version = 2;
+            }
         );
     }
 }

@@ -293,6 +293,11 @@ public sealed class PromoteWork(
             ? null
             : new PromotionChampion(champion.Id.Version, champion.Evaluations, champion.Warnings);
         var parsed = PromotionPolicy.Parse(rules);
+        if (holder is not null)
+            holder = holder with
+            {
+                Paired = await versions.RescoreAsync(version, champion!, parsed, dataset, stop),
+            };
 
         // No report is computed for a version that the other rules reject.
         var decision = PromotionPolicy.Decide(

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Training;
 
 namespace OrleansMl.Services.Comparisons;
@@ -76,10 +77,10 @@ internal static class UnseenRows
             return null;
 
         if (
-            model.Signature.Horizon is not null
+            TaskRegistry.Of(model.Signature).ReadsHistory
             && !model.Evaluations.Any(each => each.Split == "test")
         )
-            return $"{model.Id} forecasts, and was trained on all rows of {trained}, so its scores on those rows are too optimistic. Compare the versions' backtests with a promotion rule, or import the dataset with --time and a test split.";
+            return $"{model.Id} forecasts, and was trained on all rows of {trained}, so its scores on those rows are too optimistic. Import the dataset with --time and a test split.";
 
         return model.Lineage is { Run: null, Config: null }
             ? $"{model.Id} was trained outside the cluster on {trained}, so the evaluated rows of {rows.Id} may be training rows. The scores may therefore be too optimistic. Use a separate hold-out dataset: set 'dataset' to its name and 'split' to 'all'."

@@ -60,7 +60,7 @@ internal sealed partial class CallWatcher(
             return;
         Copy(route, watch, request, response);
         if (watch.Quality is { } quality)
-            predictions.Take(route, quality, response);
+            predictions.Take(route, quality, response, request);
     }
 
     public async Task FlushAsync(string model, CancellationToken cancellationToken)

@@ -7,9 +7,11 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Serving.Forecasts;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving;
+using OrleansMl.Services.Serving.Forecasts;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
 
@@ -22,6 +24,7 @@ namespace OrleansMl.Services.Monitoring;
 internal sealed partial class PredictionLog(
     IQualityStore store,
     ModelSignatures signatures,
+    SeriesHistories histories,
     IGrainFactory grains,
     IOptions<WatchOptions> options,
     TimeProvider time,
@@ -40,7 +43,12 @@ internal sealed partial class PredictionLog(
     private long _bytes;
 
     /// <summary>Enqueues a prediction without blocking.</summary>
-    public void Take(in InferenceRoute route, QualityPolicy policy, InferenceResponse response)
+    public void Take(
+        in InferenceRoute route,
+        QualityPolicy policy,
+        InferenceResponse response,
+        InferenceRequest request
+    )
     {
         if (route.Prediction.IsNone)
             return;
@@ -48,7 +56,8 @@ internal sealed partial class PredictionLog(
         if (policy.Sample < 1 && CallSampling.Draw(id) >= policy.Sample)
             return;
         List<InferenceTensor> outputs = [];
-        var bytes = 0L;
+        var context = ForecastContext.Of(request);
+        var bytes = context?.Bytes ?? 0;
         foreach (var output in response.Outputs)
         {
             if (!PredictedValues.MayBeNeeded(output) || output.Shape[0] > MaxRows)
@@ -74,6 +83,8 @@ internal sealed partial class PredictionLog(
                 route.Call.Reference,
                 DateTimeOffset.FromUnixTimeMilliseconds(route.Prediction.Milliseconds),
                 route.Snapshot.Serving,
+                route.Snapshot.Model,
+                context,
                 outputs,
                 bytes
             )
@@ -133,6 +144,7 @@ internal sealed partial class PredictionLog(
         var newest = predictions.MaxBy(waiting => waiting.Serving.Revision)!.Serving.Policy;
         if (newest.Watch?.Quality is not { } policy)
             return;
+        var scales = new ServedScales(histories, predictions[^1].Model);
         List<LoggedPrediction> rows = [];
         foreach (var waiting in predictions)
         {
@@ -140,6 +152,13 @@ internal sealed partial class PredictionLog(
                 await signatures.GetAsync(waiting.Version, cancellationToken),
                 waiting.Outputs
             );
+            if (waiting.Context is { } context)
+                values = await scales.AddToAsync(
+                    values,
+                    context,
+                    waiting.Version,
+                    cancellationToken
+                );
             for (var row = 0; row < values.Count; row++)
                 rows.Add(
                     new LoggedPrediction(
@@ -209,6 +228,8 @@ internal sealed partial class PredictionLog(
         string Reference,
         DateTimeOffset At,
         ServingPolicySnapshot Serving,
+        ModelSnapshot Model,
+        ForecastContext? Context,
         IReadOnlyList<InferenceTensor> Outputs,
         long Bytes
     );

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Projects;
 
@@ -37,7 +38,10 @@ internal sealed record TrainedPeriod(DatasetManifest Dataset, SplitBoundary Unti
         var usedValidation =
             version.Lineage.Config is { } yaml
             && TrainingConfigParser.TryParse(yaml, out var config, out _)
-            && (config.CrossValidation is not null || version.Signature.Horizon is not null);
+            && (
+                config.CrossValidation is not null
+                || TaskRegistry.Of(version.Signature).FitsValidationRows
+            );
         return new TrainedPeriod(dataset, usedValidation ? validation : train);
     }
 }

@@ -12,4 +12,8 @@ public sealed record SeriesPlot(
     IReadOnlyList<ChartSeries> Lines,
     string Axis,
     IReadOnlyList<string> Notes
-);
+)
+{
+    /// <summary>Writes a position as the time column does.</summary>
+    public Func<long, string>? TimeOf { get; init; }
+}

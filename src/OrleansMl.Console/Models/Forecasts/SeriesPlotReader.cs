@@ -17,6 +17,8 @@ public sealed class SeriesPlotReader(
 )
 {
     private const int MaxHistory = 1_000;
+    private const int ShownHorizons = 4;
+    private const int ShownSeasons = 2;
 
     /// <summary>Plots a series, or the dataset's first if none is named.</summary>
     /// <param name="values">The values of the series columns.</param>
@@ -64,13 +66,10 @@ public sealed class SeriesPlotReader(
             },
             cancellationToken
         );
-        var backtest = await histories.GetBacktestAsync(version, key, cancellationToken);
+        var backtest = (await histories.GetBacktestsAsync(version, cancellationToken)).WindowOf(
+            key
+        );
 
-        var shown = Math.Min(MaxHistory, Math.Max(4 * plan.Horizon, 2 * plan.Seasons[^1]));
-        var history = series
-            .Values.Select((value, i) => new ChartPoint(i + 1 - series.Values.Length, value))
-            .TakeLast(shown)
-            .Where(point => double.IsFinite(point.Y));
         string?[] notes =
         [
             forecast.Note,
@@ -81,30 +80,56 @@ public sealed class SeriesPlotReader(
         ];
         return new(
             keys,
-            [
-                new("history", [.. history]),
-                new(
-                    "backtest",
-                    [
-                        .. backtest.Select(point => new ChartPoint(
-                            point.Index - series.Last,
-                            point.Forecast
-                        )),
-                    ]
-                ),
-                LineOf("forecast", point => point.Value),
-                LineOf($"{100 * plan.Interval:0.#}% interval, lower", point => point.Lower) with
-                {
-                    Style = 12,
-                },
-                LineOf("upper", point => point.Upper) with
-                {
-                    Style = 12,
-                },
-            ],
-            $"Steps of {plan.Grid!.Describe()} after {plan.Grid.Format(plan.Grid.TimeOf(series.Last))}",
+            LinesOf(plan, series, backtest, forecast),
+            plan.Columns()[0],
             [.. notes.OfType<string>()]
-        );
+        )
+        {
+            TimeOf = step => table.Grid.Format(table.Grid.TimeOf(series.Last + step)),
+        };
+    }
+
+    private static ChartSeries[] LinesOf(
+        ForecastPlan plan,
+        TimeSeries series,
+        BacktestPoint[] backtest,
+        SeriesForecast forecast
+    )
+    {
+        // Readers check a forecast against the same period of last year.
+        var year = plan.Grid!.StepsPerYear() + plan.Horizon;
+        int[] lengths =
+        [
+            ShownHorizons * plan.Horizon,
+            ShownSeasons * plan.Seasons[^1],
+            year <= MaxHistory ? (int)year : 0,
+        ];
+        var history = series
+            .Values.Select((value, i) => new ChartPoint(i + 1 - series.Values.Length, value))
+            .TakeLast(Math.Min(MaxHistory, lengths.Max()))
+            .Where(point => double.IsFinite(point.Y));
+        return
+        [
+            new("history", [.. history]),
+            new(
+                "backtest",
+                [
+                    .. backtest.Select(point => new ChartPoint(
+                        point.Index - series.Last,
+                        point.Forecast
+                    )),
+                ]
+            ),
+            LineOf("forecast", point => point.Value),
+            LineOf($"{100 * plan.Interval:0.#}% interval, lower", point => point.Lower) with
+            {
+                Style = 12,
+            },
+            LineOf("upper", point => point.Upper) with
+            {
+                Style = 12,
+            },
+        ];
 
         ChartSeries LineOf(string name, Func<ForecastPoint, double> value) =>
             new(

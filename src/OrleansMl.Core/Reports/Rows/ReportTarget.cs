@@ -7,6 +7,7 @@ using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Reports.Rows;
 
@@ -31,7 +32,7 @@ internal sealed record ReportTarget(
         if (version.Signature.Objective is { } objective)
             return $"the model was trained with 'type: {objective}', so it predicts no single label per row. Its run and 'oml model compare' report its metrics";
 
-        if (version.Signature.Horizon is not null)
+        if (TaskRegistry.Of(version.Signature).ReadsHistory)
             return "a forecast is evaluated by backtests, which its run and its page in the console show";
 
         var outputs = ConfigOf(version)?.Outputs ?? [];

@@ -84,8 +84,7 @@ public sealed class NextSteps
     /// <summary>Creates the prediction request, with one row per step.</summary>
     public InferenceRequest ToRequest(SeriesTable table)
     {
-        var features = new HistoryFeatures(_plan, table);
-        var last = features.LastOf(Key);
+        var last = new HistoryFeatures(_plan, table).LastOf(Key);
         _times = [.. Enumerable.Range(1, _steps).Select(step => _plan.Grid!.TimeOf(last + step))];
         return new InferenceRequest
         {
@@ -100,7 +99,12 @@ public sealed class NextSteps
                         _request.Known!.Select(row => row.GetValueOrDefault(ColumnOf(input)))
                     )
                 ),
-                features.ToTensor([.. _times.Select(time => (Key, time))]),
+                ForecastContext.CreateInput(
+                    _plan,
+                    table,
+                    _times.Select(time => (Key, time)),
+                    isSent: _request.History is not null
+                ),
             ],
         };
     }

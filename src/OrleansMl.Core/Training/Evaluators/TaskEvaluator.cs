@@ -81,6 +81,15 @@ public abstract class TaskEvaluator
             versions.All(sums => Estimate(sums, metric.Name) is not null)
         );
 
+    /// <inheritdoc cref="UnitScores.Units"/>
+    internal virtual IEnumerable<int[]> Divide(IReadOnlyList<ScoredRow> rows)
+    {
+        var positions = Enumerable.Range(0, rows.Count);
+        return Unit is EvaluationUnit.Row
+            ? positions.Chunk(1)
+            : positions.GroupBy(row => rows[row].Unit).Select(unit => unit.ToArray());
+    }
+
     /// <summary>Returns a row as a model with one constant score would have it; null if that is not the task's baseline.</summary>
     internal virtual ScoredRow? ToBaseline(ScoredRow row) => null;
 

@@ -36,13 +36,7 @@ public sealed class UnitScores(TaskEvaluator evaluator)
         new(evaluator, _rows.Select(evaluator.ToBaseline).OfType<ScoredRow>());
 
     /// <summary>Returns the positions of each unit's rows, in the order of the units' first rows.</summary>
-    public IEnumerable<int[]> Units()
-    {
-        var positions = Enumerable.Range(0, _rows.Count);
-        return evaluator.Unit is EvaluationUnit.Row
-            ? positions.Chunk(1)
-            : positions.GroupBy(row => _rows[row].Unit).Select(rows => rows.ToArray());
-    }
+    public IEnumerable<int[]> Units() => evaluator.Divide(_rows);
 
     /// <summary>
     /// Returns one loss for each of the <see cref="Units"/>, or NaN where a unit does not count. Their mean is the metric, or 1 minus the metric

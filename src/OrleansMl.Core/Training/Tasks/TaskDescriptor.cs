@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -35,6 +36,21 @@ public abstract class TaskDescriptor
 
     /// <summary>Whether the task is neither classification nor regression.</summary>
     public bool IsNamed => this is GraphTask or TableTask;
+
+    /// <summary>Whether a prediction depends on the history of the row's series, which the cluster adds as the last input.</summary>
+    public virtual bool ReadsHistory => false;
+
+    /// <summary>Whether the final model is always trained on the validation rows too.</summary>
+    public virtual bool FitsValidationRows => false;
+
+    /// <summary>Returns whether a rule may compare two versions only after they are scored again on the same rows.</summary>
+    public virtual bool NeedsRescoring(
+        IReadOnlyList<Evaluation> candidate,
+        IReadOnlyList<Evaluation> champion
+    ) => false;
+
+    /// <summary>Returns whether a change in the distribution of an input or output counts as drift.</summary>
+    internal virtual bool CanDrift(ModelSignature signature, TensorSignature tensor) => true;
 
     /// <summary>Creates the evaluator of a version that has this task.</summary>
     internal abstract TaskEvaluator CreateEvaluator(ModelSignature signature);

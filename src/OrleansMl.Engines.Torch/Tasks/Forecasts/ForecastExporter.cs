@@ -15,9 +15,10 @@ using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 namespace OrleansMl.Engines.Torch.Tasks.Forecasts;
 
 /// <summary>Writes a forecast's graph: it runs the trees, combines the methods and adds the interval, in double precision.</summary>
+/// <param name="combinations">The served model's combination, or for a backtest's model the one that scores each fold.</param>
 internal sealed class ForecastExporter(
     ModelPlan model,
-    Combination combination,
+    IReadOnlyList<Combination> combinations,
     IReadOnlyDictionary<ForecastTrees, FittedTrees> trees
 )
 {
@@ -34,6 +35,13 @@ internal sealed class ForecastExporter(
             WriteTask = Write,
         };
 
+    public byte[] ToOnnx()
+    {
+        using var stream = new MemoryStream();
+        OnnxExporter.Write([ToParameters()], stream);
+        return stream.ToArray();
+    }
+
     /// <summary>Forecasts the next steps of the first series, with the covariates of the golden rows.</summary>
     public GoldenSample ToGolden(ForecastRows rows)
     {
@@ -46,8 +54,9 @@ internal sealed class ForecastExporter(
                 .Range(0, count)
                 .Select(row => _plan.Grid!.TimeOf(series.Last + 1 + (row % _plan.Horizon))),
         ];
-        var history = new HistoryFeatures(_plan, rows.Table).ToTensor([
-            .. times.Select(time => (series.Key, time)),
+        var features = new HistoryFeatures(_plan, rows.Table);
+        var history = features.ToTensor([
+            .. times.Select(time => features.Locate(series.Key, time)),
         ]);
 
         var width = HistoryFeatures.WidthOf(_plan);
@@ -62,7 +71,7 @@ internal sealed class ForecastExporter(
                     WeightOf(method) * values[HistoryFeatures.PositionOf(method, _plan)];
             foreach (var (method, fitted) in trees)
                 forecasts[row] += WeightOf(method.Method) * method.Predict(fitted, values, row);
-            forecasts[row] = Math.Max(combination.Floor, forecasts[row]);
+            forecasts[row] = Math.Max(combinations[0].Floor, forecasts[row]);
         }
 
         // The graph does not read the keys, which may identify a person.
@@ -96,15 +105,18 @@ internal sealed class ForecastExporter(
     private static byte[] BytesOf<T>(T[] values)
         where T : struct => MemoryMarshal.AsBytes(values.AsSpan()).ToArray();
 
-    private double WeightOf(ForecastMethod method) => combination.Weights[(int)method];
+    private double WeightOf(ForecastMethod method) => combinations[0].Weights[(int)method];
 
     private void Write(GraphWriter graph)
     {
         var history = _plan.HistoryInput();
         var terms = ForecastMethods
-            .All.Where(method => WeightOf(method) > 0)
+            .All.Where(method => combinations.Any(each => each.Weights[(int)method] > 0))
             .Select(method =>
-                graph.Node("Mul", [ForecastOf(method), graph.Double(WeightOf(method))])
+                graph.Node(
+                    "Mul",
+                    [ForecastOf(method), ByFold(each => graph.Double(each.Weights[(int)method]))]
+                )
             );
         var forecast = AtLeastFloor(
             terms.Aggregate((sum, term) => graph.Node("Add", [sum, term])),
@@ -112,8 +124,8 @@ internal sealed class ForecastExporter(
         );
 
         var (lower, upper, note) = ForecastPlan.OutputsAfter(_head.Name);
-        AtLeastFloor(EndOf(combination.Lower), lower);
-        AtLeastFloor(EndOf(combination.Upper), upper);
+        AtLeastFloor(ByFold(each => EndOf(each.Lower)), lower);
+        AtLeastFloor(ByFold(each => EndOf(each.Upper)), upper);
         graph.Node(
             "Gather",
             [graph.Texts(HistoryFeatures.Notes), IndexAt(HistoryFeatures.Note)],
@@ -132,8 +144,20 @@ internal sealed class ForecastExporter(
 
         string IndexAt(int position) => graph.Cast(At(position), DataType.Int64);
 
+        string ByFold(Func<Combination, string> write) =>
+            combinations is [var first, var second]
+                ? graph.Node(
+                    "Where",
+                    [
+                        graph.Cast(At(HistoryFeatures.Fold), DataType.Bool),
+                        write(second),
+                        write(first),
+                    ]
+                )
+                : write(combinations[0]);
+
         string AtLeastFloor(string values, string output) =>
-            graph.Node("Max", [values, graph.Double(combination.Floor)], output: output);
+            graph.Node("Max", [values, graph.Double(combinations[0].Floor)], output: output);
 
         string EndOf(double[] distances)
         {

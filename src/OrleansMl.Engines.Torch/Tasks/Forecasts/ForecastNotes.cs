@@ -19,6 +19,8 @@ internal static class ForecastNotes
             : $"{(plan.Seasons.Count > 1 ? "seasons" : "a season")} of {string.Join(" and ", plan.Seasons)} steps";
         yield return $"Found {table.Series.Count:N0} series with a step of {plan.Grid!.Describe()} and {seasons}, until {plan.Grid.Format(plan.Grid.TimeOf(table.Last))}.";
 
+        if (table.FindScaleSeason() != plan.Seasons[0])
+            yield return $"MASE divides by the mean change over {Plurals.Count(table.FindScaleSeason(), "step")}, as detected in the data, so that versions with different seasons have the same scale.";
         foreach (var note in table.Notes)
             yield return note;
         if (rows.IgnoresSplits)
@@ -28,8 +30,11 @@ internal static class ForecastNotes
 
         var tested = windows.Origins.DistinctBy(origin => origin.Series.Key).Count();
         var compared = plan
-            .Methods.Where(method => scores.MaseOf(method) is not null)
-            .Select(method => $"{ForecastMethods.KeyOf(method)} {scores.MaseOf(method):0.###}")
+            .Methods.Select(method =>
+                (Key: ForecastMethods.KeyOf(method), Mase: scores.MaseOf(method))
+            )
+            .Where(method => method.Mase is not null)
+            .Select(method => $"{method.Key} {method.Mase:0.###}")
             .ToList();
         yield return $"The cross_validation scores are those of a backtest on the last {Plurals.Count(windows.Count, "window")} of {Plurals.Count(plan.Horizon, "step")}"
             + (tested < table.Series.Count ? $", in {tested:N0} of the series." : ".")

@@ -18,8 +18,6 @@ internal sealed record ForecastRows(
     TrainingTables? Covariates
 )
 {
-    private const byte TestSplit = 2;
-
     /// <summary>Whether most values are 0.</summary>
     public bool IsIntermittent { get; } =
         2L * ValuesOf(Fitted).Count(value => value == 0) > ValuesOf(Fitted).Count();
@@ -70,9 +68,8 @@ internal sealed record ForecastRows(
                 "With 'gaps: zero', the steps without a row have no values for the columns under 'known'. Add those rows with the value 0, or remove one of the two settings."
             );
 
-        var isSplitByTime =
-            dataset.Splits.Time == reader.Columns[0] && dataset.Splits.Group is null;
-        var testStart = isSplitByTime ? table.Series.Values.Min(FindTestStart) : null;
+        var isSplitByTime = forecast.UsesSplitsOf(dataset);
+        var testStart = isSplitByTime ? table.FindTestStart() : null;
         List<(TimeSeries Series, int Length)> fitted =
         [
             .. table.Series.Values.Select(series =>
@@ -103,11 +100,6 @@ internal sealed record ForecastRows(
                 && dataset.Statistics.Any(split => split is { Split: not "train", Rows: > 0 }),
         };
     }
-
-    private static long? FindTestStart(TimeSeries series) =>
-        Array.FindIndex(series.Rows, row => row.Split == TestSplit) is >= 0 and var position
-            ? series.First + position
-            : null;
 
     private static IEnumerable<double> ValuesOf(
         IReadOnlyList<(TimeSeries Series, int Length)> fitted

@@ -26,6 +26,7 @@ internal sealed class ForecastTrainer : ITrainingAttempt
     private readonly List<TrainingWarning> _warnings = [];
     private Combination _combination = null!;
     private BacktestScores _scores = null!;
+    private byte[] _backtestModel = [];
     private long _iterations;
     private long _total;
 
@@ -73,8 +74,10 @@ internal sealed class ForecastTrainer : ITrainingAttempt
             return false;
 
         Combination[] ofOtherFold = [Fit(fold: 1), Fit(fold: 0)];
-        _scores = new BacktestScores(backtest, fold => ofOtherFold[fold]);
+        _scores = new BacktestScores(backtest, _rows.Table, fold => ofOtherFold[fold]);
         _combination = Fit(fold: null);
+        _backtestModel = new ForecastExporter(Model, ofOtherFold, _trees).ToOnnx();
+        ReleaseTrees();
 
         var needed = _methods.FindAll(method => _combination.Weights[(int)method.Method] > 0);
         _total = _iterations + ((long)needed.Count * _plan.Model.Trees!.NumIterations);
@@ -105,7 +108,7 @@ internal sealed class ForecastTrainer : ITrainingAttempt
             var test = new Backtest(Forecast, origins, Pulse);
             foreach (var (method, trees) in _trees)
                 test.Add(method.Method, method.Predict(trees, origins, Pulse));
-            splits.Add((new BacktestScores(test, _ => _combination), "test"));
+            splits.Add((new BacktestScores(test, _rows.Table, _ => _combination), "test"));
         }
 
         var evaluations = splits.ConvertAll(each =>
@@ -135,18 +138,28 @@ internal sealed class ForecastTrainer : ITrainingAttempt
 
     public void Write(ModelFiles files)
     {
-        var exporter = new ForecastExporter(Model, _combination, _trees);
+        var exporter = new ForecastExporter(Model, [_combination], _trees);
         files.Write(
             [exporter.ToParameters()],
             exporter.ToGolden(_rows),
-            (StoredBacktests.ToArrays(_scores.LatestWindows()), new("task", "forecast"))
+            (
+                StoredBacktests.ToArrays(
+                    _scores.LatestWindows(),
+                    _windows.ToFits(),
+                    _backtestModel
+                ),
+                new("task", "forecast")
+            )
         );
     }
 
-    public void Dispose()
+    public void Dispose() => ReleaseTrees();
+
+    private void ReleaseTrees()
     {
         foreach (var trees in _trees.Values)
             trees.Dispose();
+        _trees.Clear();
     }
 
     /// <summary>Trains each tree method once, on the values before all windows. Returns false if the attempt was handed over.</summary>
@@ -165,9 +178,10 @@ internal sealed class ForecastTrainer : ITrainingAttempt
                     $"The values before the backtests give {rows.Rows} training rows, but trees need at least {ForecastTrees.MinRows}. Add history, or remove 'methods'."
                 );
 
-            using var trees = Train(method, rows);
+            var trees = Train(method, rows);
             if (trees is null)
                 return false;
+            _trees[method] = trees;
             backtest.Add(method.Method, method.Predict(trees, backtest.Origins, Pulse));
         }
         return true;

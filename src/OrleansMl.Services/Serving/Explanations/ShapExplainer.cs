@@ -12,6 +12,7 @@ using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Services.Serving.Explanations;
 
@@ -57,7 +58,7 @@ public sealed class ShapExplainer(
                 $"{version} takes image files or runs a text encoder, which is too slow for SHAP values against background rows. To explain regions and words, predict with 'parameters.explain' (oml predict --explain occlusion)."
             );
 
-        if (signature.Horizon is not null)
+        if (TaskRegistry.Of(signature).ReadsHistory)
             throw new InvalidInputException(
                 $"{version} is a forecast, which depends on the history of a series and cannot be explained by its inputs."
             );

@@ -52,10 +52,8 @@ public sealed class SeriesHistories(
 
         var plan = await GetPlanAsync(version, cancellationToken);
         var rows = SeriesKeys.Read(version, plan, signature, request);
-        var history = new HistoryFeatures(
-            plan,
-            await GetTableAsync(version, cancellationToken)
-        ).ToTensor(rows);
+        var table = await GetTableAsync(version, cancellationToken);
+        var history = ForecastContext.CreateInput(plan, table, rows, isSent: false);
         return request with { Inputs = [.. request.Inputs, history] };
     }
 
@@ -104,18 +102,61 @@ public sealed class SeriesHistories(
             .WaitAsync(cancellationToken);
     }
 
-    /// <summary>Returns a series' latest backtest window; empty if it has none.</summary>
-    public async Task<BacktestPoint[]> GetBacktestAsync(
+    /// <summary>Returns what a version stores of its backtest.</summary>
+    public async Task<StoredBacktests> GetBacktestsAsync(
         ModelVersionSnapshot version,
-        string key,
         CancellationToken cancellationToken
     )
     {
+        var plan = await GetPlanAsync(version.Id, cancellationToken);
         if (version.Weights is not { } weights)
-            return [];
+            return new(plan, weights: null);
 
         using var file = await artifacts.AcquireAsync(weights, cancellationToken);
-        return StoredBacktests.Find(SafetensorsFile.Read(file.Path).Get, key);
+        return await OffPoolAsync(() => new StoredBacktests(plan, SafetensorsFile.Read(file.Path)));
+    }
+
+    /// <summary>Reads the series of a dataset to evaluate, with their rows. A hold-out dataset continues the version's own history.</summary>
+    /// <exception cref="InvalidInputException">The dataset lacks a column.</exception>
+    internal async Task<SeriesTable> ReadEvaluatedAsync(
+        ModelVersionId version,
+        DatasetManifest dataset,
+        CancellationToken cancellationToken
+    )
+    {
+        var entry = await GetEntryAsync(version, cancellationToken);
+        var earlier =
+            entry.Dataset == dataset.Id.Name
+                ? null
+                : await FindTableAsync(version, entry.Plan, cancellationToken);
+        var reader = await ReadRowsAsync(entry.Plan, dataset, cancellationToken);
+        return await OffPoolAsync(() =>
+        {
+            if (earlier is not null)
+                reader.AddEarlier(earlier);
+            return reader.ToTable(entry.Plan.Grid!, keepsRows: true);
+        });
+    }
+
+    /// <summary>Returns a version's history; null if it has none, or forecasts other series than a plan.</summary>
+    internal async Task<SeriesTable?> FindTableAsync(
+        ModelVersionId version,
+        ForecastPlan plan,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var entry = await GetEntryAsync(version, cancellationToken);
+            return entry.Plan.HasSeriesOf(plan)
+                ? await GetTableAsync(version, cancellationToken)
+                : null;
+        }
+        catch (Exception error)
+            when (error is InvalidInputException or NotFoundException or AccessRefusedException)
+        {
+            return null;
+        }
     }
 
     private static Task<T> OffPoolAsync<T>(Func<T> work) =>
@@ -214,14 +255,24 @@ public sealed class SeriesHistories(
 
     private async Task<SeriesTable> ReadAsync(ForecastPlan plan, DatasetManifest dataset)
     {
+        var reader = await ReadRowsAsync(plan, dataset, CancellationToken.None);
+        return await OffPoolAsync(() => reader.ToTable(plan.Grid!));
+    }
+
+    private async Task<SeriesReader> ReadRowsAsync(
+        ForecastPlan plan,
+        DatasetManifest dataset,
+        CancellationToken cancellationToken
+    )
+    {
         var reader = new SeriesReader(plan);
         List<DatasetColumn> columns = [.. reader.Columns.Select(FindColumn)];
         foreach (var shard in dataset.Shards)
         {
-            using var file = await artifacts.AcquireAsync(shard.Artifact, CancellationToken.None);
+            using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
             await OffPoolAsync(() => Add(file.Path));
         }
-        return await OffPoolAsync(() => reader.ToTable(plan.Grid!));
+        return reader;
 
         SeriesReader Add(string path)
         {

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Serving.Caching;
 using OrleansMl.Services.Serving.Explanations;
 using OrleansMl.Services.Serving.Forecasts;
@@ -179,7 +180,7 @@ public sealed class ModelPredictor(
     {
         // Fetching the signature records whether the version has features.
         var signature = await signatures!.GetAsync(route.Version, cancellationToken);
-        if (signature.Horizon is not null && histories is not null)
+        if (TaskRegistry.Of(signature).ReadsHistory && histories is not null)
             request = await histories.Value.CompleteAsync(
                 route.Version,
                 signature,

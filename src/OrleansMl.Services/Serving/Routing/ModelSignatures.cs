@@ -7,6 +7,7 @@ using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Services.Serving.Routing;
 
@@ -110,7 +111,7 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
         if (signature.Inputs.Any(input => input.Feature is not null))
             _featured[version] = true;
         if (
-            signature.Horizon is not null
+            TaskRegistry.Of(signature).ReadsHistory
             || signature.Inputs.Any(input => input.Kind is ColumnKind.ImageFile)
         )
             _prepared[version] = true;

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Models;
+using OrleansMl.Core.Models.Forecasts;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Traffic;
@@ -147,9 +148,15 @@ public static class TrafficPolicyChecks
             if (differs is not null)
                 yield return $"traffic: expected versions that take the same inputs. Input '{differs}' is {Form(first, differs)} in version {first.Id.Version}, but {Form(other, differs)} in version {other.Id.Version}.";
             else if (
-                SignatureChanges.FindOtherColumns(first.Signature, other.Signature) is { } change
+                (
+                    SignatureChanges.FindOtherColumns(first.Signature, other.Signature)
+                    ?? ForecastSignatures.FindChange(first.Signature, other.Signature)
+                ) is
+                { } change
             )
                 yield return $"traffic: expected versions that take the same inputs. Unlike version {first.Id.Version}, version {other.Id.Version} {change}.";
+            else if (ForecastSignatures.FindChange(other.Signature, first.Signature) is { } lack)
+                yield return $"traffic: expected versions that take the same inputs. Unlike version {other.Id.Version}, version {first.Id.Version} {lack}.";
         }
     }
 
@@ -180,7 +187,10 @@ public static class TrafficPolicyChecks
     }
 
     private static string Form(ModelVersionSnapshot version, string name) =>
-        version.Signature.Inputs.FirstOrDefault(input => input.Name == name) is { } input
+        ForecastSignatures
+            .WithoutHistory(version.Signature)
+            .Inputs.FirstOrDefault(input => input.Name == name)
+            is { } input
             ? $"{input.Datatype} [{string.Join(", ", input.Shape)}]{(input.Columns is null ? "" : " with named columns")}"
             : "absent";
 

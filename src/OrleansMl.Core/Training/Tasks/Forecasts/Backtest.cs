@@ -162,7 +162,7 @@ public sealed class Backtest
 
     /// <summary>A scored value.</summary>
     /// <param name="Origin">The position among the origins.</param>
-    /// <param name="Scale">MASE's divisor: the mean absolute seasonal change before the origin. It is 0 or NaN if that is undefined.</param>
+    /// <param name="Scale">The unit in which the weights are fitted: the mean absolute seasonal change before the origin. It is 0 or NaN if that is undefined.</param>
     [StructLayout(LayoutKind.Auto)]
     internal readonly record struct Point(
         int Origin,

@@ -1,12 +1,15 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
-using OrleansMl.Core.Training.Metrics.Intervals;
 
 namespace OrleansMl.Core.Training.Tasks.Forecasts;
 
 /// <summary>Scores a backtest's combined forecasts and intervals.</summary>
 public sealed class BacktestScores
 {
+    private readonly ForecastEvaluator _evaluator = new(output: "") { SumsSteps = false };
+    private readonly WindowScales _scales;
     private readonly Backtest _backtest;
     private readonly Backtest.Point[] _points;
     private readonly double[] _forecasts;
@@ -14,9 +17,14 @@ public sealed class BacktestScores
 
     /// <summary>Combines the methods' forecasts.</summary>
     /// <param name="combinationOf">Returns the combination that scores the origins of a fold.</param>
-    public BacktestScores(Backtest backtest, Func<int, Combination> combinationOf)
+    public BacktestScores(
+        Backtest backtest,
+        SeriesTable table,
+        Func<int, Combination> combinationOf
+    )
     {
         (_backtest, _points) = (backtest, backtest.Points);
+        _scales = new(table.Grid, table);
         _forecasts = new double[_points.Length];
         _intervals = new (double, double)[_points.Length];
         foreach (var (i, point) in _points.Index())
@@ -27,68 +35,33 @@ public sealed class BacktestScores
         }
     }
 
-    private double[] Baseline => _backtest.Forecasts[(int)ForecastMethod.SeasonalNaive];
-
     /// <summary>Returns the MASE of one method alone; null if it has no forecasts.</summary>
     public double? MaseOf(ForecastMethod method) =>
-        _backtest.Forecasts[(int)method] is [_, ..] forecasts
-            ? Mase(forecasts, Enumerable.Range(0, _points.Length))
-            : null;
+        _evaluator
+            .Estimate(new UnitScores(_evaluator, Score(method)).Sums, ForecastTask.Mase.Name)
+            ?.Value;
 
     /// <summary>Returns the metrics beside the baseline's, overall and per step.</summary>
     /// <param name="output">The output's name.</param>
     public Evaluation ToEvaluation(string split, string output)
     {
-        var all = Enumerable.Range(0, _points.Length);
-        var evaluation = new Evaluation
-        {
-            Split = split,
-            Examples = _points.Length,
-            Metrics = new Dictionary<string, double>(ErrorsOf(_forecasts))
-            {
-                [ForecastTask.Coverage.Name] = Coverage(all),
-            },
-            Baseline = ErrorsOf(Baseline),
-            Steps =
-            [
-                .. all.GroupBy(i => _points[i].Step)
-                    .OrderBy(step => step.Key)
-                    .Select(step => new StepScore
+        var combined = _forecasts.Select(
+            (forecast, i) =>
+                Score(
+                    i,
+                    new()
                     {
-                        Step = step.Key,
-                        Mase = Mase(_forecasts, step),
-                        BaselineMase = Mase(Baseline, step),
-                        Coverage = Coverage(step),
-                    }),
-            ],
-        };
-
-        // The errors of one window depend on each other.
-        var windows = all.Where(i => _points[i].Scale > 0).GroupBy(i => _points[i].Origin).ToList();
-        var own = windows.ConvertAll(window => Mase(_forecasts, window)!.Value);
-        var gains = windows
-            .Zip(own, (window, mase) => Mase(Baseline, window)!.Value - mase)
-            .ToList();
-        if (Variance.OfMean(own) is not { Margin: var margin })
-            return evaluation;
-
-        var score = evaluation.Metrics[ForecastTask.Mase.Name];
-        return evaluation with
-        {
-            BeatsBaseline = new Dictionary<string, bool>
-            {
-                [output] = gains.Average() > Variance.OfMean(gains)?.Margin,
-            },
-            ConfidenceIntervals = new Dictionary<string, ConfidenceInterval>
-            {
-                [ForecastTask.Mase.Name] = new()
-                {
-                    Low = Math.Max(0, score - margin),
-                    High = score + margin,
-                },
-            },
-            IntervalMethod = "treat the windows of all series as independent",
-        };
+                        Number = forecast,
+                        Lower = _intervals[i].Lower,
+                        Upper = _intervals[i].Upper,
+                    }
+                )
+        );
+        return new ForecastEvaluator(output).ToEvaluation(
+            split,
+            combined,
+            Score(ForecastMethod.SeasonalNaive)
+        );
     }
 
     /// <summary>Returns a warning if the intervals' coverage is far from the nominal one, or could not be validated.</summary>
@@ -130,28 +103,23 @@ public sealed class BacktestScores
             )),
         ];
 
-    private Dictionary<string, double> ErrorsOf(double[] forecasts)
+    private IEnumerable<ScoredRow> Score(ForecastMethod method) =>
+        _backtest
+            .Forecasts[(int)method]
+            .Select((forecast, i) => Score(i, new() { Number = forecast }));
+
+    private ScoredRow Score(int position, PredictedValue forecast)
     {
-        var errors = _points.Zip(forecasts, (point, forecast) => forecast - point.Actual);
-        Dictionary<string, double> metrics = new()
-        {
-            [MetricNames.MeanAbsoluteError] = errors.Average(Math.Abs),
-            [MetricNames.RootMeanSquaredError] = Math.Sqrt(errors.Average(error => error * error)),
-        };
-        if (Mase(forecasts, Enumerable.Range(0, _points.Length)) is { } mase)
-            metrics[ForecastTask.Mase.Name] = mase;
-        return metrics;
-    }
-
-    private double? Mase(double[] forecasts, IEnumerable<int> points) =>
-        points
-            .Where(i => _points[i].Scale > 0)
-            .Average(i => (double?)Math.Abs(forecasts[i] - _points[i].Actual) / _points[i].Scale);
-
-    private double Coverage(IEnumerable<int> points) =>
-        points.Average(i =>
-            _points[i].Actual >= _intervals[i].Lower && _points[i].Actual <= _intervals[i].Upper
-                ? 1
-                : 0
+        var point = _points[position];
+        var origin = _backtest.Origins[point.Origin];
+        var row = new ForecastRow(
+            origin.Series.Key,
+            origin.Series.First + origin.Position,
+            point.Step
         );
+        return _evaluator.Score(_scales.AddTo(forecast, row), new(Label: null, point.Actual))
+            ?? throw new InvalidInputException(
+                $"{SeriesTable.Describe(row.Key)} cannot be scored: the value {point.Actual:G3} has the forecast {forecast.Number:G3}. Remove extreme values, or use a larger unit."
+            );
+    }
 }

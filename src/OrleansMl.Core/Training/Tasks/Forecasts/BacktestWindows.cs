@@ -48,7 +48,7 @@ public sealed class BacktestWindows
     public IReadOnlyList<ForecastOrigin> Origins { get; }
 
     /// <summary>The values that a series needs before it is scored or trained on.</summary>
-    public int MinHistory => Math.Max(_plan.Seasons[0] + 1, 3);
+    public int MinHistory => _plan.MinHistory();
 
     /// <summary>Returns each series with the number of its values before all windows.</summary>
     public IReadOnlyList<(TimeSeries Series, int Length)> Before() =>
@@ -57,6 +57,26 @@ public sealed class BacktestWindows
                 (each.Series, Math.Max(0, each.Length - (Count * _plan.Horizon)))
             ),
         ];
+
+    /// <summary>Describes how much of each series is fitted.</summary>
+    public IEnumerable<SeriesFit> ToFits()
+    {
+        var latest = Origins
+            .DistinctBy(origin => origin.Series.Key)
+            .ToDictionary(origin => origin.Series.Key);
+        foreach (var (series, length) in _series)
+        {
+            var end = series.First + length - 1;
+            var origin = latest.GetValueOrDefault(series.Key);
+            yield return new(
+                SeriesTable.HashOf(series.Key),
+                end,
+                BacktestStart: end - ((long)Count * _plan.Horizon),
+                Windows: origin is null ? 0 : Count,
+                Fold: Count > 1 ? 0 : origin?.Fold ?? 0
+            );
+        }
+    }
 
     /// <summary>Returns origins that cover the test rows, a horizon apart.</summary>
     public IReadOnlyList<ForecastOrigin> TestOrigins()

@@ -1,10 +1,11 @@
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Training.Tasks.Forecasts;
 
-/// <summary>Scores forecasts and their intervals. The caller adds each prediction's series, step and scale.</summary>
+/// <summary>Scores forecasts and their intervals. The caller adds each prediction's window, step and scale.</summary>
 /// <param name="output">The name of the forecast's output.</param>
 public sealed class ForecastEvaluator(string output) : TaskEvaluator
 {
@@ -24,6 +25,9 @@ public sealed class ForecastEvaluator(string output) : TaskEvaluator
     [ForecastTask.Mase, CommonMetrics.Mae];
 
     public override string ExpectedTruth => "a number";
+
+    /// <summary>Whether the sums also hold each step's metrics. A caller that keeps the rows saves most of the time without them.</summary>
+    public bool SumsSteps { get; init; } = true;
 
     /// <summary>Returns the name under which <see cref="TaskEvaluator.Estimate"/> gives the MASE, the MAE or the coverage of one step.</summary>
     public static string AtStep(string metric, int step) => $"{metric}_at_{step}";
@@ -66,6 +70,58 @@ public sealed class ForecastEvaluator(string output) : TaskEvaluator
         return new([error, scaled, isCovered, prediction.Step ?? double.NaN], prediction.Unit);
     }
 
+    /// <summary>Returns the metrics of some rows and those of the baseline on the same rows, overall and per step.</summary>
+    public Evaluation ToEvaluation(
+        string split,
+        IEnumerable<ScoredRow> rows,
+        IEnumerable<ScoredRow> baseline
+    )
+    {
+        var overall = new ForecastEvaluator(output) { SumsSteps = false };
+        var own = new UnitScores(overall, rows);
+        var naive = new UnitScores(overall, baseline);
+        var naiveSteps = naive.Rows.ToLookup(row => row[Step]);
+        var evaluation = own.ToEvaluation(split, output, naive);
+        return evaluation with
+        {
+            IntervalMethod = evaluation.IntervalMethod is null
+                ? null
+                : $"treat {ForecastUnits.Divide(own.Rows).Name} as independent",
+            // Stored forecasts have no intervals.
+            Steps = own.Rows.Any(row => double.IsNaN(row[IsCovered]))
+                ? null
+                :
+                [
+                    .. own
+                        .Rows.GroupBy(row => row[Step])
+                        .OrderBy(step => step.Key)
+                        .Select(ScoreStep),
+                ],
+        };
+
+        StepScore ScoreStep(IGrouping<double, ScoredRow> step)
+        {
+            var sums = Sum(step);
+            return new()
+            {
+                Step = (int)step.Key,
+                Mase = Estimate(sums, ForecastTask.Mase.Name)?.Value,
+                BaselineMase = Estimate(Sum(naiveSteps[step.Key]), ForecastTask.Mase.Name)?.Value,
+                Coverage = Estimate(sums, ForecastTask.Coverage.Name)!.Value.Value,
+            };
+        }
+
+        MetricSums Sum(IEnumerable<ScoredRow> step)
+        {
+            var sums = new MetricSums();
+            overall.Add(sums, [.. step]);
+            return sums;
+        }
+    }
+
+    internal override IEnumerable<int[]> Divide(IReadOnlyList<ScoredRow> rows) =>
+        ForecastUnits.Divide(rows).Units;
+
     private protected override void AddUnit(MetricSums sums, ReadOnlySpan<ScoredRow> unit)
     {
         var series = new MetricSums();
@@ -84,7 +140,7 @@ public sealed class ForecastEvaluator(string output) : TaskEvaluator
         void AddWithStep(string metric, double value, double step)
         {
             series.AddDefined(metric, value);
-            if (!double.IsNaN(step))
+            if (SumsSteps && !double.IsNaN(step))
                 series.AddDefined(AtStep(metric, (int)step), value);
         }
     }

@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using System.Text;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -19,7 +20,7 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
     /// <summary>The methods that are compared.</summary>
     public required IReadOnlyList<ForecastMethod> Methods { get; init; }
 
-    /// <summary>One or two periods, the shorter first. MASE and the baseline use the first.</summary>
+    /// <summary>One or two periods, the shorter first. The baseline uses the first.</summary>
     public required IReadOnlyList<int> Seasons { get; init; }
 
     public required IReadOnlyList<int> Lags { get; init; }
@@ -61,6 +62,24 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
         );
         return $"history_{XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(meaning)):x8}";
     }
+
+    /// <summary>Returns the number of values that a series needs before it is scored or trained on.</summary>
+    public int MinHistory() => Math.Max(Seasons[0] + 1, 3);
+
+    /// <summary>Returns whether another plan forecasts the same column of the same series at the same times.</summary>
+    public bool HasSeriesOf(ForecastPlan other) =>
+        Columns().SequenceEqual(other.Columns())
+        && Grid!.Unit == other.Grid!.Unit
+        && Grid.Step == other.Grid.Step
+        && Grid.IndexOf(other.Grid.TimeOf(0)) is not null;
+
+    /// <summary>Returns the columns of the history: the time, the series columns and the target.</summary>
+    public IReadOnlyList<string> Columns() =>
+        [.. Keys.Select(key => key.Column ?? key.Name), Target];
+
+    /// <summary>Returns whether a dataset's splits are periods of these series. A forecast ignores other splits.</summary>
+    public bool UsesSplitsOf(DatasetManifest dataset) =>
+        dataset.Splits.Time == Columns()[0] && dataset.Splits.Group is null;
 
     /// <summary>Completes the plan from the series that it is trained on.</summary>
     public ForecastPlan Complete(TimeGrid grid, IReadOnlyList<ReadOnlyMemory<double>> series)
@@ -112,6 +131,7 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
             ],
             Task = "regression",
             Horizon = Horizon,
+            TimeStep = Grid?.Describe(),
         };
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
@@ -28,6 +29,10 @@ internal sealed class ForecastTask : TableTask
 
     public override string Baseline => "repeating the value of one season earlier";
 
+    public override bool ReadsHistory => true;
+
+    public override bool FitsValidationRows => true;
+
     private protected override IEnumerable<string> Unsupported =>
         [
             .. base.Unsupported,
@@ -42,6 +47,29 @@ internal sealed class ForecastTask : TableTask
         new ForecastEvaluator(signature.Outputs[0].Name);
 
     internal override bool Recognizes(ModelSignature signature) => signature.Horizon is not null;
+
+    // The baseline has the same scores only on the same windows and scale. A champion without steps is not a forecast.
+    public override bool NeedsRescoring(
+        IReadOnlyList<Evaluation> candidate,
+        IReadOnlyList<Evaluation> champion
+    )
+    {
+        return champion.Any(each => each.Steps is not null)
+            && !candidate.Select(WindowsOf).SequenceEqual(champion.Select(WindowsOf));
+
+        static (string, long, int?, double, double) WindowsOf(Evaluation each) =>
+            (
+                each.Split,
+                each.Examples,
+                each.Steps?.Count,
+                each.Baseline.GetValueOrDefault(Mase.Name),
+                each.Baseline.GetValueOrDefault(CommonMetrics.Mae.Name)
+            );
+    }
+
+    // The time always moves on. The history and the interval are derived by the cluster, and have no reference.
+    internal override bool CanDrift(ModelSignature signature, TensorSignature tensor) =>
+        tensor is { Optional: false, Auxiliary: false } && tensor.Name != signature.Inputs[0].Name;
 
     internal override void Check(TrainingConfig config, DocumentParseContext reading)
     {

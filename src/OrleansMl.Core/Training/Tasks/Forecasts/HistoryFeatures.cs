@@ -18,6 +18,9 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
     /// <summary>The position of the index into <see cref="Notes"/>.</summary>
     public const int Note = 1;
 
+    /// <summary>The position of the fold, which a backtest's model reads in place of the note.</summary>
+    public const int Fold = Note;
+
     /// <summary>The position of the unit of the interval's ends.</summary>
     public const int Spread = 2;
 
@@ -55,20 +58,42 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
         + (int)method
         + (Math.Max(0, method - ForecastMethod.Trees) * (1 + SeriesWindow.CountFeatures(plan)));
 
-    /// <summary>Computes the input for rows that each name a series and a time.</summary>
-    /// <exception cref="InvalidInputException">A time lies between two steps or beyond the horizon, or a series' rows are invalid.</exception>
-    public InferenceTensor ToTensor(IReadOnlyList<(string Key, long Time)> rows)
+    /// <summary>Finds the origin from which a series' value at a time is forecast.</summary>
+    /// <exception cref="InvalidInputException">The time lies between two steps or beyond the horizon, or the series' rows are invalid.</exception>
+    public ForecastRow Locate(string key, long time)
+    {
+        var index =
+            _grid.IndexOf(time)
+            ?? throw new InvalidInputException(
+                $"{_grid.Format(time)} is not a step of the model's series, whose times are {_grid.Describe()} apart, such as {_grid.Format(_grid.Anchor)}."
+            );
+        var own = FindBefore(key, index);
+        if (own is null && (table.Series.Count == 0 || table.Average.First >= index))
+            throw new InvalidInputException(
+                $"No series has a value before {_grid.Format(time)}, so there is nothing to forecast from."
+            );
+
+        var origin = FindOrigin(own ?? table.Average, index, key);
+        return new(key, origin, (int)(index - origin));
+    }
+
+    /// <summary>Computes the input.</summary>
+    /// <param name="folds">Each row's fold, if the input is for a backtest's model.</param>
+    public InferenceTensor ToTensor(
+        IReadOnlyList<ForecastRow> rows,
+        IReadOnlyList<int>? folds = null
+    )
     {
         var width = WidthOf(plan);
         var data = new byte[checked(rows.Count * width * sizeof(double))];
         var features = new float[SeriesWindow.CountFeatures(plan)];
-        foreach (var (row, (key, time)) in rows.Index())
-            Write(
-                key,
-                time,
-                MemoryMarshal.Cast<byte, double>(data.AsSpan()).Slice(row * width, width),
-                features
-            );
+        foreach (var (i, row) in rows.Index())
+        {
+            var values = MemoryMarshal.Cast<byte, double>(data.AsSpan()).Slice(i * width, width);
+            Write(row, values, features);
+            if (folds is not null)
+                values[Fold] = folds[i];
+        }
 
         return new InferenceTensor
         {
@@ -88,22 +113,14 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
             ? throw new InvalidInputException(problem)
             : table.Series.GetValueOrDefault(key);
 
-    private void Write(string key, long time, Span<double> row, float[] features)
-    {
-        var index =
-            _grid.IndexOf(time)
-            ?? throw new InvalidInputException(
-                $"{_grid.Format(time)} is not a step of the model's series, whose times are {_grid.Describe()} apart, such as {_grid.Format(_grid.Anchor)}."
-            );
-        var own = Find(key) is { } found && found.First < index ? found : null;
-        if (own is null && (table.Series.Count == 0 || table.Average.First >= index))
-            throw new InvalidInputException(
-                $"No series has a value before {_grid.Format(time)}, so there is nothing to forecast from."
-            );
+    private TimeSeries? FindBefore(string key, long index) =>
+        Find(key) is { } found && found.First < index ? found : null;
 
+    private void Write(ForecastRow target, Span<double> row, float[] features)
+    {
+        var (key, origin, step) = target;
+        var own = FindBefore(key, target.Index);
         var series = own ?? table.Average;
-        var origin = FindOrigin(series, index, key);
-        var step = (int)(index - origin);
         ref var window = ref CollectionsMarshal.GetValueRefOrAddDefault(
             _windows,
             (own is null ? "\0" : key, origin),
@@ -111,7 +128,7 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
         );
         window ??= new SeriesWindow(plan, series.Until(origin), origin);
 
-        var remark = RemarkOn(own, origin, index);
+        var remark = RemarkOn(own, origin, target.Index);
         (row[Step], row[Note], row[Spread]) = (step - 1, (int)remark, window.Spread(step));
         if (remark is Remark.New || (remark is Remark.Short && row[Spread] == 0))
             row[Spread] += SeriesMath.Mean(table.Deviation.Until(origin).Span)

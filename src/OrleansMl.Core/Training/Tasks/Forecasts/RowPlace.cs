@@ -6,4 +6,7 @@ namespace OrleansMl.Core.Training.Tasks.Forecasts;
 /// <param name="Split">0 for train, 1 for validation, 2 for test.</param>
 /// <param name="Number">The position, from 1.</param>
 [StructLayout(LayoutKind.Auto)]
-public readonly record struct RowPlace(byte Split, int Number);
+public readonly record struct RowPlace(byte Split, int Number)
+{
+    internal const byte Test = 2;
+}

@@ -18,8 +18,7 @@ public sealed class SeriesReader(ForecastPlan plan)
     private long _steps;
 
     /// <summary>The columns to read: the time, the series columns and the target.</summary>
-    public IReadOnlyList<string> Columns { get; } =
-    [.. plan.Keys.Select(key => key.Column ?? key.Name), plan.Target];
+    public IReadOnlyList<string> Columns { get; } = plan.Columns();
 
     /// <summary>Adds the rows of <see cref="Columns"/>. A row without a target is no observation.</summary>
     /// <exception cref="InvalidInputException">There are too many rows.</exception>
@@ -31,8 +30,7 @@ public sealed class SeriesReader(ForecastPlan plan)
         {
             if (row > 0 && !HasKeyOfPreviousRow(batch, row))
                 series = null;
-            var value = targets.Numbers?[row] ?? targets.Integers![row];
-            if (targets.Missing?[row] is true || double.IsNaN(value))
+            if (TargetOf(targets, row) is not { } value)
                 continue;
 
             var place = new RowPlace(batch.Splits[row], ++_rows[batch.Splits[row]]);
@@ -52,6 +50,23 @@ public sealed class SeriesReader(ForecastPlan plan)
     /// <summary>Adds an observation that a caller sent.</summary>
     public void Add(string key, long time, double value) =>
         ListOf(key).Add(new(time, value, default));
+
+    /// <summary>Extends each series backward with the values that another table has before its first row.</summary>
+    public void AddEarlier(SeriesTable history)
+    {
+        foreach (var (key, rows) in _series.Where(series => series.Value.Count > 0))
+        {
+            if (!history.Series.TryGetValue(key, out var series))
+                continue;
+
+            var first = history.Grid.IndexOf(rows.Min(row => row.Time));
+            for (var index = series.First; index <= series.Last && index < first; index++)
+            {
+                if (series.Values[index - series.First] is not double.NaN and var value)
+                    rows.Add(new(history.Grid.TimeOf(index), value, default));
+            }
+        }
+    }
 
     /// <summary>Finds the grid of the rows.</summary>
     /// <exception cref="InvalidInputException">No series has two times.</exception>
@@ -84,7 +99,14 @@ public sealed class SeriesReader(ForecastPlan plan)
             else
                 placed[key] = Place(key, rows, grid, end, keepsRows);
         }
-        return new SeriesTable(placed, problems) { Notes = [.. Describe()] };
+        return new SeriesTable(placed, problems, grid) { Notes = [.. Describe()] };
+    }
+
+    /// <summary>Returns a row's target; null if it is missing.</summary>
+    internal static double? TargetOf(ColumnBatch targets, int row)
+    {
+        var value = targets.Numbers?[row] ?? targets.Integers![row];
+        return targets.Missing?[row] is true || double.IsNaN(value) ? null : value;
     }
 
     private static bool HasKeyOfPreviousRow(DatasetBatch batch, int row)

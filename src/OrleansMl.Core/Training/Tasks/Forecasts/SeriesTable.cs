@@ -1,3 +1,5 @@
+using System.IO.Hashing;
+using System.Text;
 using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Training.Tasks.Forecasts;
@@ -7,13 +9,16 @@ namespace OrleansMl.Core.Training.Tasks.Forecasts;
 /// <param name="Problems">By key, why a series cannot be placed on the grid.</param>
 public sealed record SeriesTable(
     IReadOnlyDictionary<string, TimeSeries> Series,
-    IReadOnlyDictionary<string, string> Problems
+    IReadOnlyDictionary<string, string> Problems,
+    TimeGrid Grid
 )
 {
     /// <summary>The most steps of all series together, gaps included. A serving silo keeps 8 bytes for each.</summary>
     public const int MaxSteps = 20_000_000;
 
     private const char Separator = '\u001f';
+
+    private int _scaleSeason;
 
     /// <summary>The latest grid index of any series.</summary>
     public long Last { get; } = Series.Values.Select(series => series.Last).DefaultIfEmpty().Max();
@@ -30,6 +35,41 @@ public sealed record SeriesTable(
     /// <summary>The mean distance of the series from <see cref="Average"/>.</summary>
     internal TimeSeries Deviation =>
         field ??= MeanOf((value, step) => Math.Abs(value - Average.Values[step]));
+
+    /// <summary>Hashes a key, which may identify a person, for storage.</summary>
+    public static ulong HashOf(string key) => XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(key));
+
+    /// <summary>Returns MASE's season. It is detected in the data and never configured, so that all versions have the same scale.</summary>
+    public int FindScaleSeason()
+    {
+        if (_scaleSeason == 0)
+            _scaleSeason = SeasonDetection.Find(
+                [.. Series.Values.Select(series => series.Until(series.Last))],
+                Grid
+            )[0];
+        return _scaleSeason;
+    }
+
+    /// <summary>Returns MASE's divisor: a series' mean absolute seasonal change up to a grid index. Null if it is 0 or undefined.</summary>
+    public double? ScaleOf(string key, long origin)
+    {
+        if (!Series.TryGetValue(key, out var series) || origin < series.First)
+            return null;
+
+        var scale = SeriesMath.MeanChange(
+            series.Until(Math.Min(origin, series.Last)).Span,
+            FindScaleSeason()
+        );
+        return scale > 0 ? scale : null;
+    }
+
+    /// <summary>Returns the grid index of the first test row; null if there is none. The series must have their rows.</summary>
+    public long? FindTestStart() =>
+        Series.Values.Min(series =>
+            Array.FindIndex(series.Rows, row => row.Split == RowPlace.Test) is >= 0 and var position
+                ? series.First + position
+                : (long?)null
+        );
 
     /// <summary>Joins the values of the series columns.</summary>
     public static string KeyOf(IEnumerable<string> values) =>

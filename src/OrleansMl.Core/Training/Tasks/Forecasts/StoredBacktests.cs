@@ -1,20 +1,70 @@
-using System.IO.Hashing;
 using System.Runtime.InteropServices;
-using System.Text;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Core.Training.Tasks.Forecasts;
 
-/// <summary>Keeps each series' latest backtest window in a version's weights, for plots. A series is stored by the hash of its key.</summary>
-public static class StoredBacktests
+/// <summary>
+/// What a version's weights keep of its backtest: each series' latest window, and the model that was fitted before all windows. That
+/// model can be scored out of sample on another version's windows too. Versions of earlier releases have only the latest windows.
+/// </summary>
+public sealed class StoredBacktests
 {
-    private const string Keys = "backtest.keys";
-    private const string Ends = "backtest.ends";
-    private const string Points = "backtest.points";
+    private const string Prefix = "backtest.";
+    private const string Keys = Prefix + "keys";
+    private const string Ends = Prefix + "ends";
+    private const string Points = Prefix + "points";
+    private const string Fits = Prefix + "fits";
+    private const string Graph = Prefix + "model";
 
-    /// <summary>Serializes the windows.</summary>
+    private readonly Dictionary<ulong, BacktestPoint[]> _windows = [];
+    private readonly Dictionary<ulong, SeriesFit> _fits = [];
+    private readonly SeriesFit? _unlisted;
+
+    /// <summary>Reads a version's weights.</summary>
+    /// <param name="weights">Null if the version has none.</param>
+    public StoredBacktests(ForecastPlan plan, SafetensorsFile? weights)
+    {
+        HasTrees =
+            weights?.Tensors.Any(tensor =>
+                !tensor.Name.StartsWith(Prefix, StringComparison.Ordinal)
+            )
+            ?? true;
+        Model = weights?.Find(Graph)?.Data ?? default;
+
+        var keys = Read<ulong>(weights, Keys);
+        var ends = Read<int>(weights, Ends);
+        var points = Read<BacktestPoint>(weights, Points);
+        for (var i = 0; i < keys.Length; i++)
+            _windows[keys[i]] = points[(i == 0 ? 0 : ends[i - 1])..ends[i]].ToArray();
+
+        foreach (var fit in Read<SeriesFit>(weights, Fits))
+            _fits[fit.Key] = fit;
+        if (_fits.Count > 0 || _windows.Count == 0)
+            return;
+
+        // The latest window ends with the last fitted value. A series without a window may have been fitted as far as any other.
+        foreach (var (key, window) in _windows)
+            _fits[key] = new(
+                key,
+                window[^1].Index,
+                window[^1].Index - plan.Horizon,
+                Windows: 1,
+                Fold: 0
+            );
+        _unlisted = _fits.Values.MaxBy(fit => fit.End) with { Windows = 0 };
+    }
+
+    /// <summary>Whether the served model has trees. The other methods read only the values before an origin.</summary>
+    public bool HasTrees { get; }
+
+    /// <summary>The backtest's ONNX model, which has the version's signature and reads <see cref="HistoryFeatures.Fold"/>; may be empty.</summary>
+    public ReadOnlyMemory<byte> Model { get; }
+
+    /// <summary>Serializes a backtest.</summary>
     public static IEnumerable<SafetensorsTensor> ToArrays(
-        IEnumerable<(string Key, IReadOnlyList<BacktestPoint> Points)> windows
+        IEnumerable<(string Key, IReadOnlyList<BacktestPoint> Points)> windows,
+        IEnumerable<SeriesFit> fits,
+        byte[] model
     )
     {
         List<ulong> keys = [];
@@ -22,31 +72,31 @@ public static class StoredBacktests
         List<BacktestPoint> points = [];
         foreach (var window in windows)
         {
-            keys.Add(HashOf(window.Key));
+            keys.Add(SeriesTable.HashOf(window.Key));
             points.AddRange(window.Points);
             ends.Add(points.Count);
         }
-        return [ToArray(Keys, keys), ToArray(Ends, ends), ToArray(Points, points)];
+        return
+        [
+            ToArray(Keys, keys),
+            ToArray(Ends, ends),
+            ToArray(Points, points),
+            ToArray(Fits, fits.ToList()),
+            new(Graph, SafetensorsType.U8, [model.Length], model),
+        ];
     }
 
-    /// <summary>Returns a series' window; empty if the series was not backtested.</summary>
-    /// <param name="weights">Returns a tensor of the version's weights by name.</param>
-    public static BacktestPoint[] Find(Func<string, SafetensorsTensor> weights, string key)
-    {
-        var position = Read<ulong>(weights, Keys).IndexOf(HashOf(key));
-        var ends = Read<int>(weights, Ends);
-        return position < 0
-            ? []
-            : Read<BacktestPoint>(weights, Points)[
-                (position == 0 ? 0 : ends[position - 1])..ends[position]
-            ]
-                .ToArray();
-    }
+    /// <summary>Returns a series' latest window; empty if the series was not backtested.</summary>
+    public BacktestPoint[] WindowOf(string key) =>
+        _windows.GetValueOrDefault(SeriesTable.HashOf(key), []);
 
-    private static ulong HashOf(string key) => XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(key));
+    /// <summary>Returns how much of a series was fitted; null if training never saw it.</summary>
+    public SeriesFit? FitOf(string key) =>
+        _fits.TryGetValue(SeriesTable.HashOf(key), out var fit) ? fit : _unlisted;
 
-    private static ReadOnlySpan<T> Read<T>(Func<string, SafetensorsTensor> weights, string name)
-        where T : struct => MemoryMarshal.Cast<byte, T>(weights(name).Data.Span);
+    private static ReadOnlySpan<T> Read<T>(SafetensorsFile? weights, string name)
+        where T : struct =>
+        weights?.Find(name) is { } tensor ? MemoryMarshal.Cast<byte, T>(tensor.Data.Span) : [];
 
     private static SafetensorsTensor ToArray<T>(string name, List<T> values)
         where T : struct

@@ -89,6 +89,10 @@ public sealed record TimeGrid(TimeUnit Unit, long Step, long Anchor)
         };
     }
 
+    /// <summary>Returns a number of steps that spans at least a year; 0 if the times are not dates.</summary>
+    public double StepsPerYear() =>
+        Unit is TimeUnit.Count ? 0 : Math.Ceiling(12 * MeanMonth / Length());
+
     /// <summary>Returns the mean length of a step, in the unit of the times.</summary>
     internal double Length() =>
         Unit switch

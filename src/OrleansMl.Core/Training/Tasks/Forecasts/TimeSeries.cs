@@ -9,7 +9,7 @@ public sealed record TimeSeries(string Key, long First, double[] Values)
     /// <summary>The grid index of the last value.</summary>
     public long Last => First + Values.Length - 1;
 
-    /// <summary>For training, the dataset row of each step; empty when serving.</summary>
+    /// <summary>For training and evaluation, the dataset row of each step; empty when serving.</summary>
     public RowPlace[] Rows { get; init; } = [];
 
     /// <summary>Returns the values up to a grid index, which may lie after the last one.</summary>

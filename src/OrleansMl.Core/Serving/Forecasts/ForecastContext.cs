@@ -1,0 +1,74 @@
+using System.Runtime.CompilerServices;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Core.Training.Tasks.Forecasts;
+
+namespace OrleansMl.Core.Serving.Forecasts;
+
+/// <summary>The series, origin and step of a request's rows. Scoring needs them, and the outputs do not show them.</summary>
+public sealed class ForecastContext
+{
+    // Requests are wire records and the graph fixes the history's layout, so neither has a place for this.
+    private static readonly ConditionalWeakTable<InferenceTensor, ForecastContext> ByHistory = [];
+
+    private readonly ForecastRow[] _rows;
+
+    private ForecastContext(ForecastPlan plan, ForecastRow[] rows, SeriesTable? sent)
+    {
+        Plan = plan;
+        _rows = rows;
+        SentHistory = sent;
+    }
+
+    public ForecastPlan Plan { get; }
+
+    /// <summary>The history that the caller sent; null if it is the dataset's.</summary>
+    public SeriesTable? SentHistory { get; }
+
+    /// <summary>The approximate memory that only this context keeps alive.</summary>
+    public long Bytes =>
+        ((long)_rows.Length * Unsafe.SizeOf<ForecastRow>())
+        + ((SentHistory?.Steps ?? 0) * sizeof(double));
+
+    /// <summary>Computes a request's last input, and remembers its context for as long as the tensor lives.</summary>
+    /// <param name="isSent">Whether the caller sent the table.</param>
+    /// <exception cref="Contracts.InvalidInputException">A row cannot be forecast.</exception>
+    public static InferenceTensor CreateInput(
+        ForecastPlan plan,
+        SeriesTable table,
+        IEnumerable<(string Key, long Time)> rows,
+        bool isSent
+    )
+    {
+        var features = new HistoryFeatures(plan, table);
+        ForecastRow[] located = [.. rows.Select(row => features.Locate(row.Key, row.Time))];
+        var history = features.ToTensor(located);
+        ByHistory.Add(history, new(plan, located, isSent ? table : null));
+        return history;
+    }
+
+    /// <summary>Returns a request's context; null unless the cluster computed a history for it.</summary>
+    public static ForecastContext? Of(InferenceRequest request) =>
+        request.Inputs is [.., var last] && ByHistory.TryGetValue(last, out var context)
+            ? context
+            : null;
+
+    /// <summary>Adds each row's step, window and scale to its prediction.</summary>
+    /// <param name="table">The series that give the scale, on a grid with the same times; null if they are unavailable.</param>
+    public IReadOnlyList<PredictedValue> AddTo(
+        IReadOnlyList<PredictedValue> values,
+        SeriesTable? table
+    )
+    {
+        var grid = table?.Grid ?? Plan.Grid!;
+        var offset = grid.IndexOf(Plan.Grid!.TimeOf(0)) ?? 0;
+        var windows = new WindowScales(grid, table);
+        return
+        [
+            .. values.Zip(
+                _rows,
+                (value, row) => windows.AddTo(value, row with { Origin = row.Origin + offset })
+            ),
+        ];
+    }
+}

@@ -1,0 +1,183 @@
+"""Two forecasts are compared on the same windows and scale, and neither on values that it was fitted on."""
+
+import json
+import re
+import time
+
+import pytest
+from test_forecasts import config, sales, train
+
+import orleansml
+
+pytestmark = pytest.mark.filterwarnings("ignore::orleansml.DataWarning")
+
+BEATS_CHAMPION = "cross_validation.mase < champion.cross_validation.mase"
+STORES = {"series": ["store"]}
+WITH_TREES = STORES | {"known": ["promotion"]}
+
+
+@pytest.fixture(scope="module")
+def client(silo):
+    return orleansml.Client(silo.url, silo.key)
+
+
+def start(silo, client, name, rows, **settings):
+    """Trains a champion on all rows, as `oml auto` does."""
+    client.import_dataset(name, rows, validation=0, test=0)
+    version = train(client, name, **settings)
+    silo.oml("model", "alias", name, "champion", 1)
+    return version
+
+
+def evaluate(client, model, *data, **options):
+    return client.evaluate(model, *data, progress=False, **options).result
+
+
+def promote(silo, model, *options):
+    done = silo.oml("model", "promote", model, *options, check=False)
+    return done.returncode == 0, done.stdout + done.stderr
+
+
+def wait_for(read):
+    for _ in range(600):
+        if value := read():
+            return value
+        time.sleep(0.2)
+    pytest.fail("timed out")
+
+
+@pytest.mark.parametrize("stores", [["Oslo"], ["Oslo", "Rome", "Zürich"]])
+def test_a_version_without_the_season_loses(silo, client, stores):
+    name = f"gate-{len(stores)}"
+    rows = sales(143).query("store in @stores").eval("units = units - 30 * promotion")
+    start(silo, client, name, rows[: -3 * len(stores)], **STORES, methods=["theta"])
+    client.append_dataset(name, rows[-3 * len(stores) :])
+    train(client, name, **STORES, methods=["theta"], seasons=[1])
+
+    slices = evaluate(client, f"{name}@2", slices={"store": "store"})["slices"]
+    assert [(each["loss"], each["isWorse"]) for each in slices] == [("MASE", True)] * (1 + len(stores))
+    promoted, printed = promote(silo, f"{name}@2", "--if", "any", "--when", BEATS_CHAMPION)
+    assert not promoted
+    assert "same rows and scale" in printed
+
+    silo.oml("model", "alias", name, "champion", 2)
+    assert promote(silo, f"{name}@1")[0]
+
+
+def test_trees_are_scored_out_of_sample_after_the_windows_have_moved(silo, client):
+    rows = sales(163)
+    client.import_dataset("moved", rows[:-9], validation=0, test=0)
+    memorizing = config("moved", **WITH_TREES, methods=["trees"])
+    memorizing["trees"] = {"num_iterations": 60, "learning_rate": 0.5, "min_data_in_leaf": 1}
+    client.train(memorizing, progress=False)
+    silo.oml("model", "alias", "moved", "champion", 1)
+    client.append_dataset("moved", rows[-9:])
+    client.train(memorizing, progress=False)
+
+    whole = evaluate(client, "moved@2")["slices"][0]
+
+    first, second = (client.get_model(f"moved@{number}").raw["evaluations"][0] for number in (1, 2))
+    assert whole["rows"] == second["examples"]
+    assert whole["metrics"]["mase"] == pytest.approx(second["metrics"]["mase"], rel=1e-5)
+    assert whole["against"]["mase"] == pytest.approx(first["metrics"]["mase"], rel=0.3)
+
+
+def test_a_training_rule_does_not_blame_the_candidate_for_a_noisy_week(silo, client):
+    rows = sales(127)
+    rows.loc[360:, "units"] += [80, -80, 80] * 7
+    old = start(silo, client, "noisy", rows[:360], **WITH_TREES, methods=["theta"], backtests=3)
+    client.append_dataset("noisy", rows[360:])
+
+    better = config("noisy", **WITH_TREES, backtests=3)
+    client.train(better | {"promotion": {"when": [BEATS_CHAMPION]}}, progress=False)
+
+    new = client.get_model("noisy@2")
+    assert new.raw["evaluations"][0]["metrics"]["mase"] > old.raw["evaluations"][0]["metrics"]["mase"]
+    wait_for(lambda: client.get_model("noisy@champion").version == 2)
+
+
+@pytest.mark.parametrize(
+    ("name", "splits", "settings"),
+    [
+        ("replayed", {"test": 0}, WITH_TREES),
+        ("replayed-test", {"time": "day", "test": 0.1}, WITH_TREES),
+        ("replayed-gaps", {"test": 0}, STORES | {"gaps": "zero", "backtests": 1}),
+    ],
+)
+def test_evaluate_repeats_the_scores_of_the_run(client, name, splits, settings):
+    client.import_dataset(name, sales(150).sample(frac=0.9, random_state=0), validation=0, **splits)
+    run = train(client, name, **settings).raw["evaluations"][-1]
+
+    whole = evaluate(client, name)["slices"][0]
+
+    assert whole["rows"] == run["examples"]
+    for metric in ("mase", "bias", "interval_coverage"):
+        assert whole["metrics"][metric] == pytest.approx(run["metrics"][metric], abs=1e-4)
+    assert whole["metrics"]["meanAbsoluteError"] == pytest.approx(run["metrics"]["mae"], rel=1e-5)
+    assert whole["metrics"]["r2"] < 1
+    assert whole["baseline"]["mase"] == pytest.approx(run["baseline"]["mase"])
+
+
+def test_monitoring_and_evaluate_scale_by_the_season_of_the_data(silo, client):
+    rows = sales(107).eval("units = units - 30 * promotion")
+    past, week = rows[:300], rows[300:]
+    start(silo, client, "scaled", past, **STORES, methods=["theta"], seasons=[1])
+    policy = {"policy": {"traffic": {}, "watch": {"quality": {}}}}
+    assert silo.http("PUT", "/api/v1/models/scaled/serving", policy)[0] == 200
+
+    served = client.predict("scaled", week[["day", "store"]], ids=True)
+    client.report_outcomes("scaled", served, actual=week.units)
+    client.import_dataset("scaled-week", week)
+    client.append_dataset("scaled", week)
+
+    scales = past.pivot(index="day", columns="store", values="units").diff(7).abs().mean()
+    mase = pytest.approx(((served.units - week.units).abs() / week.store.map(scales)).mean())
+    assert evaluate(client, "scaled@1", "scaled@2")["slices"][0]["metrics"]["mase"] == mase
+    assert evaluate(client, "scaled@1", "scaled-week", split="all")["slices"][0]["metrics"]["mase"] == mase
+
+    def monitoring():
+        return json.loads(silo.oml("model", "monitoring", "scaled", "--json").stdout)
+
+    live = wait_for(lambda: monitoring()["quality"])[0]["total"]["taskMetrics"][0]
+    assert (live["name"], live["value"]) == ("mase", mase)
+    wait_for(lambda: '"store"' in json.dumps(monitoring()))
+    assert '"day"' not in json.dumps(monitoring())
+
+
+def test_a_version_without_a_backtest_model_is_compared_on_its_last_window(silo, client, tmp_path):
+    start(silo, client, "bundled", sales(150), **WITH_TREES)
+    silo.oml("model", "export", "bundled@1", tmp_path / "m.omlbundle")
+    silo.oml("model", "import", "bundled-copy", tmp_path / "m.omlbundle")
+
+    result = evaluate(client, "bundled@1", against="bundled-copy@1")
+
+    whole = result["slices"][0]
+    assert whole["rows"] == 21
+    assert whole["against"]["mase"] == pytest.approx(whole["metrics"]["mase"], rel=1e-5)
+    assert "cannot be repeated in full" in " ".join(result["warnings"])
+
+
+def test_an_erasure_replaces_a_champion_without_test_rows(silo, client):
+    rows = sales(120).replace({"Rome": "Erased-Store"})
+    start(silo, client, "erased-store", rows, **STORES, methods=["theta"])
+
+    silo.oml("erasure", "create", "--column", "store", "Erased-Store", "--retrain", "--delete-models")
+
+    assert client.get_model("erased-store@champion").version == 2
+
+
+def test_a_longer_history_is_no_breaking_change_but_a_shorter_horizon_is(silo, client):
+    rows = sales(735).query("store == 'Oslo'")
+    client.import_dataset("grown", rows[:728])
+    train(client, "grown", methods=["theta"])
+    client.append_dataset("grown", rows[728:])
+    train(client, "grown", methods=["theta"])
+    train(client, "grown", methods=["theta"], horizon=3)
+
+    assert silo.http("POST", "/api/v1/models/grown/forecast", {})[1]["version"] == 2
+    halves = {"traffic": {"split": [{"version": version, "weight": 1} for version in "12"]}}
+    assert silo.http("PUT", "/api/v1/models/grown/serving", {"policy": halves})[0] == 200
+
+    page = silo.http("GET", "/console/models/grown/versions/2")[1].decode()
+    assert re.search(r">2026-03-\d\d</text>", page)
+    assert "The baseline is repeating the value of one season earlier" in page
