@@ -14,6 +14,8 @@ internal sealed class FittedNetwork(TrainingAttempt training, double epochs) : I
 
     public double Length => epochs;
 
+    public IReadOnlyList<string> Notes => training.Notes;
+
     public TrainedModelParameters Trained => training.Network.Export();
 
     public IReadOnlyList<HeadPrediction> Predict(SplitTable table, int first, int rows)

@@ -115,7 +115,7 @@ internal sealed class FittedTraining : ITrainingAttempt
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Notes =>
-        [.. _folds?.Notes ?? [], .. _held?.NotesOn(_foldsDone) ?? [], .. _warnings];
+        [.. _folds?.Notes ?? [], .. _held?.NotesOn(_foldsDone) ?? [], .. _warnings.Distinct()];
 
     /// <inheritdoc/>
     public ModelPlan Model => _plan.Model;
@@ -264,6 +264,7 @@ internal sealed class FittedTraining : ITrainingAttempt
         foreach (var result in results)
         {
             _lengths.Add(result.Length, result.Rounds);
+            _warnings.AddRange(result.Notes);
             _done++;
             _clock.Count(result.TrainingRows);
         }
@@ -281,6 +282,7 @@ internal sealed class FittedTraining : ITrainingAttempt
         {
             _models.Insert(done.Count(other => other < member), model);
             done.Add(member);
+            _warnings.AddRange(model.Notes);
             if (model is LinearModel linear && _members[member].Plan.Trainer.Optimizer.TunesPenalty)
                 _warnings.Add(PenaltyTuning.Describe(linear.Penalty));
             _done++;

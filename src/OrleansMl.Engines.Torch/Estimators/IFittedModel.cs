@@ -10,6 +10,9 @@ internal interface IFittedModel : IDisposable
     /// <summary>The training length: trees per class, or epochs.</summary>
     double Length { get; }
 
+    /// <summary>Notes for the user, such as that the fit did not converge.</summary>
+    IReadOnlyList<string> Notes => [];
+
     /// <summary>The parameters to export.</summary>
     TrainedModelParameters Trained { get; }
 

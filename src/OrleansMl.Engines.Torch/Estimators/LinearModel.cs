@@ -24,6 +24,9 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
     public double Length => 1;
 
     /// <inheritdoc/>
+    public IReadOnlyList<string> Notes { get; private init; } = [];
+
+    /// <inheritdoc/>
     public TrainedModelParameters Trained =>
         new(
             plan,
@@ -66,17 +69,17 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
     )
     {
         var rows = new DesignRows(table, model);
+        var haveAllConverged = true;
         foreach (var (i, head) in model.Heads.Index())
         {
             var solver = new SolvedHead(head, table.Targets[i], rows, penalty, pulse);
-            for (var step = 0; step < NewtonTrainer.MaxSteps; step++)
+            var hasConverged = false;
+            for (var step = 0; step < NewtonTrainer.MaxSteps && !hasConverged; step++)
             {
-                if (
-                    !solver.Step(arrays[2 * i], arrays[(2 * i) + 1])
-                    || (rows.HasVocabulary && solver.RelativeGain < lastGain)
-                )
-                    break;
+                var hasMoved = solver.Step(arrays[2 * i], arrays[(2 * i) + 1]);
+                hasConverged = !hasMoved || (rows.HasVocabulary && solver.RelativeGain < lastGain);
             }
+            haveAllConverged &= hasConverged;
         }
 
         return new LinearModel(
@@ -85,6 +88,7 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
         )
         {
             Penalty = penalty,
+            Notes = haveAllConverged ? [] : [NewtonTrainer.StepLimitNote],
         };
     }
 

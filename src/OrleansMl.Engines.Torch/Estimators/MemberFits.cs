@@ -93,7 +93,13 @@ internal sealed class MemberFits : IDisposable
                 );
                 var predictions = model.Predict(heldOut, 0, heldOut.Rows);
                 IReadOnlyList<int> rounds = model is FittedTrees trees ? trees.Rounds : [];
-                return new FoldResult(model.Length, rounds, training.Rows, predictions);
+                return new FoldResult(
+                    model.Length,
+                    rounds,
+                    training.Rows,
+                    predictions,
+                    model.Notes
+                );
             },
             ownMember: -1
         );
@@ -143,10 +149,12 @@ internal sealed class MemberFits : IDisposable
     /// <param name="Rounds">The boosting rounds of each output; empty for other models.</param>
     /// <param name="TrainingRows">The number of rows that it trained on.</param>
     /// <param name="Predictions">Its predictions for the held-out rows.</param>
+    /// <param name="Notes">See <see cref="IFittedModel.Notes"/>.</param>
     internal sealed record FoldResult(
         double Length,
         IReadOnlyList<int> Rounds,
         int TrainingRows,
-        IReadOnlyList<HeadPrediction> Predictions
+        IReadOnlyList<HeadPrediction> Predictions,
+        IReadOnlyList<string> Notes
     );
 }

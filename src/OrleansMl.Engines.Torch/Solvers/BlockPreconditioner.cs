@@ -83,16 +83,14 @@ internal sealed class BlockPreconditioner
         }
     }
 
-    /// <summary>Writes the product of the inverse blocks and a vector of all weights.</summary>
+    /// <summary>Multiplies a vector of all weights by the inverse blocks, in place.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public void Apply(double[] vector, double[] result)
+    public void Apply(double[] vector)
     {
-        vector.CopyTo(result, 0);
-        Center(result);
         for (var k = 0; k < _blocks.Length; k++)
         {
             var block = _blocks[k];
-            var x = result.AsSpan(k * _size, _size);
+            var x = vector.AsSpan(k * _size, _size);
             for (var i = 0; i < _size; i++)
                 x[i] = (x[i] - Dot(block.AsSpan(i * _stride, i), x)) / block[(i * _stride) + i];
 
@@ -106,7 +104,6 @@ internal sealed class BlockPreconditioner
                     x[j] -= value * row[j];
             }
         }
-        Center(result);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -117,23 +114,6 @@ internal sealed class BlockPreconditioner
         for (var i = whole; i < x.Length; i++)
             sum += x[i] * y[i];
         return sum;
-    }
-
-    /// <summary>Adding the same weights to all classes changes no probability. The blocks cannot see that, so such directions are removed.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private void Center(double[] weights)
-    {
-        if (_blocks.Length == 1)
-            return;
-
-        for (var i = 0; i < _size; i++)
-        {
-            var sum = 0.0;
-            for (var place = i; place < weights.Length; place += _size)
-                sum += weights[place];
-            for (var place = i; place < weights.Length; place += _size)
-                weights[place] -= sum / _blocks.Length;
-        }
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -109,6 +109,29 @@ internal sealed class LinearObjective
         return diagonal;
     }
 
+    /// <summary>
+    /// Subtracts each column's mean over the classes. That mean changes no probability, and is zero at the solution. Preconditioners treat
+    /// the classes separately, so they add such a mean, which then takes hundreds of passes to remove.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void Center(double[] weights)
+    {
+        // A vocabulary is solved only roughly, and has so many weights that centering them would cost as much as a pass.
+        if (_loss.Outputs == 1 || HasVocabulary)
+            return;
+
+        for (var column = 0; column < Stride; column++)
+        {
+            var sum = 0.0;
+            for (var i = column; i < weights.Length; i += Stride)
+                sum += weights[i];
+
+            var mean = sum / _loss.Outputs;
+            for (var i = column; i < weights.Length; i += Stride)
+                weights[i] -= mean;
+        }
+    }
+
     private double[] MeanCurvature()
     {
         var sums = new double[_loss.Outputs];

@@ -29,10 +29,12 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
     /// <summary>The last step's squared Newton decrement, as a fraction of the objective before it.</summary>
     public double RelativeGain { get; private set; }
 
-    /// <summary>Takes a step. Returns false, leaving the weights unchanged, if they have converged.</summary>
+    /// <summary>Takes a step. Returns false if the weights have converged.</summary>
     public bool Take(double[] weights)
     {
         pulse();
+        // The steps are centered, so they could not remove a mean that a checkpoint of release 0.6.0 or earlier holds.
+        objective.Center(weights);
         var value = objective.Evaluate(weights, _gradient);
         Loss = value / objective.Rows;
         var direction = Solve();
@@ -72,11 +74,11 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
             Improve(direction, rest, objective.Blocks(pulse).Apply, MaxPasses - passes);
         return direction;
 
-        void Divide(double[] vector, double[] result)
+        void Divide(double[] vector)
         {
             // Padding and unused categories have no gradient.
             for (var i = 0; i < vector.Length; i++)
-                result[i] = diagonal[i] > 0 ? vector[i] / diagonal[i] : 0;
+                vector[i] = diagonal[i] > 0 ? vector[i] / diagonal[i] : 0;
         }
     }
 
@@ -85,12 +87,12 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
     private bool Improve(
         double[] direction,
         double[] rest,
-        Action<double[], double[]> precondition,
+        Action<double[]> preconditioner,
         int passes
     )
     {
         var scaled = new double[rest.Length];
-        precondition(_gradient, scaled);
+        Precondition(_gradient, scaled);
         var slope = Math.Sqrt(Dot(_gradient, scaled));
         // Tighten the tolerance near the solution; a quadratic is solved in one step.
         var accuracy =
@@ -99,7 +101,7 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
             : Math.Min(0.1, slope / Math.Sqrt(objective.Rows));
 
         var conjugate = new double[rest.Length];
-        precondition(rest, conjugate);
+        Precondition(rest, conjugate);
         var sum = Dot(rest, conjugate);
         for (var pass = 0; Math.Sqrt(sum) > accuracy * slope; pass++)
         {
@@ -119,13 +121,21 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
                 rest[i] -= length * _other[i];
             }
 
-            precondition(rest, scaled);
+            Precondition(rest, scaled);
             var next = Dot(rest, scaled);
             for (var i = 0; i < rest.Length; i++)
                 conjugate[i] = scaled[i] + (next / sum * conjugate[i]);
             sum = next;
         }
         return true;
+
+        void Precondition(double[] vector, double[] result)
+        {
+            vector.CopyTo(result, 0);
+            objective.Center(result);
+            preconditioner(result);
+            objective.Center(result);
+        }
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -19,11 +19,16 @@ internal sealed class NewtonTrainer : TrainingAttempt
 
     private const string Remainder = "remainder";
 
+    /// <summary>The note of a fit that took <see cref="MaxSteps"/> steps without converging.</summary>
+    public static readonly string StepLimitNote =
+        $"The linear model did not converge within its limit of {MaxSteps} steps, so it may be less accurate than it could be. Normalize the inputs, or raise trainer.optimizer.penalty.";
+
     private readonly TrainingPlan _plan;
     private IReadOnlyList<SolvedHead> _heads;
     private IReadOnlyList<float[]> _weights;
     private IReadOnlyList<float[]> _remainders;
     private long _step;
+    private long _stepLimit = MaxSteps;
     private bool _solved;
     private ModelMetrics? _validation;
 
@@ -55,7 +60,7 @@ internal sealed class NewtonTrainer : TrainingAttempt
         new()
         {
             Step = _step,
-            TotalSteps = _solved ? _step : MaxSteps,
+            TotalSteps = _stepLimit,
             Epoch = 1,
             Epochs = 1,
             ExamplesPerSecond = Clock.ExamplesPerSecond,
@@ -68,6 +73,7 @@ internal sealed class NewtonTrainer : TrainingAttempt
             return false;
         if (Tables.Validation.Rows == 0)
         {
+            _stepLimit = _step;
             Observer.OnProgress(Progress, [Point("train", Evaluate(Tables.ScoredTrain).Compute())]);
             return true;
         }
@@ -92,7 +98,8 @@ internal sealed class NewtonTrainer : TrainingAttempt
         var (step, weights, remainders) = (_step, Copy(_weights), Copy(_remainders));
         _heads = HeadsOf(Tables.Train.Concat(Tables.AllValidation ?? Tables.Validation));
         _solved = false;
-        while (!_solved && _step < step + MaxSteps)
+        _stepLimit = step + MaxSteps;
+        while (!_solved && _step < _stepLimit)
         {
             TakeStep();
             if (!Observer.HandOverRequested)
@@ -101,13 +108,14 @@ internal sealed class NewtonTrainer : TrainingAttempt
             WriteCheckpoint(ToCheckpoint);
             return false;
         }
-        Network.Parameters.Set(_weights);
+        _stepLimit = _step;
+        AcceptSolution();
         return true;
     }
 
     private bool Solve()
     {
-        while (!_solved && _step < MaxSteps)
+        while (!_solved && _step < _stepLimit)
         {
             TakeStep();
             Observer.OnProgress(
@@ -130,8 +138,15 @@ internal sealed class NewtonTrainer : TrainingAttempt
             if (!_solved && CheckpointIsDue())
                 WriteCheckpoint(ToCheckpoint);
         }
-        Network.Parameters.Set(_weights);
+        AcceptSolution();
         return true;
+    }
+
+    private void AcceptSolution()
+    {
+        Network.Parameters.Set(_weights);
+        if (!_solved)
+            AddNote(StepLimitNote);
     }
 
     private IReadOnlyList<SolvedHead> HeadsOf(SplitTable table)

@@ -180,8 +180,12 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     /// <summary>Scores the network as it is.</summary>
     protected ModelMetrics Evaluate(SplitTable table) => _evaluator.Evaluate(table, Observer.Stop);
 
-    /// <summary>Adds a sentence to <see cref="Notes"/>.</summary>
-    protected void AddNote(string note) => _warnings.Add(note);
+    /// <summary>Adds a sentence to <see cref="Notes"/>, once.</summary>
+    protected void AddNote(string note)
+    {
+        if (!_warnings.Contains(note))
+            _warnings.Add(note);
+    }
 
     /// <summary>Metrics at this step.</summary>
     protected MetricPoint Point(string series, IReadOnlyDictionary<string, double> values) =>

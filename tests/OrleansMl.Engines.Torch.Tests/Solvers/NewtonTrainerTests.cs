@@ -1,3 +1,4 @@
+using OrleansMl.Engines.Torch.Solvers;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Tests.Training;
 using OrleansMl.Updates.Safetensors;
@@ -206,6 +207,44 @@ public sealed class NewtonTrainerTests : IDisposable
             with.Evaluations[0].Metrics["rmse"],
             1e-3
         );
+    }
+
+    [Fact]
+    public void Progress_is_complete_only_at_the_end()
+    {
+        var outcome = _bench.Train(Rows(), Of("kind", "category"), _observer);
+
+        var last = outcome.Progress!.Step;
+        Assert.Equal(last, outcome.Progress.TotalSteps);
+        Assert.DoesNotContain(
+            _observer.Progress,
+            progress =>
+                progress.Step > 0 && progress.Step < last && progress.Step >= progress.TotalSteps
+        );
+    }
+
+    [Fact]
+    public void A_run_that_reaches_the_step_limit_says_so()
+    {
+        var config = Of("kind", "category") + "\ncheckpoints: { every_steps: 1 }";
+        var converged = _bench.Train(Rows(), config, _observer);
+        var path = _observer.Checkpoints[0].Path;
+        var first = SafetensorsFile.Read(path);
+        var nearLimit = first.Metadata.ToDictionary(
+            entry => entry.Key,
+            entry =>
+                entry.Value.Replace(
+                    "\"Step\":1,",
+                    $"\"Step\":{NewtonTrainer.MaxSteps - 1},",
+                    StringComparison.Ordinal
+                )
+        );
+        new SafetensorsFile(first.Tensors, nearLimit).Write($"{path}.late");
+
+        var stopped = _bench.Train(Rows(), config, _observer, $"{path}.late");
+
+        Assert.Contains(NewtonTrainer.StepLimitNote, stopped.Notes);
+        Assert.DoesNotContain(NewtonTrainer.StepLimitNote, converged.Notes);
     }
 
     [Fact]

@@ -52,8 +52,10 @@ internal sealed class GenerativeModel
             var change = model.EstimateRates(sample);
             model.Weights = model.ToWeights(influence);
             if (change < Tolerance)
-                break;
+                return model;
         }
+
+        model.Weights = model.Weights with { ReachedLimit = true };
         return model;
     }
 

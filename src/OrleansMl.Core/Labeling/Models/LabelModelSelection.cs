@@ -84,6 +84,10 @@ public static class LabelModelSelection
             warnings.Add(
                 $"The generative model may be less accurate than a majority vote here: {objection}."
             );
+        if (model.ReachedLimit)
+            warnings.Add(
+                $"The {NameOf(chosen)} did not converge within its limit of iterations, so its probabilities may be inaccurate. Compare its labels with those of the majority vote."
+            );
         return new LabelModelResult(
             model.PredictAll(features, cancellationToken),
             chosen,

@@ -11,10 +11,10 @@ internal static class Lbfgs
     private const double SufficientDecrease = 1e-4;
     private const double ShortestStep = 1e-12;
 
-    /// <summary>Returns the minimum, starting from zeros.</summary>
+    /// <summary>Returns the minimum, starting from zeros, or the last point if the iterations run out.</summary>
     /// <param name="length">The number of parameters.</param>
     /// <param name="evaluate">Returns the value at its first argument, and writes the gradient to its second.</param>
-    public static double[] Minimize(
+    public static (double[] Point, bool ReachedLimit) Minimize(
         int length,
         Func<double[], double[], double> evaluate,
         CancellationToken cancellationToken
@@ -37,7 +37,7 @@ internal static class Lbfgs
                     break;
             }
             if (value - nextValue <= Tolerance * Math.Max(1, value))
-                return nextValue < value ? next : point;
+                return (nextValue < value ? next : point, ReachedLimit: false);
 
             // The old arrays become the differences.
             TensorPrimitives.Subtract<double>(next, point, point);
@@ -45,7 +45,7 @@ internal static class Lbfgs
             history = [.. history.TakeLast(Memory - 1), (point, gradient)];
             (point, gradient, value) = (next, nextGradient, nextValue);
         }
-        return point;
+        return (point, ReachedLimit: true);
     }
 
     private static double[] Direction(

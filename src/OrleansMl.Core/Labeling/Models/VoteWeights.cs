@@ -9,6 +9,9 @@ internal sealed record VoteWeights(double[] Weights, double[] Offsets)
 {
     private const int BlockRows = 4_096;
 
+    /// <summary>Whether the fit stopped at its limit of iterations, before it had converged.</summary>
+    public bool ReachedLimit { get; init; }
+
     /// <summary>The scores of a row without votes, if they are not <see cref="Offsets"/>.</summary>
     public double[]? Unvoted { get; init; }
 

@@ -36,12 +36,12 @@ internal sealed class WeightedVote
     )
     {
         var model = new WeightedVote(features);
-        var parameters = Lbfgs.Minimize(
+        var minimum = Lbfgs.Minimize(
             model.OwnStart + features.Count + 2,
             (at, gradient) => model.Loss(rows, at, gradient),
             cancellationToken
         );
-        return model.ToWeights(parameters);
+        return model.ToWeights(minimum.Point) with { ReachedLimit = minimum.ReachedLimit };
     }
 
     private VoteWeights ToWeights(double[] parameters)

@@ -78,7 +78,7 @@ internal sealed class KernelTrainer(
         return true;
     }
 
-    private static (double Slope, double[] Biases) Calibrate(
+    private (double Slope, double[] Biases) Calibrate(
         HeadPlan head,
         KernelFit fit,
         CalibrationRows rows,
@@ -103,7 +103,7 @@ internal sealed class KernelTrainer(
         if (head.ClassWeights.Count > 0)
             labels *= torch.tensor(head.ClassWeights.ToArray());
 
-        var fitted = PlattScaling.Fit(scores, labels);
+        var fitted = PlattScaling.Fit(scores, labels, AddNote);
         return (fitted[0], isBinary ? [fitted[2] - fitted[1]] : fitted[1..]);
     }
 

@@ -17,7 +17,8 @@ internal static class PlattScaling
     /// <summary>Returns the slope, which is never negative, followed by the biases.</summary>
     /// <param name="scores">Rows × classes, of rows that the scores were not fitted to.</param>
     /// <param name="labels">Rows × classes: each row's weight, spread over its true classes.</param>
-    public static double[] Fit(torch.Tensor scores, torch.Tensor labels)
+    /// <param name="addNote">Receives a note if the fit does not converge.</param>
+    public static double[] Fit(torch.Tensor scores, torch.Tensor labels, Action<string> addNote)
     {
         using var scope = torch.NewDisposeScope();
         var classes = scores.shape[1];
@@ -40,8 +41,12 @@ internal static class PlattScaling
                 }
             }
             if (before - loss < MinGain)
-                break;
+                return [.. current.data<double>()];
         }
+
+        addNote(
+            $"The kernel model's calibration did not converge within its limit of {MaxSteps} steps, so its probabilities may be inaccurate."
+        );
         return [.. current.data<double>()];
 
         torch.Tensor Logits(torch.Tensor at) => (scores * at[0]) + at.narrow(0, 1, classes);
