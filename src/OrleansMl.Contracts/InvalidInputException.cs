@@ -14,11 +14,15 @@ public sealed class InvalidInputException : Exception
     public InvalidInputException(string message)
         : base(message) { }
 
-    /// <summary>Creates the exception with a message for the caller and an inner exception.</summary>
+    /// <summary>Creates the exception with a message for the caller and an inner exception, whose <see cref="Cause"/> it keeps.</summary>
     public InvalidInputException(string message, Exception innerException)
-        : base(message, innerException) { }
+        : base(message, innerException) => Cause = (innerException as InvalidInputException)?.Cause;
 
     /// <summary>The errors in an invalid YAML or JSON document, with their locations. Null if the exception is not about a document.</summary>
     [Id(0)]
     public IReadOnlyList<ApiErrorDetail>? Details { get; init; }
+
+    /// <summary>A stable code, such as <c>unknown_input</c>, for the errors that a caller handles specially; otherwise null.</summary>
+    [Id(1)]
+    public string? Cause { get; init; }
 }

@@ -17,7 +17,7 @@ internal sealed class ComparisonText : IResultText<ModelComparison>, IResultText
         if (result.Comparison is { } comparison)
             Show(session, comparison);
         session.Line(
-            result.Reason == Promotions.AlreadyHasAlias
+            result.HadAlias
                 ? $"{result.Model} already has the alias '{result.Alias}', so nothing changed"
                 : $"{result.Model} was {(result.IsPromoted ? "" : "not ")}promoted to '{result.Alias}': {Promotions.Summarize(result)}"
         );

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Cli.Work;
 using OrleansMl.Contracts.Flows;
-using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Flows;
 
 [assembly: ResultText<FlowStepText, FlowRun>(FlowRunDocument.Kind, ShowsCheckpoint = true)]
@@ -36,7 +35,7 @@ internal sealed class FlowStepText : IResultText<FlowRun>
             && ResultOf(step, "alias") is { } alias
             && ResultOf(step, "model") is { } model
         )
-            return step.Reason == Promotions.AlreadyHasAlias
+            return ResultOf(step, "hadAlias") == "true"
                 ? $"'{alias}' stays at {model}"
                 : $"{model} was {(isPromoted == "true" ? "" : "not ")}promoted to '{alias}'";
         if (ResultOf(step, "promoted") is { } promoted && ResultOf(step, "version") is { } version)

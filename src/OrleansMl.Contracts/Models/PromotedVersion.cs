@@ -13,7 +13,25 @@ public sealed record PromotedVersion
     public required bool IsPromoted { get; init; }
 
     /// <summary>The reason for the promotion decision, including the metrics on which the decision is based.</summary>
-    public required string Reason { get; init; }
+    public required string Reason
+    {
+        get;
+        init
+        {
+            field = value;
+            // A copy with another reason must not keep the summary of the old one.
+            Summary = null;
+        }
+    }
+
+    /// <summary>The reason without the metrics, for a reader who sees them in a table; null if there is no shorter form.</summary>
+    public string? Summary { get; init; }
+
+    /// <summary>Whether the version already had the alias, so that nothing changed.</summary>
+    public bool HadAlias { get; init; }
+
+    /// <summary>The setting of the serving policy that the promotion's canary replaced: <c>split</c>, <c>bandit</c> or null.</summary>
+    public string? RemovedSetting { get; init; }
 
     /// <summary>The comparison with the version that previously had the alias; null if no comparison was made.</summary>
     public ModelComparison? Comparison { get; init; }

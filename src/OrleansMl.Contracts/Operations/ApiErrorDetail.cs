@@ -16,4 +16,12 @@ public sealed record ApiErrorDetail
     /// <summary>The error message.</summary>
     [Id(2)]
     public required string Message { get; init; }
+
+    /// <summary>The path of the invalid value, such as <c>trainer.epochs</c>; null for the whole document.</summary>
+    [Id(3)]
+    public string? Path { get; init; }
+
+    /// <summary>The key that is unknown or missing in the mapping at <see cref="Path"/>; null for other errors.</summary>
+    [Id(4)]
+    public string? Key { get; init; }
 }

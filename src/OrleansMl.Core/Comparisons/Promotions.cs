@@ -8,19 +8,17 @@ namespace OrleansMl.Core.Comparisons;
 /// <summary>Decides whether a version qualifies for an alias.</summary>
 public static class Promotions
 {
-    /// <summary>The reason of a promotion that had nothing to change.</summary>
-    public const string AlreadyHasAlias = "the version already has the alias";
-
     private const int MaxReported = 10;
     private const double Alpha = 0.05;
 
     /// <summary>Classifiers are described by the metrics of their probabilities: the decision is by log loss, and accuracy misleads when a class is rare.</summary>
     private static readonly string[] Headlines = ["logLoss", "rocAuc", "prAuc"];
 
-    /// <summary>Returns the decision and a reason that includes the metrics.</summary>
+    /// <summary>Returns the decision and its reason.</summary>
     public static (bool Deserves, string Reason) Decide(
         ModelComparison comparison,
-        PromotionRequirement demand
+        PromotionRequirement demand,
+        bool withMetrics = true
     )
     {
         ArgumentNullException.ThrowIfNull(comparison);
@@ -42,38 +40,33 @@ public static class Promotions
         if (failed.Count == 0 && comparison.Slices.Any(slice => slice.IsWorse))
             basis += " (no slice is significantly worse after the Bonferroni correction)";
         return failed.Count == 0
-            ? (true, $"it beats {other}{basis}: {Describe(comparison.Slices)}")
-            : (false, $"{comparison.Model} does not beat {other}{basis}: {Describe(failed)}");
+            ? (true, $"it beats {other}{basis}{Detail(comparison.Slices)}")
+            : (false, $"{comparison.Model} does not beat {other}{basis}{Detail(failed)}");
+
+        string Detail(IReadOnlyList<SliceScore> slices)
+        {
+            if (withMetrics)
+                return $": {Describe(slices)}";
+            if (slices.Count == 0 || slices[0] == comparison.Slices[0])
+                return "";
+            return $" in {string.Join("; ", slices.Take(MaxReported).Select(slice => slice.Slice))}";
+        }
     }
 
     /// <summary>Returns a promotion's reason without the metrics, for a reader who sees them in a table.</summary>
     public static string Summarize(PromotedVersion result)
     {
         ArgumentNullException.ThrowIfNull(result);
-        if (result.Comparison?.Slices is not { } slices)
-            return result.Reason;
-
-        IReadOnlyList<SliceScore>[] described =
-        [
-            slices,
-            Failed(slices, PromotionRequirement.Better),
-            Failed(slices, PromotionRequirement.NotWorse),
-        ];
-        return described
-            .Where(each => each.Count > 0)
-            .Aggregate(
-                result.Reason,
-                (reason, each) =>
-                    reason.Replace(
-                        $": {Describe(each)}",
-                        each == slices || each[0] == slices[0] ? "" : $" in {Names(each)}",
-                        StringComparison.Ordinal
-                    )
-            );
-
-        static string Names(IReadOnlyList<SliceScore> failed) =>
-            string.Join("; ", failed.Take(MaxReported).Select(slice => slice.Slice));
+        return result.Summary ?? result.Reason;
     }
+
+    /// <summary>Adds a sentence to a promotion's reason and to its summary.</summary>
+    internal static PromotedVersion AddToReason(PromotedVersion result, string sentence) =>
+        result with
+        {
+            Reason = $"{result.Reason}. {sentence}",
+            Summary = result.Summary is null ? null : $"{result.Summary}. {sentence}",
+        };
 
     /// <summary>Returns both versions' metrics on all rows, the most important first.</summary>
     public static IReadOnlyList<(string Title, double Value, double? Against)> Tabulate(

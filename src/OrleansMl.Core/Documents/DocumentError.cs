@@ -10,6 +10,9 @@ namespace OrleansMl.Core.Documents;
 /// <param name="Message">The expected and actual values and the remedy.</param>
 public sealed record DocumentError(int Line, int Column, string Path, string Message)
 {
+    /// <inheritdoc cref="ApiErrorDetail.Key"/>
+    public string? Key { get; init; }
+
     /// <summary>Formats the location, key and message as one line.</summary>
     public override string ToString() =>
         Path.Length == 0
@@ -44,6 +47,8 @@ public sealed record DocumentError(int Line, int Column, string Path, string Mes
                 {
                     Line = error.Line,
                     Column = error.Column,
+                    Path = error.Path.Length == 0 ? null : error.Path.TrimStart('.'),
+                    Key = error.Key,
                     Message =
                         error.Path.Length == 0 ? error.Message : $"{error.Path}: {error.Message}",
                 }),

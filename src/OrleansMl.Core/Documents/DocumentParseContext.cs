@@ -53,10 +53,17 @@ internal class DocumentParseContext(
     public void Report(DocumentNode node, string path, string message) =>
         Report(node.Line, node.Column, path, message);
 
-    public void Report(int line, int column, string path, string message)
+    /// <summary>Reports a key that is unknown or missing in the mapping at <paramref name="path"/>.</summary>
+    public void ReportWrongKey(DocumentNode node, string path, string key, string message) =>
+        Add(new DocumentError(node.Line, node.Column, path, message) { Key = key });
+
+    public void Report(int line, int column, string path, string message) =>
+        Add(new DocumentError(line, column, path, message));
+
+    private void Add(DocumentError error)
     {
         if (_errors.Count < limits.MaxErrors)
-            _errors.Add(new DocumentError(line, column, path, message));
+            _errors.Add(error);
         else
             _unlisted++;
     }

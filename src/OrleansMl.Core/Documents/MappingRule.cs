@@ -75,9 +75,10 @@ internal sealed class MappingRule : ValueRule
         }
         if (word is not null)
             return Read(mapping, path, [.. Common, .. GetVariantKeys(word)], reading);
-        reading.Report(
+        reading.ReportWrongKey(
             mapping,
             path,
+            Choice.Name,
             $"the key '{Choice.Name}' is missing: expected {Choice.Rule.Expected}."
         );
         return null;
@@ -127,7 +128,7 @@ internal sealed class MappingRule : ValueRule
             reading.RecordPosition(keyPath, name);
             if (key is null)
             {
-                reading.Report(name, path, Unknown(name.Text, keys));
+                reading.ReportWrongKey(name, path, name.Text, Unknown(name.Text, keys));
                 sound = false;
             }
             else if (name.Text == key.Alias && mapping.Find(key.Name) is not null)
@@ -150,9 +151,10 @@ internal sealed class MappingRule : ValueRule
         }
         foreach (var key in keys.Where(k => k.Required && k.FindIn(mapping) is null))
         {
-            reading.Report(
+            reading.ReportWrongKey(
                 mapping,
                 path,
+                key.Name,
                 $"the key '{key.Name}' is missing: {key.Text} Expected {key.Rule.Expected}."
             );
             sound = false;

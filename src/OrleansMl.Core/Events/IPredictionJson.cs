@@ -13,12 +13,14 @@ public interface IPredictionJson
 {
     /// <summary>Reads a body of <c>/predict</c>, <c>{"instances":[…]}</c>.</summary>
     /// <param name="unseen">Receives the categories that training never saw.</param>
+    /// <param name="names">How errors name the instances; by default as in the body.</param>
     /// <exception cref="Contracts.InvalidInputException">An example is wrong; the message names it.</exception>
     IReadOnlyList<InferenceTensor> ReadInstances(
         ReadOnlyMemory<byte> utf8,
         ModelSignature signature,
         int maxInstances,
-        ICollection<CellNote>? unseen = null
+        ICollection<CellNote>? unseen = null,
+        InstanceNames? names = null
     );
 
     /// <summary>Writes a <c>/predict</c> response.</summary>

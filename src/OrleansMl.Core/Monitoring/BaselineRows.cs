@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Monitoring;
@@ -46,7 +47,10 @@ internal static class BaselineRows
             return Number(row, mean / feature.Scale);
         throw new InvalidInputException(
             $"explain: the training mean of the input '{row.Name}' is unknown. In the serving policy, set 'watch.reference' to the training dataset. Alternatively, request the baseline 'zero', or import the model with --dataset and --columns."
-        );
+        )
+        {
+            Cause = ErrorCauses.UnknownTrainingMean,
+        };
     }
 
     private static byte[] Category(InferenceTensor row, string category, int elements) =>

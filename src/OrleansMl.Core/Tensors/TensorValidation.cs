@@ -35,7 +35,8 @@ public static class TensorValidation
             if (index < 0)
                 throw Error(
                     model,
-                    $"unknown input '{tensor.Name}'; expected {Names(signature.Inputs)}."
+                    $"unknown input '{tensor.Name}'; expected {Names(signature.Inputs)}.",
+                    ErrorCauses.UnknownInput
                 );
             if (ordered[index] is not null)
                 throw Error(model, $"input '{tensor.Name}' was given twice.");
@@ -291,6 +292,9 @@ public static class TensorValidation
 
     private static string Write(IReadOnlyList<long> shape) => $"[{string.Join(", ", shape)}]";
 
-    private static InvalidInputException Error(ModelVersionId model, string message) =>
-        new($"model {model}: {message}");
+    private static InvalidInputException Error(
+        ModelVersionId model,
+        string message,
+        string? cause = null
+    ) => new($"model {model}: {message}") { Cause = cause };
 }

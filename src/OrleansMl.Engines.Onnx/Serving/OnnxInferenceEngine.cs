@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Numerics;
 using OrleansMl.Core.OnnxFiles;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Models;
 using OrleansMl.Engines.Onnx.Serving.Acceleration;
@@ -255,7 +256,10 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
     }
 
     private InvalidInputException TooSlow(string what, Exception inner) =>
-        new($"the model's {what} took longer than {_options.LoadTimeout.TotalSeconds} s.", inner);
+        new($"the model's {what} took longer than {_options.LoadTimeout.TotalSeconds} s.", inner)
+        {
+            Cause = ErrorCauses.LoadTimeout,
+        };
 
     private SessionOptions CreateOptions(Action<SessionOptions>? configure = null)
     {

@@ -17,7 +17,8 @@ internal sealed class PredictionJson : IPredictionJson
         ReadOnlyMemory<byte> utf8,
         ModelSignature signature,
         int maxInstances,
-        ICollection<CellNote>? unseen = null
+        ICollection<CellNote>? unseen = null,
+        InstanceNames? names = null
     ) =>
         Read(() =>
         {
@@ -26,7 +27,8 @@ internal sealed class PredictionJson : IPredictionJson
                 utf8.Span,
                 signature,
                 maxInstances,
-                new TensorMemory()
+                new TensorMemory(),
+                names
             );
             foreach (var note in parsed.Unseen)
                 unseen?.Add(note);

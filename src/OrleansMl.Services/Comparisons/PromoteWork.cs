@@ -78,7 +78,9 @@ public sealed class PromoteWork(
             ? work.Checkpoint
             : await GrainRetry.CallAsync(() => EvaluateAsync(work, request, stop), time, stop);
         return found.IsPromoted
-            ? await GrainRetry.CallAsync(() => HandOverAsync(work, found, stop), time, stop)
+            ? RemovedRouting.Explain(
+                await GrainRetry.CallAsync(() => HandOverAsync(work, found, stop), time, stop)
+            )
             : found;
     }
 
@@ -169,7 +171,8 @@ public sealed class PromoteWork(
                 Model = id,
                 Alias = request.Alias,
                 IsPromoted = true,
-                Reason = Promotions.AlreadyHasAlias,
+                HadAlias = true,
+                Reason = "the version already has the alias",
             };
 
         DatasetVersionId? dataset = request.Dataset is null
@@ -200,10 +203,24 @@ public sealed class PromoteWork(
             );
             (deserves, reason) = Promotions.Decide(comparison, request.If);
         }
-        var isLasting = !deserves;
-        if (deserves && change is not null)
-            (deserves, reason) = (!blocks && !request.ForwardOnly, $"{reason}. {change}");
-        if (deserves)
+        var found = new PromotedVersion
+        {
+            Model = id,
+            Alias = request.Alias,
+            IsPromoted = deserves,
+            Reason = reason,
+            Summary = comparison is null
+                ? null
+                : Promotions.Decide(comparison, request.If, withMetrics: false).Reason,
+            Comparison = comparison,
+            IsLasting = !deserves,
+        };
+        if (found.IsPromoted && change is not null)
+            found = Promotions.AddToReason(found, change) with
+            {
+                IsPromoted = !blocks && !request.ForwardOnly,
+            };
+        if (found.IsPromoted)
         {
             try
             {
@@ -213,25 +230,21 @@ public sealed class PromoteWork(
                     && await served.MeasureAsync(id, stop) is var taken
                     && taken > most
                 )
-                    (deserves, reason) = (
-                        false,
-                        $"{id} has a p99 latency of {taken:0.###} ms, above the limit of {most:0.###} ms"
-                    );
+                    found = found with
+                    {
+                        IsPromoted = false,
+                        Reason =
+                            $"{id} has a p99 latency of {taken:0.###} ms, above the limit of {most:0.###} ms",
+                    };
             }
             catch (ConflictException error)
             {
-                (deserves, reason) = (false, error.Message);
+                found = found with { IsPromoted = false, Reason = error.Message };
             }
         }
-        var found = new PromotedVersion
-        {
-            Model = id,
-            Alias = request.Alias,
-            IsPromoted = deserves,
-            Reason = rules is null || !deserves ? reason : $"{reason}. {rules.Reason}",
-            Comparison = comparison,
-            IsLasting = isLasting,
-        };
+        if (found.IsPromoted && rules is not null)
+            found = Promotions.AddToReason(found, rules.Reason);
+
         await work.ReportAsync(
             new()
             {

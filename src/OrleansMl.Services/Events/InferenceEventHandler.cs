@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Prediction;
@@ -140,9 +141,7 @@ public sealed class InferenceEventHandler(
             return json.ReadInstances(body, signature, events.Length);
         }
         catch (InvalidInputException error)
-            when (mapping.Fields.Count == 0
-                && error.Message.Contains("unknown input", StringComparison.Ordinal)
-            )
+            when (mapping.Fields.Count == 0 && error.Cause == ErrorCauses.UnknownInput)
         {
             throw new InvalidInputException(
                 $"{error.Message} To send only some event fields to the model, add a mapping to the subscription: 'input: {{ fields: {{ INPUT: FIELD, … }} }}'. Then retry the failed events (dead letters).",

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
@@ -137,8 +138,8 @@ public sealed class FlowSteps(
             // Drop the line numbers, which refer to an internal draft.
             var wrong = (error.Details ?? [])
                 .Take(new DocumentLimits().MaxErrors)
+                .Where(detail => !draft.Open.Any(path => IsAbout(detail, path)))
                 .Select(detail => detail.Message)
-                .Where(message => !draft.Open.Any(path => IsAbout(message, path)))
                 .ToList();
             if (wrong.Count > 0)
                 throw new InvalidInputException(
@@ -151,11 +152,10 @@ public sealed class FlowSteps(
     }
 
     /// <summary>Checks whether an error may stem from an unresolved value: it concerns that value, or its container but not the container's keys.</summary>
-    private static bool IsAbout(string message, string open)
+    private static bool IsAbout(ApiErrorDetail error, string open)
     {
-        var path = message.Split(": ", 2)[0].TrimStart('.');
-        return IsWithin(path, open)
-            || (IsWithin(open, path) && !message.Contains("key '", StringComparison.Ordinal));
+        return error.Path is { } path
+            && (IsWithin(path, open) || (IsWithin(open, path) && error.Key is null));
 
         static bool IsWithin(string inner, string outer) =>
             inner.StartsWith(outer, StringComparison.Ordinal)

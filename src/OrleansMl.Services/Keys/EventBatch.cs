@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Keys;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Services.Keys;
 
@@ -88,7 +89,8 @@ internal sealed class EventBatch
             var inputs = model.ToTensors(
                 services.Json,
                 _inputs,
-                CollectionsMarshal.AsSpan(_rows).Slice(first, count)
+                CollectionsMarshal.AsSpan(_rows).Slice(first, count),
+                names: new InstanceNames("data") { IsSingle = true }
             );
             var terms = model.Terms.Read(inputs, count);
             var response = await services.Models.PredictAsync(
@@ -110,11 +112,7 @@ internal sealed class EventBatch
         }
         catch (InvalidInputException error) when (count == 1)
         {
-            _scored[first].Error = error.Message.Replace(
-                "instances[0]",
-                "data",
-                StringComparison.Ordinal
-            );
+            _scored[first].Error = error.Message;
         }
         catch (InvalidInputException)
         {

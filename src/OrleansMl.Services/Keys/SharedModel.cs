@@ -33,7 +33,8 @@ internal sealed record SharedModel(
         IPredictionJson json,
         ArrayBufferWriter<byte> inputs,
         ReadOnlySpan<Range> rows,
-        List<CellNote>? unseen = null
+        List<CellNote>? unseen = null,
+        InstanceNames? names = null
     )
     {
         var written = inputs.WrittenSpan;
@@ -50,6 +51,6 @@ internal sealed record SharedModel(
         }
 
         body.Write("]}"u8);
-        return json.ReadInstances(body.WrittenMemory, Signature, rows.Length, unseen);
+        return json.ReadInstances(body.WrittenMemory, Signature, rows.Length, unseen, names);
     }
 }

@@ -1,4 +1,5 @@
-using OrleansMl.Platform;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Silo.Doctor;
 
@@ -60,7 +61,7 @@ internal sealed record DoctorCheck(string Name, bool Passed, string Detail)
                     : "The check was interrupted."
             );
         }
-        catch (InvalidDataException e) when (e.Message == NativeLibraries.MissingLightGbm)
+        catch (InvalidInputException e) when (e.Cause == ErrorCauses.UnsupportedPlatform)
         {
             // A limit of the platform, which the user cannot fix.
             return new DoctorCheck(name, true, e.Message) { IsWarning = true };

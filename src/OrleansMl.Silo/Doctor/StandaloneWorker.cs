@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Hosting.Operations;
@@ -37,6 +38,8 @@ internal static class StandaloneWorker
             var last = await WorkerMessages.ReadAsync(link.Channel, null, _ => Task.CompletedTask);
             if (last is WorkerCompleted completed)
                 return completed.Outcome;
+            if (last is WorkerFailed { Cause: not null } rejected)
+                throw new InvalidInputException(rejected.Message) { Cause = rejected.Cause };
             if (last is WorkerFailed failed)
                 throw new InvalidDataException(failed.Message);
 

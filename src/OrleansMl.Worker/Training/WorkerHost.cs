@@ -111,7 +111,12 @@ internal sealed class WorkerHost(IWorkerJobs jobs, TimeProvider time, Action<int
         }
         catch (InvalidInputException e)
         {
-            last = new WorkerFailed { Kind = WorkerFailureKind.InvalidInput, Message = e.Message };
+            last = new WorkerFailed
+            {
+                Kind = WorkerFailureKind.InvalidInput,
+                Message = e.Message,
+                Cause = e.Cause,
+            };
         }
         catch (Exception e)
             when (e is AcceleratorFailureException or AcceleratorOutOfMemoryException)

@@ -138,7 +138,7 @@ public sealed class WorkCommandTests : IDisposable
             {"flow":"f","revision":1,"cause":"by hand","steps":[
               {"name":"train","phase":"succeeded","result":{"version":"m@2","promoted":false}},
               {"name":"same","phase":"succeeded","reason":"the version already has the alias",
-               "result":{"model":"m@2","alias":"next","isPromoted":true}},
+               "result":{"model":"m@2","alias":"next","isPromoted":true,"hadAlias":true}},
               {"name":"champion","phase":"succeeded","reason":"a tie",
                "result":{"model":"m@2","alias":"champion","isPromoted":false}}]}
             """;

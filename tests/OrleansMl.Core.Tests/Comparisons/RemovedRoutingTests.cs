@@ -14,22 +14,29 @@ public sealed class RemovedRoutingTests
             Model = new ModelVersionId("m", 2),
             Alias = "champion",
             IsPromoted = true,
-            Reason = "it is better",
+            Reason = "it is better: 0.9 against 0.8",
+            Summary = "it is better",
         };
         var split = new TrafficPolicy { Split = [new() { Version = "1", Weight = 1 }] };
         var bandit = new TrafficPolicy { Bandit = new() { Versions = ["1", "2"] } };
 
-        var sentence = RemovedRouting.Describe(split, null)!;
-        var checkpoint = RemovedRouting.AddTo(found, sentence);
+        var setting = RemovedRouting.Describe(split, null)!;
+        var checkpoint = RemovedRouting.AddTo(found, setting);
+        var rolledBack = checkpoint with { Reason = "the canary was rolled back" };
 
-        Assert.Contains("'split'", checkpoint.Reason, StringComparison.Ordinal);
         Assert.Contains(
-            "'bandit'",
-            RemovedRouting.Describe(bandit, null),
+            "'split'",
+            RemovedRouting.Explain(rolledBack).Reason,
             StringComparison.Ordinal
         );
-        Assert.Equal(sentence, RemovedRouting.Describe(new TrafficPolicy(), checkpoint));
-        Assert.Equal(checkpoint, RemovedRouting.AddTo(checkpoint, sentence));
+        Assert.StartsWith(
+            rolledBack.Reason,
+            Promotions.Summarize(RemovedRouting.Explain(rolledBack)),
+            StringComparison.Ordinal
+        );
+        Assert.Equal("bandit", RemovedRouting.Describe(bandit, null));
+        Assert.Equal(setting, RemovedRouting.Describe(new TrafficPolicy(), checkpoint));
+        Assert.Equal(checkpoint, RemovedRouting.AddTo(checkpoint, setting));
         Assert.Null(RemovedRouting.Describe(new TrafficPolicy(), found));
     }
 }

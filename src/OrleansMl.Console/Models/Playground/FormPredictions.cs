@@ -5,6 +5,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Serving.Prediction;
@@ -82,7 +83,7 @@ internal sealed class FormPredictions(
             {
                 // If the row itself is wrong, the call without an explanation says so.
                 obstacle = error.Message;
-                if (!error.Message.Contains("training mean", StringComparison.Ordinal))
+                if (error.Cause != ErrorCauses.UnknownTrainingMean)
                     break;
             }
         }
@@ -180,7 +181,13 @@ internal sealed class FormPredictions(
         var signature = await signatures.GetAsync(version, cancellationToken);
 
         // The memory is left to the collector, since a batch may still read it after a failure.
-        var parsed = InstanceReader.Read(body, callers, maxInstances: 1, new TensorMemory());
+        var parsed = InstanceReader.Read(
+            body,
+            callers,
+            maxInstances: 1,
+            new TensorMemory(),
+            InstanceNames.Form
+        );
         var request = new InferenceRequest
         {
             Inputs = parsed.Inputs,

@@ -39,12 +39,7 @@ public static class TrainingConfigParser
         );
 
         // A learner's file looks like the start of an online run's, and would get an error for each key that it lacks.
-        if (
-            errors.FirstOrDefault(error =>
-                error.Message.StartsWith("unknown key 'per_key'", StringComparison.Ordinal)
-            ) is
-            { } perKey
-        )
+        if (errors.FirstOrDefault(error => error.Key == "per_key") is { } perKey)
             errors =
             [
                 perKey with

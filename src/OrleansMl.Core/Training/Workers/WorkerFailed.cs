@@ -7,4 +7,7 @@ public sealed record WorkerFailed : WorkerMessage
 
     /// <summary>A human-readable error message.</summary>
     public required string Message { get; init; }
+
+    /// <inheritdoc cref="Contracts.InvalidInputException.Cause"/>
+    public string? Cause { get; init; }
 }

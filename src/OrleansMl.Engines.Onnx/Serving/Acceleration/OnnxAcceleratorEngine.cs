@@ -3,6 +3,7 @@ using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Acceleration;
 using OrleansMl.Engines.Onnx.Models;
 
@@ -67,8 +68,7 @@ internal sealed class OnnxAcceleratorEngine(
     }
 
     private static bool IsTemporary(Exception error) =>
-        error is UnavailableException
-        || error.Message.Contains("took longer than", StringComparison.Ordinal);
+        error is UnavailableException or InvalidInputException { Cause: ErrorCauses.LoadTimeout };
 
     private static Dictionary<string, int> CountCpuNodes(
         InferenceSession session,

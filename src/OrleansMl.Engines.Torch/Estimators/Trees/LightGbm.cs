@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Platform;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
@@ -29,7 +30,10 @@ internal static unsafe partial class LightGbm
 
         // Invalid input is not retried.
         if (NativeLibraries.Find($"{Library}.*") is null)
-            throw new InvalidInputException(NativeLibraries.MissingLightGbm);
+            throw new InvalidInputException(NativeLibraries.MissingLightGbm)
+            {
+                Cause = ErrorCauses.UnsupportedPlatform,
+            };
 
         throw new InvalidOperationException(
             OperatingSystem.IsWindows()

@@ -9,6 +9,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Core.Explanations;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
@@ -105,19 +106,9 @@ internal static class ShapEndpoints
                 throw new InvalidInputException($"{key}: expected an array of rows.");
 
             byte[] json = [.. "{\"instances\":"u8, .. JsonMarshal.GetRawUtf8Value(rows), .. "}"u8];
-            try
-            {
-                return InstanceReader.Read(json, signature, maxRows, memory).Inputs;
-            }
-            catch (InvalidInputException error) when (key != InstanceReader.Instances)
-            {
-                throw new InvalidInputException(
-                    error.Message.StartsWith(InstanceReader.Instances, StringComparison.Ordinal)
-                        ? key + error.Message[InstanceReader.Instances.Length..]
-                        : $"{key}: {error.Message}",
-                    error
-                );
-            }
+            return InstanceReader
+                .Read(json, signature, maxRows, memory, new InstanceNames(key))
+                .Inputs;
         }
     }
 }

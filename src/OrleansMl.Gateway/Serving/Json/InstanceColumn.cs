@@ -19,6 +19,7 @@ internal sealed class InstanceColumn
     private readonly int _size;
     private readonly TensorMemory _memory;
     private readonly List<CellNote> _unseen;
+    private readonly InstanceNames _instances;
     private readonly bool _hasSeveralOpenDimensions;
     private byte[] _data = [];
     private int _length;
@@ -26,7 +27,12 @@ internal sealed class InstanceColumn
     private long _expected;
     private long _written;
 
-    public InstanceColumn(ModelInput input, TensorMemory memory, List<CellNote> unseen)
+    public InstanceColumn(
+        ModelInput input,
+        TensorMemory memory,
+        List<CellNote> unseen,
+        InstanceNames instances
+    )
     {
         _input = input;
         _datatype = input.Signature.Datatype;
@@ -37,6 +43,7 @@ internal sealed class InstanceColumn
             );
         _memory = memory;
         _unseen = unseen;
+        _instances = instances;
         _hasSeveralOpenDimensions =
             input.Signature.Shape.Count > 2
             && input.Signature.Shape.Skip(1).Count(length => length < 0) > 1;
@@ -77,7 +84,7 @@ internal sealed class InstanceColumn
         }
         if (_written - before != _expected)
             throw new InvalidInputException(
-                $"instances[{index}].{Name}: expected {_expected} values for shape [{string.Join(", ", _inner!)}], got {_written - before}."
+                $"{_instances.Of(index, Name)}: expected {_expected} values for shape [{string.Join(", ", _inner!)}], got {_written - before}."
             );
     }
 
@@ -142,7 +149,7 @@ internal sealed class InstanceColumn
                 Name,
                 _datatype,
                 _written,
-                $"instances[{index}].{Name}",
+                _instances.Of(index, Name),
                 _input.IsDate ? DateNumbers.Expected : null
             );
         if (_input.KnowsValues && _input.IsUnseen(target[..written]))
@@ -165,13 +172,13 @@ internal sealed class InstanceColumn
             return false;
         if (_input.Signature.Kind is not ColumnKind.ImageFile)
             throw new InvalidInputException(
-                $"instances[{index}].{Name}: expected {_input.Expected}, got a file."
+                $"{_instances.Of(index, Name)}: expected {_input.Expected}, got a file."
             );
 
         AppendValue(ref file, index, rows: 1);
         if (!file.Read() || file.TokenType != JsonTokenType.EndObject)
             throw new InvalidInputException(
-                $"instances[{index}].{Name}: expected 'b64' to be the only key of a file."
+                $"{_instances.Of(index, Name)}: expected 'b64' to be the only key of a file."
             );
 
         reader = file;
@@ -273,7 +280,7 @@ internal sealed class InstanceColumn
         Measure(value);
         if (!first.AsSpan().SequenceEqual(_inner))
             throw new InvalidInputException(
-                $"instances[{index}].{Name}: expected the shape [{string.Join(", ", first)}] of the first instance, got [{string.Join(", ", _inner!)}]."
+                $"{_instances.Of(index, Name)}: expected the shape [{string.Join(", ", first)}] of the first instance, got [{string.Join(", ", _inner!)}]."
             );
     }
 

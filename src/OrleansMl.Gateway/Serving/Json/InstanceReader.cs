@@ -14,15 +14,18 @@ internal static class InstanceReader
 
     /// <summary>Reads the instances and the optional explanation request.</summary>
     /// <param name="memory">Allocates the tensor buffers.</param>
+    /// <param name="names">How errors name the instances; by default as in the body.</param>
     /// <exception cref="InvalidInputException">An instance is invalid; the message gives its location.</exception>
     /// <exception cref="JsonException">The JSON is malformed.</exception>
     public static ParsedInstances Read(
         ReadOnlySpan<byte> utf8,
         ModelSignature signature,
         int maxInstances,
-        TensorMemory memory
+        TensorMemory memory,
+        InstanceNames? names = null
     )
     {
+        names ??= InstanceNames.Default;
         var cursor = new JsonCursor(utf8, InferenceRequestReader.MaxDepth);
         try
         {
@@ -33,7 +36,8 @@ internal static class InstanceReader
                 new InstanceTable(
                     ModelInputs.Of(byColumn ? columns : signature),
                     maxInstances,
-                    memory
+                    memory,
+                    names
                 )
             );
             return byColumn
@@ -53,13 +57,16 @@ internal static class InstanceReader
         // Exceeding the instance limit takes precedence over an error in one instance.
         catch (InvalidInputException) when (Count(utf8) is var count && count > maxInstances)
         {
-            throw WrongCount(count, maxInstances);
+            throw WrongCount(count, maxInstances, names);
         }
     }
 
     /// <summary>Creates the error for zero or too many instances.</summary>
-    public static InvalidInputException WrongCount(int count, int maxInstances) =>
-        new($"{Instances}: expected 1 to {maxInstances} examples, got {count}.");
+    public static InvalidInputException WrongCount(
+        int count,
+        int maxInstances,
+        InstanceNames names
+    ) => new($"{names.Field}: expected 1 to {maxInstances} examples, got {count}.");
 
     private static ParsedInstances Read(ref JsonCursor cursor, InstanceTable table)
     {

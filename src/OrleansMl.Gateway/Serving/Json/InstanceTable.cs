@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Serving.Json;
@@ -14,6 +15,7 @@ internal sealed class InstanceTable
     private const int MaxNamed = 20;
 
     private readonly ModelInputs _inputs;
+    private readonly InstanceNames _instances;
     private readonly int _maxInstances;
     private readonly InstanceColumn[] _columns;
     private readonly List<CellNote> _unseen = [];
@@ -26,9 +28,15 @@ internal sealed class InstanceTable
     private readonly int[] _given;
     private readonly int[] _starts;
 
-    public InstanceTable(ModelInputs inputs, int maxInstances, TensorMemory memory)
+    public InstanceTable(
+        ModelInputs inputs,
+        int maxInstances,
+        TensorMemory memory,
+        InstanceNames instances
+    )
     {
         _inputs = inputs;
+        _instances = instances;
         _maxInstances = maxInstances;
         _columns = new InstanceColumn[inputs.Count];
         _order = new int[inputs.Count];
@@ -37,7 +45,7 @@ internal sealed class InstanceTable
         _starts = inputs.SharesColumns ? new int[inputs.Count] : [];
         for (var i = 0; i < _columns.Length; i++)
         {
-            _columns[i] = new InstanceColumn(inputs[i], memory, _unseen);
+            _columns[i] = new InstanceColumn(inputs[i], memory, _unseen, instances);
             _order[i] = i;
             _names[i] = inputs.Name(i);
         }
@@ -55,7 +63,7 @@ internal sealed class InstanceTable
         while (cursor.Reader.Read() && cursor.Reader.TokenType != JsonTokenType.EndArray)
         {
             if (count == _maxInstances)
-                throw InstanceReader.WrongCount(count + 1, _maxInstances);
+                throw InstanceReader.WrongCount(count + 1, _maxInstances, _instances);
             if (cursor.Reader.TokenType == JsonTokenType.StartObject)
                 ReadObject(ref cursor, count, rows);
             else if (_columns.Length == 1)
@@ -64,7 +72,7 @@ internal sealed class InstanceTable
                 ReadShared(ref cursor, count, rows);
             else
                 throw new InvalidInputException(
-                    $"{InstanceReader.Instances}[{count}]: expected an object with {Names()}, got {cursor.Reader.TokenType}."
+                    $"{_instances.Of(count)}: expected an object with {Names()}, got {cursor.Reader.TokenType}."
                 );
             // Estimate the row count from the first instance's size, so that columns grow in one step.
             if (++count == 1)
@@ -74,7 +82,7 @@ internal sealed class InstanceTable
                 );
         }
         if (count == 0)
-            throw InstanceReader.WrongCount(0, _maxInstances);
+            throw InstanceReader.WrongCount(0, _maxInstances, _instances);
         var tensors = new InferenceTensor[_columns.Length];
         for (var i = 0; i < tensors.Length; i++)
             tensors[i] = _columns[i].ToTensor(count);
@@ -99,7 +107,7 @@ internal sealed class InstanceTable
                     : Find(ref cursor.Reader, place, index, byInputName);
             if (_given[input] == index + 1)
                 throw new InvalidInputException(
-                    $"{InstanceReader.Instances}[{index}]: '{NameOf(input)}' is given twice."
+                    $"{_instances.Of(index)}: '{NameOf(input)}' is given twice."
                 );
             _given[input] = index + 1;
             given++;
@@ -148,8 +156,11 @@ internal sealed class InstanceTable
             (input, name) = (_inputs.FindConverted(reader.GetString()!), key.ToArray());
         if (input < 0)
             throw new InvalidInputException(
-                $"{InstanceReader.Instances}[{index}]: unknown input '{reader.GetString()}'; expected {Names()}.{ColumnsHint()}"
-            );
+                $"{_instances.Of(index)}: unknown input '{reader.GetString()}'; expected {Names()}.{ColumnsHint()}"
+            )
+            {
+                Cause = ErrorCauses.UnknownInput,
+            };
         if (place < _order.Length)
             (_order[place], _names[place]) = (input, name!);
         return input;
@@ -173,7 +184,7 @@ internal sealed class InstanceTable
             {
                 var reason = TensorElements.NoMissing(_inputs[i].Signature.Datatype);
                 throw new InvalidInputException(
-                    $"{InstanceReader.Instances}[{index}]: the input '{NameOf(i)}' is missing. {char.ToUpperInvariant(reason[0])}{reason[1..]}. The model's inputs are {Names()}."
+                    $"{_instances.Of(index)}: the input '{NameOf(i)}' is missing. {char.ToUpperInvariant(reason[0])}{reason[1..]}. The model's inputs are {Names()}."
                 );
             }
         }

@@ -1,10 +1,10 @@
-using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Serving.Json;
 
@@ -78,23 +78,17 @@ internal sealed record RaggedInstances(int[] Rows, byte[] Body)
     }
 
     /// <summary>Parses the group. An error names its instance by the position in the whole request.</summary>
-    public ParsedInstances Read(ModelSignature signature)
-    {
-        const string prefix = $"{InstanceReader.Instances}[";
-        try
-        {
-            return InstanceReader.Read(Body, signature, Rows.Length, new TensorMemory());
-        }
-        catch (InvalidInputException error)
-            when (error.Message.StartsWith(prefix, StringComparison.Ordinal))
-        {
-            var end = error.Message.IndexOf(']', StringComparison.Ordinal);
-            var row = Rows[
-                int.Parse(error.Message.AsSpan(prefix.Length..end), CultureInfo.InvariantCulture)
-            ];
-            throw new InvalidInputException($"{prefix}{row}{error.Message[end..]}", error);
-        }
-    }
+    public ParsedInstances Read(ModelSignature signature) =>
+        InstanceReader.Read(
+            Body,
+            signature,
+            Rows.Length,
+            new TensorMemory(),
+            InstanceNames.Default with
+            {
+                Positions = Rows,
+            }
+        );
 
     private static string ShapeOf(JsonElement value) =>
         value.ValueKind switch

@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Rankings;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
@@ -139,18 +140,13 @@ internal static class RankEndpoints
                 ),
             }
         );
-        try
-        {
-            // The memory is left to the collector, since a batch may still read it after a failure.
-            return InstanceReader.Read(json, signature, limits.MaxInstances, new TensorMemory());
-        }
-        catch (InvalidInputException error)
-            when (error.Message.StartsWith(InstanceReader.Instances, StringComparison.Ordinal))
-        {
-            throw new InvalidInputException(
-                "candidates" + error.Message[InstanceReader.Instances.Length..],
-                error
-            );
-        }
+        // The memory is left to the collector, since a batch may still read it after a failure.
+        return InstanceReader.Read(
+            json,
+            signature,
+            limits.MaxInstances,
+            new TensorMemory(),
+            new InstanceNames("candidates")
+        );
     }
 }

@@ -1,0 +1,17 @@
+namespace OrleansMl.Core.Operations;
+
+/// <summary>The values of <see cref="Contracts.InvalidInputException.Cause"/>. They cross processes and releases, so they never change.</summary>
+public static class ErrorCauses
+{
+    /// <summary>A request names an input that the model does not have.</summary>
+    public const string UnknownInput = "unknown_input";
+
+    /// <summary>An explanation's baseline needs a training mean that was not recorded.</summary>
+    public const string UnknownTrainingMean = "unknown_training_mean";
+
+    /// <summary>Loading or warming up a model exceeded its time limit.</summary>
+    public const string LoadTimeout = "load_timeout";
+
+    /// <summary>A native library is not published for this platform.</summary>
+    public const string UnsupportedPlatform = "unsupported_platform";
+}
