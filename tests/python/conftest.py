@@ -8,6 +8,7 @@ The tests of gRPC and grain calls also need its data folder in OML_TEST_DATA.
 import functools
 import gc
 import os
+import subprocess
 import sys
 from pathlib import Path
 
@@ -17,6 +18,7 @@ from silos import ROOT, Silo
 pytest_plugins = ["buckets", "clusters", "databases", "entra", "time_limit"]
 
 PACKAGE = str(ROOT / "src/python")
+MISSING_PREREQUISITE = 3
 
 # Set before any test imports MLflow or a training library. Child processes inherit them.
 os.environ.update(
@@ -26,6 +28,7 @@ os.environ.update(
     AWS_EC2_METADATA_DISABLED="true",
     HF_HUB_OFFLINE="1",
     MPLBACKEND="Agg",
+    OML_NO_INSTALL="1",
     OMP_NUM_THREADS="1",
     OPENBLAS_NUM_THREADS="1",
     PYTHONPATH=PACKAGE,
@@ -42,6 +45,14 @@ def _missing_package(error):
         if isinstance(error, ModuleNotFoundError) and not (error.name or "").startswith("orleansml"):
             return error.name
         error = error.__cause__
+    return None
+
+
+def _missing_server(error):
+    """The scripts that provide a server say with their exit code that it is not installed."""
+    if isinstance(error, subprocess.CalledProcessError) and error.returncode == MISSING_PREREQUISITE:
+        script = Path(error.cmd[0])
+        return script.name if script.parent == ROOT / "scripts" else None
     return None
 
 
@@ -67,7 +78,8 @@ def pytest_pycollect_makemodule(module_path, parent):
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item, call):
     report = (yield).get_result()
-    if call.excinfo is not None and (package := _missing_package(call.excinfo.value)):
+    error = call.excinfo and call.excinfo.value
+    if package := _missing_package(error) or _missing_server(error):
         report.outcome = "skipped"
         report.longrepr = (str(item.path), item.location[1] + 1, f"{package} is not installed")
 

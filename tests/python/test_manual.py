@@ -11,6 +11,7 @@ from silos import ROOT
 
 HERE = Path(__file__).parent
 PAGES = [line for line in (HERE / "manual_pages.txt").read_text().splitlines() if line and line[0] != "#"]
+TUTORIALS = [page for page in PAGES if page.startswith("docs/tutorials/")]
 
 
 def run(page, folder, environment):
@@ -30,8 +31,17 @@ def run(page, folder, environment):
     return done.returncode, log.read_text(errors="replace")
 
 
-@pytest.mark.parametrize("page", PAGES)
+@pytest.mark.parametrize("page", [page for page in PAGES if page not in TUTORIALS])
 def test_a_page_works_as_printed(page, silo, tmp_path):
+    check_page(page, silo, tmp_path)
+
+
+@pytest.mark.parametrize("page", TUTORIALS)
+def test_a_tutorial_works_as_printed(page, silo, tmp_path):
+    check_page(page, silo, tmp_path)
+
+
+def check_page(page, silo, tmp_path):
     code, printed = run(ROOT / page, tmp_path, silo.environment())
 
     missing = re.search(r"ModuleNotFoundError: No module named '(\w+)'", printed)

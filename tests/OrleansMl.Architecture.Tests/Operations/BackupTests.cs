@@ -161,6 +161,14 @@ public sealed class BackupTests : IDisposable
         params string[] args
     )
     {
+        var path = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
+        Assert.SkipUnless(
+            path.Any(folder =>
+                File.Exists($"{folder}/sqlite3") || File.Exists($"{folder}/python3")
+            ),
+            "Neither sqlite3 nor python3 is installed."
+        );
+
         using var process = Process.Start(
             new ProcessStartInfo(Path.Combine(SourceTree.Root, "scripts", script), args)
             {

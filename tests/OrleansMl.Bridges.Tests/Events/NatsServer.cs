@@ -7,7 +7,6 @@ namespace OrleansMl.Bridges.Tests.Events;
 /// <summary>A real nats-server with JetStream on a folder of its own. It must be installed (Debian: nats-server); without it tests fail.</summary>
 internal sealed class NatsServer : IAsyncDisposable
 {
-    private static readonly string[] Programs = ["/usr/sbin/nats-server", "nats-server"];
     private readonly string _folder = Directory.CreateTempSubdirectory("oml-nats-").FullName;
     private readonly int _port = FreePort();
     private Process? _process;
@@ -16,7 +15,13 @@ internal sealed class NatsServer : IAsyncDisposable
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        var program = Programs.FirstOrDefault(File.Exists) ?? Programs[^1];
+        var program = (Environment.GetEnvironmentVariable("PATH") ?? "")
+            .Split(Path.PathSeparator)
+            .Prepend("/usr/sbin")
+            .Select(folder => Path.Combine(folder, "nats-server"))
+            .FirstOrDefault(File.Exists);
+        Assert.SkipWhen(program is null, "nats-server is not installed.");
+
         _process = Process.Start(
             new ProcessStartInfo(
                 program,

@@ -7,10 +7,11 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
     private const string Oml = "oml ";
     private const string Certs = "scripts/certs ";
     private const string Quickstart = "docs/getting-started/quickstart.md";
+    private const string Readme = "README.md";
+    private const string SpamTutorial = "docs/tutorials/spam-filter.md";
 
     private static readonly string[] PagesWithOml =
     [
-        "README.md",
         "docs/concepts/background-tasks.md",
         "docs/concepts/datasets-and-lineage.md",
         "docs/concepts/model-inputs.md",
@@ -57,7 +58,6 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         "docs/operations/security.md",
         "docs/reference/cli.md",
         "docs/reference/sql-expressions.md",
-        "docs/tutorials/spam-filter.md",
     ];
 
     /// <summary>Every page with a call of curl.</summary>
@@ -72,6 +72,12 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
 
     /// <summary>The pages whose oml commands run in a <see cref="DocumentedWorld"/>.</summary>
     public static TheoryData<string> OmlPages => [.. PagesWithOml];
+
+    [Fact]
+    public Task Every_oml_in_the_README_works_as_printed() => RunAsync(Readme, Oml);
+
+    [Fact]
+    public Task Every_oml_of_the_spam_tutorial_works_as_printed() => RunAsync(SpamTutorial, Oml);
 
     [Theory]
     [MemberData(nameof(Pages))]
@@ -98,7 +104,13 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
     /// <summary>Returns whether a test of this class runs a block.</summary>
     internal static bool Runs(ManualBlock block) =>
         Calls(block, Curl)
-        || (Calls(block, Oml) && (block.Page == Quickstart || PagesWithOml.Contains(block.Page)));
+        || (
+            Calls(block, Oml)
+            && (
+                block.Page is Quickstart or Readme or SpamTutorial
+                || PagesWithOml.Contains(block.Page)
+            )
+        );
 
     private static bool Calls(ManualBlock? block, string word) =>
         block is { IsShell: true, IsOnPythonPage: false, UsesPhotos: false }

@@ -73,6 +73,11 @@ public sealed class OnnxCheckerTests
 
     private static async Task<(int ExitCode, string Output)> RunCheckerAsync(string path)
     {
+        Assert.SkipUnless(
+            Directory.Exists("/usr/lib/python3/dist-packages/onnx"),
+            "Debian's package python3-onnx is not installed."
+        );
+
         var start = new ProcessStartInfo("/usr/bin/python3", ["-c", Checker, path])
         {
             RedirectStandardOutput = true,

@@ -62,7 +62,12 @@ public sealed class PostgresServer : IAsyncDisposable
             started = _started;
         if (started is null)
             return;
-        await started;
+
+        // The tests have already reported a start that failed or was skipped.
+        await ((Task)started).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!Directory.Exists(_folder))
+            return;
+
         await StopAsync();
         Directory.Delete(_folder, recursive: true);
         File.Delete(_folder + ".lock");
