@@ -65,16 +65,7 @@ internal sealed class VersionForecasts(
                     () => AddHistory(cells.Read(positions), rows, isBacktest),
                     cancellationToken
                 );
-                var predicted = await PredictedBatch.ScoreAsync(
-                    batch,
-                    tensors =>
-                        isBacktest
-                            ? DedicatedThread.RunAsync(
-                                () => RunBacktest(tensors),
-                                cancellationToken
-                            )
-                            : calls.CallAsync(side.Version.Id, tensors, cancellationToken)
-                );
+                var predicted = await PredictedBatch.ScoreAsync(batch, RunAsync, probe: RunAsync);
 
                 Imputed = Imputations.Add(Imputed, predicted.Imputed);
                 Rejection ??= predicted.Refused is [var first, ..] ? first.Text : null;
@@ -83,6 +74,11 @@ internal sealed class VersionForecasts(
                     forecasts[position] = value;
                 await report(positions.Length);
             }
+
+            Task<IReadOnlyList<InferenceTensor>> RunAsync(IReadOnlyList<InferenceTensor> tensors) =>
+                isBacktest
+                    ? DedicatedThread.RunAsync(() => RunBacktest(tensors), cancellationToken)
+                    : calls.CallAsync(side.Version.Id, tensors, cancellationToken);
         }
         return forecasts;
     }
