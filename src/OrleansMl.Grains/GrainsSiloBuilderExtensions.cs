@@ -299,6 +299,8 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<PayloadLog>();
         services.AddSingleton<PredictionLog>();
         services.AddSingleton<QualityJoin>();
+        services.AddSingleton<QualityReader>();
+        services.AddSingleton<QualityGauges>();
         services.AddSingleton<QualityMonitor>();
         services.AddSingleton<AlertNotices>();
         services.AddSingleton<DistanceDetectors>();

@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using OrleansMl.Client.Typed;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Testing;
 
@@ -15,6 +18,9 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
     private readonly ConcurrentQueue<TRow> _rows = new();
     private readonly ConcurrentDictionary<string, bool> _ids = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, TLabel> _outcomes = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, OutcomeReport> _reports = new(
+        StringComparer.Ordinal
+    );
 
     /// <inheritdoc/>
     public string Name { get; init; } = "fake";
@@ -24,6 +30,9 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
 
     /// <summary>The first reported outcome of each prediction, by its ID.</summary>
     public IReadOnlyDictionary<string, TLabel> Outcomes => _outcomes;
+
+    /// <summary>The first <see cref="OutcomeReport"/> of each prediction, by its ID.</summary>
+    public IReadOnlyDictionary<string, OutcomeReport> Reports => _reports;
 
     /// <inheritdoc/>
     public Task CheckAsync(CancellationToken cancellationToken = default) => Task.CompletedTask;
@@ -53,6 +62,28 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
         var isKnown = _ids.ContainsKey(predictionId);
         if (isKnown)
             _outcomes.TryAdd(predictionId, actual);
+        return Task.FromResult(isKnown);
+    }
+
+    /// <inheritdoc/>
+    [OverloadResolutionPriority(-1)]
+    [SuppressMessage(
+        "ApiDesign",
+        "RS0026",
+        Justification = "The priority keeps existing calls unambiguous."
+    )]
+    public Task<bool> ReportOutcomeAsync(
+        string? predictionId,
+        OutcomeReport outcome,
+        CancellationToken cancellationToken = default
+    )
+    {
+        if (predictionId is null)
+            throw new InvalidInputException("The prediction has no ID.");
+
+        var isKnown = _ids.ContainsKey(predictionId);
+        if (isKnown)
+            _reports.TryAdd(predictionId, outcome);
         return Task.FromResult(isKnown);
     }
 

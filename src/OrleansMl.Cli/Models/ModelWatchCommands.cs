@@ -1,6 +1,7 @@
 using System.CommandLine;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Models;
@@ -74,6 +75,8 @@ internal static class ModelWatchCommands
                 session.Line(
                     "note: the mean of an image file or text is its size in bytes. Its descriptors (INPUT.NAME) are percentiles of the reference data, with a mean near 50 if nothing has changed."
                 );
+            if (total.AnomalyRate is { } flagged)
+                session.Line($"Flagged as anomalies: {100 * flagged:0.##}% of the rows");
             OutOfDistribution(session, version);
             foreach (var problem in version.Problems)
                 session.Line(problem);
@@ -122,9 +125,14 @@ internal static class ModelWatchCommands
             ("outcomes", q => $"{q.Total.Outcomes}"),
             (
                 "metrics (95% confidence intervals)",
-                q => string.Join(", ", q.Total.Metrics.Select(Metric))
+                q => string.Join(", ", QualityText.Summarize(q.Total))
             )
         );
+        foreach (var quality in watch.Quality.Where(q => q.Version is not null))
+        {
+            foreach (var steps in QualityText.ListSteps(quality.Total))
+                session.Line($"{watch.Model}@{quality.Version}, {steps}");
+        }
         if (watch.Quality.Any(q => q.Total.Metrics.Any(m => m.Measure is WatchMeasure.Brier)))
             session.Line(
                 "note: Brier is summed over classes, so it ranges from 0 to 2. CalibrationError uses the probability of the predicted class. Model reports compute both metrics differently for binary classifiers. There, the Brier score is half as large, and the calibration error ('ece') uses the probability of the positive class."
@@ -139,16 +147,12 @@ internal static class ModelWatchCommands
             );
     }
 
-    private static string Metric(QualityMetric metric) =>
-        $"{metric.Measure} {metric.Value:0.####}"
-        + (metric.Low is { } low ? $" ({low:0.####} to {metric.High:0.####})" : "");
-
     private static void Table(CliSession session, IReadOnlyList<AlertSnapshot> alerts) =>
         session.Table(
             alerts,
             ("alert", a => a.Rule),
             ("version", a => $"{a.Version}"),
-            ("metric", a => $"{a.Measure}"),
+            ("metric", a => a.Metric ?? $"{a.Measure}"),
             ("feature", a => a.Feature ?? ""),
             ("value", FormatValue),
             ("threshold", a => $"{a.Bound:0.####}"),

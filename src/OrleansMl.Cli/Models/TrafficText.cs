@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Cli.Models;
@@ -35,6 +36,8 @@ internal static class TrafficText
         );
         if (traffic.Arms.Any(arm => arm.Outcomes > 0))
             session.Line(HigherIsBetter);
+        foreach (var arm in traffic.Arms.Where(arm => arm.GroundTruthOutcomes > 0))
+            session.Line(QualityText.Describe(arm));
         foreach (var shadow in traffic.Shadows)
             Show(session, shadow);
         if (traffic.Canary is { } canary)
@@ -83,11 +86,16 @@ internal static class TrafficText
         session.Line(
             "The confidence interval and the ordinary p-value are valid only if you chose the sample size in advance."
         );
+        var quality = comparison.Metrics.FirstOrDefault(m => m.LowerIsBetter is not null);
+        if (quality is not null)
+            session.Line(
+                $"{quality.Metric} comes from ground truth; {(quality.LowerIsBetter == true ? "lower" : "higher")} is better."
+            );
         if (comparison.Metrics.Any(m => m.Metric == "outcome"))
             session.Line(HigherIsBetter);
-        else
+        else if (quality is null)
             session.Note(
-                "warning: prediction quality was not compared, because each version needs at least 2 outcomes with a 'value'. Report them with 'oml model feedback'. For metrics based on 'label' or 'actual', see 'oml model monitoring'."
+                "warning: prediction quality was not compared, because each version needs at least 2 outcomes with a 'value' or with ground truth. Report them with 'oml model feedback'."
             );
     }
 

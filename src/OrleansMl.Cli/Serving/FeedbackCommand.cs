@@ -26,7 +26,7 @@ internal static class FeedbackCommand
         );
         var file = command.Option<string?>(
             "--file FILE",
-            "A file with a JSON array of outcomes. Use '-' to read standard input. Each outcome is an object with the prediction ID in 'prediction'. For quality monitoring, add 'label' (the true class) or 'actual' (the true number). If the request had several rows, give the row's index in 'row' (default 0). For traffic experiments, add 'value' (higher is better). If you report only a 'value', you can omit the prediction ID. In that case, set 'version' to the model version and 'id' to any unique string."
+            "A file with a JSON array of outcomes. Use '-' to read standard input. Each outcome is an object with the prediction ID in 'prediction'. As ground truth, add 'label' (the true class), 'actual' (the true number or grade) or 'spans' (the true entities). If the request had several rows, give the row's index in 'row' (default 0). As a reward for traffic experiments, add 'value' (higher is better). If you report only a 'value', you can omit the prediction ID. In that case, set 'version' to the model version and 'id' to any unique string."
         );
         command.Examples(
             "oml model feedback fashion --prediction 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7 --value 1",
@@ -70,9 +70,13 @@ internal static class FeedbackCommand
                 };
             }
             session.Result(total, () => Show(session, total));
+            if (total.Quality?.Warning is { } warning)
+                session.Note($"warning: {warning}");
             if (
                 total.Quality is null
-                && outcomes.Any(outcome => outcome.Label is not null || outcome.Actual is not null)
+                && outcomes.Any(outcome =>
+                    outcome is not { Label: null, Actual: null, Spans: null }
+                )
             )
                 session.Note(
                     "warning: 'label' and 'actual' were not recorded, because the model's quality is not monitored."
@@ -88,6 +92,7 @@ internal static class FeedbackCommand
                 Joined = first.Joined + second.Joined,
                 Repeated = first.Repeated + second.Repeated,
                 Unknown = first.Unknown + second.Unknown,
+                Warning = first.Warning ?? second.Warning,
             };
 
     private static void Show(CliSession session, FeedbackResult total)

@@ -1,4 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Client.Typed;
 
@@ -27,7 +30,7 @@ public interface IPredictor<in TRow, TLabel>
         CancellationToken cancellationToken = default
     );
 
-    /// <summary>Reports the ground truth of a prediction to quality monitoring. A repeated report counts once.</summary>
+    /// <summary>Reports the ground truth of a prediction to quality monitoring, canaries and A/B tests. A repeated report counts once.</summary>
     /// <returns>False, with a logged warning, if the report came too late or the prediction was not stored.</returns>
     /// <exception cref="InvalidInputException">The ID is null or malformed.</exception>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
@@ -36,4 +39,23 @@ public interface IPredictor<in TRow, TLabel>
         TLabel actual,
         CancellationToken cancellationToken = default
     );
+
+    /// <summary>
+    /// Reports any outcome of a prediction, such as a reward, a grade with its query, or entity spans. The outcome's
+    /// <see cref="OutcomeReport.Prediction"/> and <see cref="OutcomeReport.Row"/> come from the ID.
+    /// </summary>
+    /// <returns>False, with a logged warning, if a part of the report was not counted.</returns>
+    /// <exception cref="InvalidInputException">The ID is null or malformed.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    [OverloadResolutionPriority(-1)]
+    [SuppressMessage(
+        "ApiDesign",
+        "RS0026",
+        Justification = "The priority keeps existing calls unambiguous."
+    )]
+    Task<bool> ReportOutcomeAsync(
+        string? predictionId,
+        OutcomeReport outcome,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} reports only labels.");
 }

@@ -55,19 +55,35 @@ internal sealed partial class Predictor<TRow, TLabel>(
     )
     {
         ArgumentNullException.ThrowIfNull(actual);
-        var (id, row) = Parse(predictionId);
+        var id = Parse(predictionId).Id;
         var isNumber = (await BindAsync(id.Version, cancellationToken)).Labels.IsRegression;
         var outcome = new OutcomeReport
         {
-            Id = predictionId,
-            Prediction = id,
-            Row = row,
             Label = isNumber ? null : Cells.ToText(actual),
             Actual = isNumber ? Cells.ToNumber(actual) : null,
         };
 
-        var result = await cluster.ReportAsync(name, outcome, cancellationToken);
-        if (result is { Late: 0, Quality.Unknown: 0 })
+        return await ReportOutcomeAsync(predictionId, outcome, cancellationToken);
+    }
+
+    public async Task<bool> ReportOutcomeAsync(
+        string? predictionId,
+        OutcomeReport outcome,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(outcome);
+        var (id, row) = Parse(predictionId);
+        var identified = outcome with
+        {
+            Id = outcome.Id ?? predictionId,
+            Prediction = id,
+            Row = row,
+        };
+
+        var result = await cluster.ReportAsync(name, identified, cancellationToken);
+        var hasGroundTruth = outcome is not { Label: null, Actual: null, Spans: null };
+        if (result.Late == 0 && (!hasGroundTruth || result.Quality?.Unknown == 0))
             return true;
 
         LogNotJoined(
@@ -76,7 +92,7 @@ internal sealed partial class Predictor<TRow, TLabel>(
             name,
             result.Late > 0
                 ? "it is older than traffic.feedbackWindowSeconds"
-                : "its prediction was not stored"
+                : result.Quality?.Warning ?? "its prediction was not stored"
         );
         return false;
     }

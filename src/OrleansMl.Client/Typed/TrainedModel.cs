@@ -1,3 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Client.Typed;
@@ -46,4 +49,17 @@ public sealed class TrainedModel<TRow, TLabel> : IPredictor<TRow, TLabel>
         TLabel actual,
         CancellationToken cancellationToken = default
     ) => _predictor.ReportOutcomeAsync(predictionId, actual, cancellationToken);
+
+    /// <inheritdoc/>
+    [OverloadResolutionPriority(-1)]
+    [SuppressMessage(
+        "ApiDesign",
+        "RS0026",
+        Justification = "The priority keeps existing calls unambiguous."
+    )]
+    public Task<bool> ReportOutcomeAsync(
+        string? predictionId,
+        OutcomeReport outcome,
+        CancellationToken cancellationToken = default
+    ) => _predictor.ReportOutcomeAsync(predictionId, outcome, cancellationToken);
 }

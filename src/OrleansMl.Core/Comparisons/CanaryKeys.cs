@@ -10,6 +10,8 @@ public sealed record CanaryKeys
     /// <summary>With the default hold of 10 minutes, this is one day.</summary>
     private const int IdleHolds = 144;
 
+    private const long DefaultMinFeedback = 100;
+
     private static readonly TimeSpan DefaultMaxWait = TimeSpan.FromDays(1);
 
     /// <summary>The fraction of traffic at each step.</summary>
@@ -36,6 +38,29 @@ public sealed record CanaryKeys
     [Form(typeof(DurationRule))]
     public TimeSpan? MaxWait { get; init; }
 
+    /// <summary>How much worse the new version's outcomes may be.</summary>
+    [Key(
+        "Roll back if the new version is worse by more than this, in the mean outcome or in the metric on ground truth.",
+        Unset = "outcomes decide nothing"
+    )]
+    [Range(0, double.PositiveInfinity)]
+    public double? MaxQualityDrop { get; init; }
+
+    /// <summary>The metric on ground truth.</summary>
+    [Key(
+        "The metric on ground truth that 'max_quality_drop' limits.",
+        Unset = "the task's main metric"
+    )]
+    public string? QualityMetric { get; init; }
+
+    /// <summary>The minimum number of outcomes per version.</summary>
+    [Key(
+        "How many outcomes of each version a step waits for, if 'max_quality_drop' is set.",
+        Unset = "100"
+    )]
+    [Range(1, 1e9)]
+    public long? MinFeedback { get; init; }
+
     /// <summary>Returns after how long without any request to the model the remaining steps are skipped; null if <see cref="MaxWait"/> says how long to wait.</summary>
     public TimeSpan? GetIdleTimeout() =>
         MaxWait is null
@@ -57,6 +82,9 @@ public sealed record CanaryKeys
             Steps = Steps,
             HoldSeconds = Hold.TotalSeconds,
             MinRequests = MinRequests,
+            MaxQualityDrop = MaxQualityDrop,
+            QualityMetric = QualityMetric,
+            MinFeedback = MinFeedback ?? DefaultMinFeedback,
             MaxWaitSeconds = (MaxWait ?? DefaultMaxWait).TotalSeconds,
         };
 }

@@ -37,7 +37,7 @@ public static class AlertEvaluation
                     feature,
                     pooled.Rows < rule.MinimumSamples
                         ? null
-                        : Measure(rule.Measure, profile, pooled, index),
+                        : Measure(rule, profile, pooled, index),
                     $"{rule.Name}/{feature}",
                     $"{rule.Name}.{profile.Version.Version}.{pooled.Window}.{index}"
                 );
@@ -89,12 +89,16 @@ public static class AlertEvaluation
     }
 
     private static double? Measure(
-        WatchMeasure measure,
+        AlertRule rule,
         VersionProfile profile,
         WindowCounts counts,
         int index
     )
     {
+        if (rule.Metric is not null)
+            return WatchMeasures.AnomalyRate(profile, counts);
+
+        var measure = rule.Measure;
         if (measure == WatchMeasure.OutlierShare)
             return (double)counts.Outliers / counts.Rows;
         if (measure == WatchMeasure.OutOfDistributionShare)

@@ -65,6 +65,7 @@ internal sealed class AlertEvaluator(
                 Version = version,
                 Rule = rule.Name,
                 Measure = rule.Measure,
+                Metric = rule.Metric,
                 Feature = feature,
                 Value = measured,
                 Bound = rule.Above ?? rule.Below!.Value,

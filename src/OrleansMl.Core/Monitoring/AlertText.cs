@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Monitoring;
 
@@ -25,6 +26,10 @@ public static class AlertText
         var sentence = string.Join("; ", clauses);
         return sentence.Length == 0 ? "" : $"{char.ToUpperInvariant(sentence[0])}{sentence[1..]}.";
     }
+
+    /// <summary>Returns the name of what an alert measures, as it is written in a sentence.</summary>
+    public static string NameOf(AlertSnapshot alert) =>
+        alert.Metric is { } metric ? MetricCatalog.WordsOf(metric) : NameOf(alert.Measure);
 
     /// <summary>Returns a measure's name as it is written in a sentence.</summary>
     public static string NameOf(WatchMeasure measure) =>
@@ -51,7 +56,7 @@ public static class AlertText
                 .Distinct(),
         ];
         var subject = features.Count == 1 ? "1 input has" : $"{features.Count} inputs have";
-        var measure = NameOf(first.Measure);
+        var measure = NameOf(first);
         return (first.Rule, features.Count) switch
         {
             (DefaultAlerts.MissingValues, > 0) =>

@@ -35,6 +35,9 @@ public sealed record FeatureProfile
 
     public required bool IsOutput { get; init; }
 
+    /// <summary>Whether it is the output by which an anomaly model flags a row.</summary>
+    public bool IsAnomalyFlag { get; init; }
+
     /// <summary>The Open Inference Protocol datatype.</summary>
     public required string Datatype { get; init; }
 

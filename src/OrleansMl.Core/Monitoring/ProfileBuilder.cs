@@ -150,10 +150,27 @@ public static class ProfileBuilder
             Datatype = isDescribed ? "FP64" : tensor.Datatype,
             IsCategory = isText,
         };
+        if (isOutput && columns.FlagsAnomalies && tensor.Datatype == "BOOL")
+        {
+            var flags = columns.CountFlags();
+            return Category(
+                feature with
+                {
+                    IsAnomalyFlag = true,
+                },
+                flags,
+                flags.Sum(flag => flag.Count),
+                isComplete: true
+            );
+        }
         if (isOutput && columns.FindPredictions(tensor.Name) is { } predictions)
             return Predictions(feature, predictions, policy.Bins);
         if (found is not { } known)
         {
+            if (isOutput && columns.FlagsAnomalies && !isText)
+                problems.Add(
+                    $"Output '{tensor.Name}' is not checked for drift: this version has no stored scores for the reference dataset. Train on that dataset again."
+                );
             // Probabilities have no reference column, so bin them over their range.
             if (isOutput && tensor.Datatype.StartsWith("FP", StringComparison.Ordinal))
                 return ModelOutputs.SuggestsProbabilities(tensor.Name)
@@ -163,11 +180,11 @@ public static class ProfileBuilder
                         Edges = [.. Enumerable.Range(1, 9).Select(i => i / 10.0)],
                     }
                     : feature;
-            if (isTaskOutput)
+            if (isTaskOutput && !tensor.Auxiliary)
                 problems.Add(
-                    $"Output '{tensor.Name}' is not checked for drift or quality: it is not one label per row."
+                    $"Output '{tensor.Name}' is not checked for drift: it is not one label per row."
                 );
-            else if (columns.Known)
+            else if (columns.Known && !isTaskOutput)
                 problems.Add(
                     $"{(isOutput ? "Output" : "Input")} '{tensor.Name}' is not checked for drift: the reference dataset has no such column; {MappingHint(tensor, isOutput)}."
                 );

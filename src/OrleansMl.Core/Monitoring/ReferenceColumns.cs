@@ -5,6 +5,8 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks;
+using OrleansMl.Core.Training.Tasks.Anomalies;
 
 namespace OrleansMl.Core.Monitoring;
 
@@ -61,6 +63,19 @@ internal sealed class ReferenceColumns
         && summary.PredictedCounts.Count + summary.PredictedQuantiles.Count > 0
             ? summary
             : null;
+
+    /// <summary>Whether the version flags anomalies.</summary>
+    public bool FlagsAnomalies => TaskRegistry.Of(_version.Signature) is AnomalyTask;
+
+    /// <summary>Returns how many reference rows an anomaly model flagged and how many it did not; zeros if that is unknown.</summary>
+    public List<(string Value, long Count)> CountFlags()
+    {
+        var evaluation = _version.Evaluations.FirstOrDefault(each => each.Split == _predictedSplit);
+        var rows = evaluation?.Examples ?? 0;
+        var rate = evaluation?.Metrics.GetValueOrDefault(AnomalyTask.Rate.Name) ?? 0;
+        var flagged = (long)Math.Round(rate * rows);
+        return [("false", rows - flagged), ("true", flagged)];
+    }
 
     /// <summary>Returns the column and its statistics, or null.</summary>
     public (DatasetColumn Column, ColumnStatistics Statistics)? Find(string tensor)

@@ -81,6 +81,7 @@ public static class WatchMeasures
             Outliers = outliers ? counts.Outliers : null,
             OutOfDistribution = counts.MeasuredRows > 0 ? counts.OutOfDistribution : null,
             OutOfDistributionShare = OutOfDistributionShare(counts),
+            AnomalyRate = AnomalyRate(profile, counts),
             Features =
             [
                 .. profile.Features.Zip(
@@ -89,6 +90,17 @@ public static class WatchMeasures
                 ),
             ],
         };
+    }
+
+    /// <summary>Returns the fraction of rows that an anomaly model flagged; null for other models, and without rows.</summary>
+    public static double? AnomalyRate(VersionProfile profile, WindowCounts counts)
+    {
+        foreach (var (feature, counted) in profile.Features.Zip(counts.Features))
+        {
+            if (feature.IsAnomalyFlag && counted.Count > 0)
+                return (double)counted.Bins[feature.BinOf("true")] / counted.Count;
+        }
+        return null;
     }
 
     /// <summary>Returns the fraction of measured rows that are far from the reference; null if none was measured.</summary>

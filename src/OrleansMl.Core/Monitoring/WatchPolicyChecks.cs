@@ -69,6 +69,7 @@ public static class WatchPolicyChecks
         var isQuality = QualityMeasures.IsQuality(rule.Measure);
         var kept =
             isQuality && watch.Quality is { } quality ? quality.KeptWindows : watch.KeptWindows;
+        var subject = rule.Metric ?? $"{rule.Measure}";
         var isWhole =
             isQuality
             || rule.Measure is WatchMeasure.OutlierShare or WatchMeasure.OutOfDistributionShare;
@@ -81,7 +82,13 @@ public static class WatchPolicyChecks
                 ),
             .. Enum.IsDefined(rule.Measure)
                 ? []
-                : One($"{where}.measure: expected a measure name, got {(int)rule.Measure}."),
+                : One(
+                    $"{where}.measure: expected a measure name such as psi, or one of the task's metrics in 'metric'."
+                ),
+            .. rule.Metric is not null
+            && rule.Measure != new AlertRule { Name = rule.Name, Metric = rule.Metric }.Measure
+                ? One($"{where}: expected either 'measure' or 'metric', not both.")
+                : [],
             .. (rule.Above is null) != (rule.Below is null)
                 ? []
                 : One($"{where}: expected exactly one of 'above' and 'below'."),
@@ -90,18 +97,19 @@ public static class WatchPolicyChecks
                 : One($"{where}: expected a finite threshold, got {rule.Above ?? rule.Below}."),
             .. isWhole && rule.Feature is not null
                 ? One(
-                    $"{where}.feature: the measure {rule.Measure} applies to the whole model; omit 'feature'."
+                    $"{where}.feature: the measure {subject} applies to the whole model; omit 'feature'."
                 )
                 : [],
             .. rule.Measure is WatchMeasure.OutOfDistributionShare
             && watch.OutOfDistribution is null
                 ? One($"{where}: {rule.Measure} needs the section watch.outOfDistribution.")
                 : [],
-            .. rule.Measure is WatchMeasure.OutlierShare && watch.Outliers is null
+            .. rule is { Measure: WatchMeasure.OutlierShare, Metric: null }
+            && watch.Outliers is null
                 ? One($"{where}: {rule.Measure} needs the section watch.outliers.")
                 : [],
             .. isQuality && watch.Quality is null
-                ? One($"{where}: {rule.Measure} needs the section watch.quality.")
+                ? One($"{where}: {subject} needs the section watch.quality.")
                 : [],
             .. rule.Baseline is { } named && (!isQuality || !ResourceName.IsValid(named))
                 ? One(

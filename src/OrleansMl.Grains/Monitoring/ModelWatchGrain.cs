@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.History;
@@ -30,6 +31,7 @@ internal sealed partial class ModelWatchGrain(
     ModelRoutes routes,
     WatchProfiles profiles,
     QualityMonitor outcomes,
+    QualityGauges gauges,
     IOptions<WatchOptions> options,
     TimeProvider time,
     IGrainContext context,
@@ -82,6 +84,7 @@ internal sealed partial class ModelWatchGrain(
 
     public Task OutcomesAsync(CancellationToken cancellationToken)
     {
+        _exportedIn = null;
         EnsureClosingTimer();
         return Task.CompletedTask;
     }
@@ -115,7 +118,7 @@ internal sealed partial class ModelWatchGrain(
         {
             Model = Model,
             Versions = versions,
-            Quality = watch.Quality is { } quality
+            Quality = QualityPolicies.Of(route.Serving.Policy) is { } quality
                 ? await outcomes.ReadAsync(
                     Model,
                     quality,
@@ -232,6 +235,7 @@ internal sealed partial class ModelWatchGrain(
             else
                 _open.Clear();
             await PublishAsync(cancellationToken);
+            await ExportQualityAsync(route, cancellationToken);
         }
         catch (NotFoundException) when (!exists)
         {
@@ -249,6 +253,7 @@ internal sealed partial class ModelWatchGrain(
             _open.Values.All(o => o.IsEmpty)
             && _state.Current.Unpublished.Count == 0
             && !_hasPendingOutcomes
+            && _exported.Count == 0
         )
         {
             _closingTimer?.Dispose();

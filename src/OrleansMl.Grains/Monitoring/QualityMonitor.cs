@@ -7,7 +7,7 @@ using OrleansMl.Services.Serving;
 namespace OrleansMl.Grains.Monitoring;
 
 /// <summary>Builds quality reports from prediction outcomes, and updates a model's quality alerts when windows close.</summary>
-internal sealed class QualityMonitor(IQualityStore store)
+internal sealed class QualityMonitor(QualityReader reader)
 {
     public async Task<IReadOnlyList<WatchedQuality>> ReadAsync(
         string model,
@@ -15,16 +15,16 @@ internal sealed class QualityMonitor(IQualityStore store)
         IReadOnlyDictionary<string, int> aliases,
         DateTimeOffset now,
         CancellationToken cancellationToken
-    ) =>
-        QualityReports.Of(
-            await store.ReadAsync(
-                model,
-                QualityClock.Oldest(quality, now),
-                quality.WindowSeconds,
-                cancellationToken
-            ),
-            aliases
+    )
+    {
+        var (windows, evaluators) = await reader.ReadWindowsAsync(
+            model,
+            QualityClock.Oldest(quality, now),
+            quality.WindowSeconds,
+            cancellationToken
         );
+        return QualityReports.Of(windows, evaluators, aliases);
+    }
 
     /// <summary>Evaluates the windows that have closed since the last evaluation.</summary>
     /// <returns>The new state (the same instance if unchanged), and whether outcomes may need evaluating later.</returns>
@@ -58,7 +58,7 @@ internal sealed class QualityMonitor(IQualityStore store)
         if (first > last)
             return (state, true);
 
-        var windows = await store.ReadAsync(
+        var (windows, evaluators) = await reader.ReadWindowsAsync(
             model,
             first - (longest * (long)quality.WindowSeconds),
             quality.WindowSeconds,
@@ -74,6 +74,7 @@ internal sealed class QualityMonitor(IQualityStore store)
                 model,
                 policy,
                 windows,
+                evaluators,
                 closed,
                 aliases,
                 evaluated,

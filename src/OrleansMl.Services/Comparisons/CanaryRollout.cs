@@ -55,7 +55,7 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
             while (await FindAsync(found.Model, stop) is { Canary: { } canary } traffic)
             {
                 if (canary.Phase is CanaryPhase.Promoted)
-                    return found with { Reason = $"{found.Reason}. As a canary, {canary.Reason}" };
+                    return Promotions.AddToReason(found, $"As a canary, {canary.Reason}");
                 if (canary.Phase is CanaryPhase.RolledBack)
                     return await EndedAsync(found, canary.Reason, stop);
 
@@ -95,7 +95,10 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
         if (
             keys.GetIdleTimeout() is not { } timeout
             || traffic.Since is not { } began
-            || traffic.Arms.Any(arm => arm.Requests > 0)
+            // The rows of files have outcomes, but are not counted as requests.
+            || traffic.Arms.Any(arm =>
+                arm.Requests > 0 || arm.Outcomes > 0 || arm.GroundTruthOutcomes > 0
+            )
         )
             return CanaryWait.Describe(traffic, time.GetUtcNow());
         if (time.GetUtcNow() < began + timeout)
@@ -129,13 +132,11 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
     ) =>
         await grains.GetGrain<IModelGrain>(found.Model.Name).ResolveAsync(found.Alias, stop)
         == found.Model.Version
-            ? found with
-            {
-                Reason = $"{found.Reason}. Its canary ended: {reason}",
-            }
+            ? Promotions.AddToReason(found, $"Its canary ended: {reason}")
             : found with
             {
                 IsPromoted = false,
+                Summary = null,
                 Reason = $"the canary was rolled back: {reason}",
             };
 

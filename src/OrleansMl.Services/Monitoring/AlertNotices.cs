@@ -53,7 +53,7 @@ internal sealed partial class AlertNotices(
                 change,
                 alert.Rule,
                 $"{alert.Model}@{alert.Version}",
-                alert.Measure.ToString(),
+                alert.Metric ?? alert.Measure.ToString(),
                 alert.Feature ?? "",
                 alert.Value,
                 alert.Bound

@@ -56,10 +56,11 @@ internal sealed partial class CallWatcher(
         InferenceResponse response
     )
     {
-        if (route.Snapshot.Serving.Policy.Watch is not { } watch || route.Call.IsUnmonitored)
+        if (route.Call.IsUnmonitored)
             return;
-        Copy(route, watch, request, response);
-        if (watch.Quality is { } quality)
+        if (route.Snapshot.Serving.Policy.Watch is { } watch)
+            Copy(route, watch, request, response);
+        if (PredictionLog.FindPolicy(route) is { } quality)
             predictions.Take(route, quality, response, request);
     }
 

@@ -13,7 +13,6 @@ using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Forecasts;
 using OrleansMl.Services.Serving.Prediction;
-using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Monitoring;
 
@@ -23,7 +22,7 @@ namespace OrleansMl.Services.Monitoring;
 /// </summary>
 internal sealed partial class PredictionLog(
     IQualityStore store,
-    ModelSignatures signatures,
+    QualityReader qualities,
     SeriesHistories histories,
     IGrainFactory grains,
     IOptions<WatchOptions> options,
@@ -41,6 +40,12 @@ internal sealed partial class PredictionLog(
     private volatile HashSet<string> _failed = [];
     private int _queued;
     private long _bytes;
+
+    /// <summary>Returns how a call's predictions are stored; null if they are not, as after the end of a canary that was their only use.</summary>
+    public static QualityPolicy? FindPolicy(in InferenceRoute route) =>
+        route.Prediction.Experiment > 0 && route.Snapshot.Traffic is { Versions.Count: > 0 }
+            ? QualityPolicies.Of(route.Snapshot.Serving.Policy)
+            : route.Snapshot.Serving.Policy.Watch?.Quality;
 
     /// <summary>Enqueues a prediction without blocking.</summary>
     public void Take(
@@ -142,16 +147,28 @@ internal sealed partial class PredictionLog(
     )
     {
         var newest = predictions.MaxBy(waiting => waiting.Serving.Revision)!.Serving.Policy;
-        if (newest.Watch?.Quality is not { } policy)
+        if (QualityPolicies.Of(newest) is not { } policy)
             return;
         var scales = new ServedScales(histories, predictions[^1].Model);
-        List<LoggedPrediction> rows = [];
+        var evaluators = await qualities.FindEvaluatorsAsync(
+            model,
+            predictions.Select(waiting => waiting.Version.Version),
+            cancellationToken
+        );
+        List<List<LoggedPrediction>> batches =
+        [
+            [],
+        ];
         foreach (var waiting in predictions)
         {
-            var values = PredictedValues.Read(
-                await signatures.GetAsync(waiting.Version, cancellationToken),
-                waiting.Outputs
-            );
+            if (!evaluators.TryGetValue(waiting.Version.Version, out var evaluator))
+                continue;
+
+            // A request is written whole, because its rows may form one query.
+            if (batches[^1].Count >= BatchRows)
+                batches.Add([]);
+            var rows = batches[^1];
+            var values = evaluator.Decode(waiting.Outputs);
             if (waiting.Context is { } context)
                 values = await scales.AddToAsync(
                     values,
@@ -172,15 +189,13 @@ internal sealed partial class PredictionLog(
                 );
         }
         var now = time.GetUtcNow();
-        var begin = QualityClock.Begin(policy, now);
+        var window = new QualityPeriod(QualityClock.Begin(policy, now), policy.WindowSeconds);
         var joined = 0;
-        foreach (var part in rows.Chunk(BatchRows))
+        foreach (var part in batches.Where(batch => batch.Count > 0))
             // A retry after a partial failure skips existing rows.
             joined += await store.AddAsync(
-                model,
+                new JoinContext(model, window, evaluators),
                 part,
-                begin,
-                policy.WindowSeconds,
                 cancellationToken
             );
         if (joined > 0)

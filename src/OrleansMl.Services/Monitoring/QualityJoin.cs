@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
@@ -10,6 +11,7 @@ namespace OrleansMl.Services.Monitoring;
 /// <summary>Joins ground truth with logged predictions.</summary>
 internal sealed partial class QualityJoin(
     IQualityStore store,
+    QualityReader reader,
     IGrainFactory grains,
     TimeProvider time,
     ILogger<QualityJoin> logger
@@ -18,31 +20,83 @@ internal sealed partial class QualityJoin(
     // After this long, a prediction has either been written or been lost.
     private static readonly TimeSpan WriteGracePeriod = TimeSpan.FromMinutes(1);
 
-    /// <summary>Joins outcomes with their predictions. Returns null if the model's quality is not monitored.</summary>
+    /// <summary>Joins outcomes with their predictions. Returns null if there are none, or if the model stores no predictions.</summary>
+    /// <param name="isRequired">Whether an outcome has only ground truth, so that it is an error if the model cannot use any.</param>
     public async Task<JoinResult?> JoinAsync(
         string model,
-        WatchPolicy? watch,
+        ServingPolicy serving,
+        CanaryStatus? canary,
         IReadOnlyList<GroundTruthOutcome> outcomes,
+        bool isRequired,
         CancellationToken cancellationToken
     )
     {
-        if (watch?.Quality is not { } quality || outcomes.Count == 0)
-            return null;
-        var now = time.GetUtcNow();
-        var sampled = outcomes
-            .Where(outcome => quality.Sample >= 1 || CallSampling.Draw(outcome.Id) < quality.Sample)
-            .ToList();
-        var result = await store.JoinAsync(
+        var tasks = await reader.FindTasksAsync(
             model,
-            sampled,
-            QualityClock.Begin(quality, now),
-            quality.WindowSeconds,
+            outcomes.Select(outcome => outcome.Version),
+            cancellationToken
+        );
+        if (
+            isRequired
+            && tasks.Values.FirstOrDefault(task => task.Unsupported is not null) is { } unsupported
+        )
+            throw new InvalidInputException(
+                $"Cannot record ground truth: {unsupported.Unsupported}"
+            );
+
+        var quality = QualityPolicies.Of(serving);
+        if (quality is null && isRequired)
+            throw new ConflictException(
+                $"Cannot record ground truth ('label' or 'actual'): the serving policy of model '{model}' has no watch.quality section. Add the watch.quality section first, or give a canary a maxQualityDrop. Alternatively, report each outcome as a number in the field 'value'."
+            );
+        if (quality is null || outcomes.Count == 0)
+            return null;
+
+        // Checked before the join, because an outcome that precedes its prediction is reported as joined.
+        var problems = outcomes.Select(FindProblem).ToList();
+        var usable = outcomes
+            .Where(
+                (outcome, index) =>
+                    problems[index] is null
+                    && (quality.Sample >= 1 || CallSampling.Draw(outcome.Id) < quality.Sample)
+            )
+            .ToList();
+
+        var now = time.GetUtcNow();
+        var window = new QualityPeriod(QualityClock.Begin(quality, now), quality.WindowSeconds);
+        var context = new JoinContext(
+            model,
+            window,
+            tasks.ToDictionary(task => task.Key, task => task.Value.Evaluator)
+        );
+        var result = await store.JoinAsync(
+            context,
+            usable,
             now - WriteGracePeriod,
             cancellationToken
         );
         if (result.Joined > 0)
             await ReportAsync(model, cancellationToken);
-        return result with { Unknown = result.Unknown + outcomes.Count - sampled.Count };
+        return result with
+        {
+            Unknown = result.Unknown + outcomes.Count - usable.Count,
+            Warning = problems.Find(problem => problem is not null),
+        };
+
+        string? FindProblem(GroundTruthOutcome outcome)
+        {
+            if (
+                serving.Watch?.Quality is null
+                && canary is { Phase: CanaryPhase.Promoted or CanaryPhase.RolledBack }
+                && outcome.At > canary.Since
+            )
+                return "The canary has ended, so predictions are no longer stored. To keep measuring quality, add a watch.quality section.";
+            if (serving.Watch?.Quality is null && PredictionId.Parse(outcome.Id).Experiment == 0)
+                return "Predictions outside the traffic experiment are stored only with a watch.quality section.";
+            return tasks.TryGetValue(outcome.Version, out var task)
+                ? task.Check(outcome)
+                : $"Version {outcome.Version} was deleted.";
+        }
     }
 
     private async Task ReportAsync(string model, CancellationToken cancellationToken)

@@ -33,6 +33,7 @@ internal sealed class SqlResourceRows(Database database, ITrackingRetention trac
         "oml_feedback_tally",
         "oml_quality_prediction",
         "oml_quality_window",
+        "oml_quality_experiment",
     ];
 
     public Task TrashAsync(ResourceRef resource, CancellationToken cancellationToken) =>

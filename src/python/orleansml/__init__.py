@@ -90,6 +90,7 @@ import_bundle = _default.import_bundle
 copy_model = _default.copy_model
 predict = _default.predict
 report_outcomes = _default.report_outcomes
+get_quality = _default.get_quality
 get_model = _default.get_model
 list_models = _default.list_models
 list_versions = _default.list_versions
@@ -179,6 +180,7 @@ __all__ = [
     "get_labeling",
     "get_learner",
     "get_model",
+    "get_quality",
     "get_run",
     "get_task",
     "import_bundle",

@@ -1,5 +1,6 @@
 """Reports the outcomes of predictions."""
 
+import json
 from collections.abc import Mapping, Sequence
 from typing import Any, TypeAlias
 
@@ -16,6 +17,7 @@ from .errors import DataWarning, InvalidInputError
 Column: TypeAlias = "str | pd.Series[Any] | npt.NDArray[Any] | Sequence[Any]"
 
 _PER_REQUEST = 1_000
+_GROUND_TRUTH = {"label", "actual", "spans"}
 _NOT_RECORDED = {
     "skipped": "{} row(s) have no prediction ID or no outcome",
     "unknown": "{} outcome(s) have the wrong type or match no stored prediction",
@@ -29,6 +31,7 @@ def report(transport: Transport, name: str, predictions: pd.DataFrame, fields: M
     totals["skipped"] = len(predictions) - len(outcomes)
 
     ignores_truth = False
+    reason = None
     for start in range(0, len(outcomes), _PER_REQUEST):
         chunk = outcomes[start : start + _PER_REQUEST]
         result = transport.send("POST", api("models", name, "feedback"), json_body({"outcomes": chunk}))
@@ -37,9 +40,12 @@ def report(transport: Transport, name: str, predictions: pd.DataFrame, fields: M
             totals[key] += result.get(key, 0) + quality.get(key, 0)
         # An outcome with both a value and a ground truth is repeated in both counts.
         totals["repeated"] += max(result.get("repeated", 0), quality.get("repeated", 0))
-        ignores_truth |= not quality and not result.get("late") and any({"label", "actual"} & set(o) for o in chunk)
+        ignores_truth |= not quality and not result.get("late") and any(_GROUND_TRUTH & set(o) for o in chunk)
+        reason = reason or quality.get("warning")
 
     problems = [text.format(f"{totals[key]:,}") for key, text in _NOT_RECORDED.items() if totals[key]]
+    if reason:
+        problems.append(reason.rstrip("."))
     if ignores_truth:
         problems.append("the ground truth was ignored, because the serving policy has no watch.quality section")
     if problems:
@@ -52,14 +58,16 @@ def _outcomes_of(predictions: pd.DataFrame, fields: Mapping[str, Column]) -> lis
         raise InvalidInputError(
             f"predictions: expected a DataFrame with the columns {ID_COLUMNS}. Call predict with ids=True."
         )
-    if not fields or {"label", "actual"} <= set(fields):
-        raise InvalidInputError("Expected label (the true class) or actual (the true number), a value, or both.")
+    if not set(fields) - {"query"} or len(_GROUND_TRUTH & set(fields)) > 1:
+        raise InvalidInputError(
+            "Expected label (the true class) or actual (the true number) or spans (the true entities), a value, or both."
+        )
 
     columns = {field: _values_of(field, column, predictions) for field, column in fields.items()}
     outcomes = []
     for i, (prediction, row) in enumerate(zip(*(predictions[name] for name in ID_COLUMNS), strict=True)):
         known = {field: values[i] for field, values in columns.items() if values[i] is not None}
-        if known and not pd.isna(prediction):
+        if set(known) - {"query"} and not pd.isna(prediction):
             # A prediction ID covers many rows, and values are deduplicated by `id`, whose default is that ID.
             key = {"id": f"{prediction}/{int(row)}"} if row else {}
             outcomes.append({"prediction": prediction, "row": int(row)} | key | known)
@@ -75,12 +83,26 @@ def _values_of(field: str, column: Column, predictions: pd.DataFrame) -> list[An
         if not (column.index.is_unique and predictions.index.is_unique):
             raise InvalidInputError(f"{field}: a repeated index cannot be aligned. Pass an array instead.")
         column = column.astype(object).reindex(predictions.index)
+    if field == "spans":
+        column = pd.Series([_spans(cell) for cell in column], dtype=object)
     if np.ndim(column) != 1 or len(column) != len(predictions):
         raise InvalidInputError(f"{field}: expected {len(predictions):,} values, got the shape {np.shape(column)}.")
 
-    return [
-        None if pd.isna(value) else _label(value) if field == "label" else _number(field, value) for value in column
-    ]
+    if field == "spans":
+        return list(column)
+    is_text = field in ("label", "query")
+    return [None if pd.isna(value) else _label(value) if is_text else _number(field, value) for value in column]
+
+
+def _spans(cell: Any) -> list[Json] | None:
+    if pd.api.types.is_scalar(cell) and pd.isna(cell):
+        return None
+    try:
+        spans = json.loads(cell) if isinstance(cell, str) else cell
+        triples = [(s["start"], s["end"], s["label"]) if isinstance(s, Mapping) else s for s in spans]
+        return [{"start": int(start), "end": int(end), "label": str(label)} for start, end, label in triples]
+    except (KeyError, TypeError, ValueError) as error:
+        raise InvalidInputError(f"spans: expected a list of (start, end, label) per row, got {cell!r}.") from error
 
 
 def _label(value: Any) -> str:

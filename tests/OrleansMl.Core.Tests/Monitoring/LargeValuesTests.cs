@@ -3,6 +3,7 @@ using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Core.Training.Tasks.Regression;
 
 namespace OrleansMl.Core.Tests.Monitoring;
 
@@ -48,12 +49,13 @@ public sealed class LargeValuesTests
     [Fact]
     public void The_interval_of_the_mean_absolute_error_keeps_its_width()
     {
-        var counters = Values
-            .Select(value => QualityCounters.Of(new PredictedValue { Number = 0 }, null, value)!)
-            .Aggregate(QualityCounters.Add);
+        var evaluator = new RegressionEvaluator();
+        var sums = new MetricSums();
+        foreach (var value in Values)
+            evaluator.Add(sums, evaluator.Score([0.0], [value]));
 
         Assert.All(
-            QualityMeasures.Of(counters),
+            QualityMeasures.ToMeasures(QualityMeasures.Of(evaluator, sums)),
             metric => Assert.Equal(0.196, metric.High!.Value - metric.Value, 1e-3)
         );
     }

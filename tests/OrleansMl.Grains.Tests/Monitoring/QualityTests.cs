@@ -119,7 +119,10 @@ public sealed class QualityTests
     {
         ConcurrentQueue<string> reads = new();
         var monitor = new QualityMonitor(
-            CallCounter.Wrap<IQualityStore>(new MemoryQualityStore(new FaultPlan()), reads)
+            new QualityReader(
+                CallCounter.Wrap<IQualityStore>(new MemoryQualityStore(new FaultPlan()), reads),
+                models: null!
+            )
         );
         var start = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
         var state = new ModelWatchState();

@@ -1,5 +1,10 @@
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Core.Training.Tasks.Classification;
+using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Core.Training.Tasks.Rankings;
+using OrleansMl.Core.Training.Tasks.Regression;
+using OrleansMl.Core.Training.Tasks.Rerankers;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Tests.Operations;
 
@@ -11,6 +16,8 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
     private const int Seconds = 3_600;
     private static readonly DateTimeOffset Then = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly DateTimeOffset Never = DateTimeOffset.MaxValue;
+
+    private TaskEvaluator _evaluator = new ClassificationEvaluator();
 
     private IQualityStore Store => Get<IQualityStore>();
 
@@ -29,9 +36,11 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
         var read = await Store.ReadAsync("churn", 0, Seconds, Token);
         Assert.Equal(
             [(0L, 1, "", 2L, 1L), (0L, 2, "x", 1L, 1L), (Seconds, 1, "", 1L, 1L)],
-            read.Select(w => (w.Begin, w.Version, w.Reference, w.Tally.Count, w.Tally.Correct))
+            read.Select(w =>
+                (w.Begin, w.Version, w.Reference, w.Tally.Rows, StoredQuality.Of(w.Tally).Correct)
+            )
         );
-        Assert.Equal(0.5, read[0].Tally.Calibration[9].Confidence - 1.3, 1e-9);
+        Assert.Equal(0.5, StoredQuality.Of(read[0].Tally).Calibration[9].Confidence - 1.3, 1e-9);
         Assert.Single(await Store.ReadAsync("churn", 1, Seconds, Token));
         Assert.Empty(await Store.ReadAsync("churn", 0, 60, Token));
         Assert.Empty(await Store.ReadAsync("other", 0, Seconds, Token));
@@ -49,7 +58,7 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
 
         Assert.Equal(
             1,
-            Assert.Single(await Store.ReadAsync("churn", 0, Seconds, Token)).Tally.Count
+            Assert.Single(await Store.ReadAsync("churn", 0, Seconds, Token)).Tally.Rows
         );
         Assert.Equal(1, (await JoinAsync(0, Then, True("a"))).Repeated);
         Assert.Equal(1, (await JoinAsync(0, Then, True("b"))).Joined);
@@ -58,6 +67,7 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
     [Fact]
     public async Task An_outcome_of_another_kind_leaves_the_prediction_available_for_the_right_one()
     {
+        _evaluator = new RegressionEvaluator();
         await AddAsync(Predicted("a") with { Value = new PredictedValue { Number = 3 } });
 
         Assert.Equal(1, (await JoinAsync(0, True("a", label: "yes"))).Unknown);
@@ -65,7 +75,10 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
 
         Assert.Equal(
             4,
-            Assert.Single(await Store.ReadAsync("churn", 0, Seconds, Token)).Tally.Squares
+            Assert
+                .Single(await Store.ReadAsync("churn", 0, Seconds, Token))
+                .Tally[TaskEvaluator.SquaredError]
+                .Numerator
         );
     }
 
@@ -86,7 +99,7 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
         );
 
         var window = Assert.Single(await Store.ReadAsync("churn", 0, Seconds, Token));
-        Assert.Equal(ids.Count, window.Tally.Count);
+        Assert.Equal(ids.Count, window.Tally.Rows);
     }
 
     [Fact]
@@ -110,8 +123,99 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
         Assert.Equal((1, 1, 3), (left.Joined, left.Repeated, left.Unknown));
     }
 
+    [Fact]
+    public async Task An_outcome_for_a_row_that_its_request_did_not_have_is_unknown()
+    {
+        await AddAsync(Predicted("a"));
+
+        Assert.Equal(1, (await JoinAsync(0, Then, True("a", row: 1))).Unknown);
+    }
+
+    [Fact]
+    public async Task A_query_counts_once_in_the_window_of_its_latest_grade_and_ungraded_rows_are_irrelevant()
+    {
+        const string Id = "1-7-0-1";
+        _evaluator = new RankingEvaluator();
+        await JoinAsync(0, Then, True(Id, 2, "1"));
+        await AddAsync(Scored(Id));
+
+        var click = Assert.Single(await Store.ReadAsync("churn", 0, Seconds, Token));
+        await JoinAsync(Seconds, True(Id, 0, "1"));
+        var both = Assert.Single(await Store.ReadAsync("churn", 0, Seconds, Token));
+
+        Assert.Equal(0.5, click.Tally["ndcg_at_10"].Numerator, 1e-9);
+        Assert.Equal((Seconds, 2L), (both.Begin, both.Tally.Rows));
+        Assert.Equal(1.5 / (1 + (1 / Math.Log2(3))), both.Tally["ndcg_at_10"].Numerator, 1e-9);
+        Assert.Equal(
+            both.Tally.Ratios,
+            (await Store.ReadExperimentAsync("churn", 7, Token))[1].Ratios
+        );
+    }
+
+    [Theory]
+    [InlineData("ndcg_at_10")]
+    [InlineData("roc_auc")]
+    [InlineData("mae")]
+    public async Task Units_whose_rows_arrive_singly_and_concurrently_give_the_estimate_of_one_pass(
+        string metric
+    )
+    {
+        _evaluator = metric == "mae" ? new ForecastEvaluator("y") : new RerankingEvaluator();
+        var random = new Random(1);
+        var expected = new MetricSums();
+        List<GroundTruthOutcome> outcomes = [];
+        foreach (var rows in Enumerable.Range(0, 8).Select(unit => Scored($"1-7-0-{unit}")))
+        {
+            await AddAsync(rows);
+            var truths = Array.ConvertAll(rows, row => True(row.Id, row.Row, $"{random.Next(2)}"));
+            _evaluator.Add(
+                expected,
+                [
+                    .. rows.Zip(
+                        truths,
+                        (row, truth) => new JoinedRow(row, truth, null).Score(_evaluator)!.Value
+                    ),
+                ]
+            );
+            outcomes.AddRange(truths);
+        }
+
+        await Task.WhenAll(outcomes.Select(outcome => JoinAsync(outcome.Row * Seconds, outcome)));
+
+        var wanted = _evaluator.Estimate(expected, metric)!.Value;
+        var found = _evaluator
+            .Estimate((await Store.ReadExperimentAsync("churn", 7, Token))[1], metric)!
+            .Value;
+        var windows = QualityMeasures.Sum(
+            (await Store.ReadAsync("churn", 0, Seconds, Token)).Select(window => window.Tally)
+        );
+        Assert.Equal(wanted.Value, found.Value, 1e-9);
+        Assert.Equal(wanted.Variance!.Value, found.Variance!.Value, 1e-9);
+        Assert.Equal(wanted.Value, _evaluator.Estimate(windows, metric)!.Value.Value, 1e-9);
+    }
+
+    /// <summary>Returns a request of three rows with falling scores.</summary>
+    private static LoggedPrediction[] Scored(string id) =>
+        [
+            .. Enumerable
+                .Range(0, 3)
+                .Select(row =>
+                    Predicted(id, row: row) with
+                    {
+                        Value = new PredictedValue { Number = 0.9 - (row / 3.0) },
+                    }
+                ),
+        ];
+
+    private JoinContext Context(long begin) =>
+        new(
+            "churn",
+            new QualityPeriod(begin, Seconds),
+            new Dictionary<int, TaskEvaluator> { [1] = _evaluator, [2] = _evaluator }
+        );
+
     private Task<int> AddAsync(params LoggedPrediction[] predictions) =>
-        Store.AddAsync("churn", predictions, 0, Seconds, Token);
+        Store.AddAsync(Context(0), predictions, Token);
 
     private Task<OrleansMl.Contracts.Serving.Traffic.JoinResult> JoinAsync(
         long begin,
@@ -122,7 +226,7 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
         long begin,
         DateTimeOffset young,
         params GroundTruthOutcome[] outcomes
-    ) => Store.JoinAsync("churn", outcomes, begin, Seconds, young, Token);
+    ) => Store.JoinAsync(Context(begin), outcomes, young, Token);
 
     private static LoggedPrediction Predicted(
         string id,

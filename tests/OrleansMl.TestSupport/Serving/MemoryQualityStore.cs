@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.TestSupport.Operations;
 
 namespace OrleansMl.TestSupport.Serving;
@@ -12,8 +13,12 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
     private readonly Dictionary<(string Model, string Id, int Row), Pair> _rows = [];
     private readonly Dictionary<
         (string Model, long Begin, int Seconds, int Version, string Reference),
-        QualityCounters
+        MetricSums
     > _windows = [];
+    private readonly Dictionary<
+        (string Model, long Experiment, int Version),
+        MetricSums
+    > _experiments = [];
 
     public int Kept
     {
@@ -25,18 +30,18 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
     }
 
     public async Task<int> AddAsync(
-        string model,
+        JoinContext context,
         IReadOnlyList<LoggedPrediction> predictions,
-        long begin,
-        int seconds,
         CancellationToken cancellationToken
     )
     {
+        var model = context.Model;
         var joined = 0;
         await ApplyAsync(
             model,
             () =>
             {
+                List<Pair> early = [];
                 foreach (var prediction in predictions)
                 {
                     var key = (model, prediction.Id, prediction.Row);
@@ -44,23 +49,23 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
                     if (known is not null)
                         continue;
                     _rows[key] = new Pair(prediction, outcome);
-                    if (outcome is not null && Count(model, begin, seconds, prediction, outcome))
-                        joined++;
+                    if (outcome is not null)
+                        early.Add(_rows[key]);
                 }
+                joined = early.Count(pair => Count(context, pair.Prediction!, pair.Outcome!));
             }
         );
         return joined;
     }
 
     public async Task<JoinResult> JoinAsync(
-        string model,
+        JoinContext context,
         IReadOnlyList<GroundTruthOutcome> outcomes,
-        long begin,
-        int seconds,
         DateTimeOffset young,
         CancellationToken cancellationToken
     )
     {
+        var model = context.Model;
         var (joined, repeated, unknown) = (0, 0, 0);
         await ApplyAsync(
             model,
@@ -72,13 +77,15 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
                     var (prediction, known) = _rows.GetValueOrDefault(key, Nothing);
                     if (known is not null)
                         repeated++;
+                    else if (prediction is not null && Count(context, prediction, outcome))
+                        joined++;
                     else if (
                         prediction is null
-                            ? outcome.At >= young
-                            : Count(model, begin, seconds, prediction, outcome)
+                        && outcome.At >= young
+                        && _rows.GetValueOrDefault((model, outcome.Id, 0))?.Prediction is null
                     )
                     {
-                        _rows[key] = new Pair(prediction, outcome);
+                        _rows[key] = new Pair(null, outcome);
                         joined++;
                     }
                     else
@@ -105,7 +112,10 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
             return Task.FromResult<IReadOnlyList<QualityWindow>>([
                 .. _windows
                     .Where(w =>
-                        w.Key.Model == model && w.Key.Seconds == seconds && w.Key.Begin >= from
+                        w.Key.Model == model
+                        && w.Key.Seconds == seconds
+                        && w.Key.Begin >= from
+                        && w.Value.Rows > 0
                     )
                     .OrderBy(w => (w.Key.Begin, w.Key.Version, w.Key.Reference))
                     .Select(w => new QualityWindow(
@@ -113,10 +123,39 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
                         w.Key.Reference,
                         w.Key.Begin,
                         seconds,
-                        w.Value
+                        w.Value.ToHistogram()
                     )),
             ]);
     }
+
+    public Task<IReadOnlyDictionary<int, MetricSums>> ReadExperimentAsync(
+        string model,
+        long experiment,
+        CancellationToken cancellationToken
+    )
+    {
+        lock (_gate)
+            return Task.FromResult<IReadOnlyDictionary<int, MetricSums>>(
+                _experiments
+                    .Where(arm => arm.Key.Model == model && arm.Key.Experiment == experiment)
+                    .ToDictionary(arm => arm.Key.Version, arm => arm.Value.ToHistogram())
+            );
+    }
+
+    public Task CountAsync(
+        string model,
+        QualityWindow window,
+        CancellationToken cancellationToken
+    ) =>
+        ApplyAsync(
+            model,
+            () =>
+                Change(
+                    _windows,
+                    (model, window.Begin, window.Seconds, window.Version, window.Reference),
+                    sums => sums.Add(window.Tally)
+                )
+        );
 
     public Task ForgetAsync(
         string model,
@@ -154,24 +193,64 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
             }
         );
 
-    private bool Count(
-        string model,
-        long begin,
-        int seconds,
-        LoggedPrediction prediction,
-        GroundTruthOutcome outcome
-    )
+    private bool Count(JoinContext context, LoggedPrediction prediction, GroundTruthOutcome outcome)
     {
-        if (QualityCounters.Of(prediction.Value, outcome.Label, outcome.Actual) is not { } tally)
+        var evaluator = context.Evaluators[prediction.Version];
+        var joined = new JoinedRow(prediction, outcome, context.Window);
+        if (joined.Score(evaluator) is null)
             return false;
-        var key = (model, begin, seconds, prediction.Version, prediction.Reference);
-        _windows[key] = _windows.GetValueOrDefault(key, QualityCounters.Empty) + tally;
+
+        _rows[(context.Model, prediction.Id, prediction.Row)] = new Pair(prediction, outcome)
+        {
+            Joined = joined,
+        };
+        List<JoinedRow> request = QualityChange.NeedsWholeRequest(evaluator)
+            ?
+            [
+                .. _rows
+                    .Where(row =>
+                        row.Key.Model == context.Model && row.Value.Prediction?.Id == prediction.Id
+                    )
+                    .Select(row =>
+                        row.Value.Joined ?? new JoinedRow(row.Value.Prediction!, null, null)
+                    ),
+            ]
+            : [joined];
+        foreach (var change in QualityChange.Of(evaluator, request, [joined]))
+        {
+            if (change.Window is { } window)
+                Change(
+                    _windows,
+                    (context.Model, window.Begin, window.Seconds, change.Version, change.Reference),
+                    change.ApplyTo
+                );
+            else
+                Change(
+                    _experiments,
+                    (context.Model, prediction.Experiment, change.Version),
+                    change.ApplyTo
+                );
+        }
         return true;
+    }
+
+    private static void Change<TKey>(
+        Dictionary<TKey, MetricSums> stored,
+        TKey key,
+        Action<MetricSums> change
+    )
+        where TKey : notnull
+    {
+        var sums = stored.GetValueOrDefault(key) ?? new MetricSums();
+        change(sums);
+        stored[key] = sums.ToHistogram();
     }
 
     /// <summary>A prediction, its outcome, or both.</summary>
     private sealed record Pair(LoggedPrediction? Prediction, GroundTruthOutcome? Outcome)
     {
+        public JoinedRow? Joined { get; init; }
+
         public DateTimeOffset At => Prediction?.At ?? Outcome!.At;
     }
 }

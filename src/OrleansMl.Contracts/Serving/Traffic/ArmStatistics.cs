@@ -1,3 +1,5 @@
+using OrleansMl.Contracts.Serving.Watching;
+
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>The request and outcome statistics of one model version in a traffic experiment, such as an A/B test.</summary>
@@ -46,4 +48,12 @@ public sealed record ArmStatistics
     /// </summary>
     [Id(9)]
     public double? BestProbability { get; init; }
+
+    /// <summary>The number of the version's rows that were joined with ground truth, or null if there are none.</summary>
+    [Id(10)]
+    public long? GroundTruthOutcomes { get; init; }
+
+    /// <summary>The metric by which versions are compared on that ground truth, or null while it is undefined.</summary>
+    [Id(11)]
+    public LiveMetric? Quality { get; init; }
 }

@@ -31,4 +31,8 @@ public sealed record ArmTally
     /// </summary>
     [Id(5)]
     public IReadOnlyList<long> Latencies { get; init; } = [];
+
+    /// <summary>The number of <see cref="Requests"/> that the response cache served. They have no latency.</summary>
+    [Id(6)]
+    public long Cached { get; init; }
 }

@@ -71,7 +71,8 @@ public sealed record CanaryPolicy
     public double? MaxLatencyRatio { get; init; } = 1.5;
 
     /// <summary>
-    /// How far the mean outcome (reward) may drop from the old version to the new one, as an absolute difference. Null means no limit.
+    /// How much worse the new version may be than the old one, as an absolute difference in the mean outcome (reward) or in
+    /// <see cref="QualityMetric"/>. Null means no limit.
     /// </summary>
     /// <value>The default is null. If set, the value must be at least 0.</value>
     [Id(9)]
@@ -104,4 +105,9 @@ public sealed record CanaryPolicy
     [Id(12)]
     [Range(0, 2_592_000)]
     public double? MaxWaitSeconds { get; init; }
+
+    /// <summary>The metric on ground truth that <see cref="MaxQualityDrop"/> limits, such as <c>recall</c> or <c>rmse</c>.</summary>
+    /// <value>The default is the mean outcome if enough values were reported, and otherwise the task's main metric.</value>
+    [Id(13)]
+    public string? QualityMetric { get; init; }
 }

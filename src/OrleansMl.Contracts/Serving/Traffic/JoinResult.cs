@@ -27,4 +27,8 @@ public sealed record JoinResult
     /// </summary>
     [Id(2)]
     public int Unknown { get; init; }
+
+    /// <summary>Why ground truth could not be used, such as a class for a numeric prediction. It is counted in <see cref="Unknown"/>.</summary>
+    [Id(3)]
+    public string? Warning { get; init; }
 }

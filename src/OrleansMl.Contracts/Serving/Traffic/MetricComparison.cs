@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 [Alias("oml.MetricComparison")]
 public sealed record MetricComparison
 {
-    /// <summary>The name of the compared metric: <c>error_rate</c>, <c>latency_seconds</c> or <c>outcome</c>.</summary>
+    /// <summary>The name of the compared metric: <c>error_rate</c>, <c>latency_seconds</c>, <c>outcome</c>, or a metric on ground truth such as <c>mase</c>.</summary>
     [Id(0)]
     public required string Metric { get; init; }
 
@@ -62,4 +62,8 @@ public sealed record MetricComparison
     /// </summary>
     [Id(12)]
     public required bool Significant { get; init; }
+
+    /// <summary>For a metric on ground truth, whether the better version has the lower value; otherwise null.</summary>
+    [Id(13)]
+    public bool? LowerIsBetter { get; init; }
 }

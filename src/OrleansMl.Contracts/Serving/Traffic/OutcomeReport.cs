@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 [Alias("oml.OutcomeReport")]
 public sealed record OutcomeReport
 {
-    /// <summary>The outcome's ID, used for deduplication. The outcome's ID defaults to the prediction's ID.</summary>
+    /// <summary>The outcome's ID, used for deduplication. The outcome's ID defaults to the prediction's ID and row.</summary>
     [Id(0)]
     public string? Id { get; init; }
 
@@ -37,7 +37,7 @@ public sealed record OutcomeReport
     [Id(4)]
     public string? Label { get; init; }
 
-    /// <summary>The ground truth for a numeric prediction. For a class, use <see cref="Label"/>.</summary>
+    /// <summary>The ground truth for a numeric prediction, or the grade of a ranked candidate. For a class, use <see cref="Label"/>.</summary>
     [Id(5)]
     public double? Actual { get; init; }
 
@@ -47,4 +47,15 @@ public sealed record OutcomeReport
     /// </summary>
     [Id(6)]
     public int Row { get; init; }
+
+    /// <summary>The ground truth for token classification: all entities of the text, at most 1,000. An empty list means that it has none.</summary>
+    [Id(7)]
+    public IReadOnlyList<OutcomeSpan>? Spans { get; init; }
+
+    /// <summary>
+    /// For a ranking request that held several queries, the query of this row, 1 to 200 characters. A named query consists of its reported
+    /// rows. Without a name, the whole request is one query, and its unreported rows have the grade 0.
+    /// </summary>
+    [Id(8)]
+    public string? Query { get; init; }
 }

@@ -7,13 +7,25 @@ namespace OrleansMl.Contracts.Serving.Watching;
 [Alias("oml.AlertRule")]
 public sealed record AlertRule
 {
+    private const WatchMeasure Unset = (WatchMeasure)(-1);
+
     /// <summary>The rule's name, which must be a valid resource name and unique within the monitoring policy.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The metric.</summary>
+    /// <summary>
+    /// What to measure; required unless <see cref="Metric"/> is set. Such a rule shows <c>accuracy</c> here, or <c>outlierShare</c> for
+    /// <c>anomaly_rate</c>, so that earlier clients can read it.
+    /// </summary>
     [Id(1)]
-    public required WatchMeasure Measure { get; init; }
+    public WatchMeasure Measure
+    {
+        get =>
+            field != Unset || Metric is null ? field
+            : Metric == "anomaly_rate" ? WatchMeasure.OutlierShare
+            : WatchMeasure.Accuracy;
+        init;
+    } = Unset;
 
     /// <summary>
     /// The model input or output to measure. If null, the rule checks all inputs and outputs that support the metric. Each can raise its
@@ -61,4 +73,11 @@ public sealed record AlertRule
     /// </summary>
     [Id(8)]
     public string? Baseline { get; init; }
+
+    /// <summary>
+    /// A metric of the model's task, such as <c>ndcg_at_10</c>, <c>recall</c> or <c>mase</c>, in place of <see cref="Measure"/>. All but
+    /// <c>anomaly_rate</c> need ground truth.
+    /// </summary>
+    [Id(9)]
+    public string? Metric { get; init; }
 }

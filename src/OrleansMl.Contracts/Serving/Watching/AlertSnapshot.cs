@@ -52,4 +52,8 @@ public sealed record AlertSnapshot
     /// </summary>
     [Id(10)]
     public string? Reason { get; init; }
+
+    /// <summary>The rule's <see cref="AlertRule.Metric"/>. If it is set, it applies in place of <see cref="Measure"/>.</summary>
+    [Id(11)]
+    public string? Metric { get; init; }
 }

@@ -32,4 +32,12 @@ public sealed record QualityReport
     /// </summary>
     [Id(4)]
     public long UnmatchedLabels { get; init; }
+
+    /// <summary>All metrics of the model's task, the main one first.</summary>
+    [Id(5)]
+    public IReadOnlyList<LiveMetric> TaskMetrics
+    {
+        get => field ?? [];
+        init;
+    }
 }

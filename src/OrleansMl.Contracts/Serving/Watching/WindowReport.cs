@@ -38,4 +38,8 @@ public sealed record WindowReport
     /// <summary>The fraction of checked rows that were flagged as out of distribution, 0 to 1.</summary>
     [Id(7)]
     public double? OutOfDistributionShare { get; init; }
+
+    /// <summary>The fraction of rows that an anomaly model flagged, 0 to 1. It needs no ground truth. Null for other models.</summary>
+    [Id(8)]
+    public double? AnomalyRate { get; init; }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Serving.Traffic;
@@ -13,6 +14,7 @@ public static class FeedbackRules
     private const int MaxIdLength = 200;
     private const int MaxLabelLength = 1_000;
     private const int MaxRow = 9_999;
+    private const int MaxSpans = 1_000;
     private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(5);
 
     /// <summary>Checks outcomes; those that are too late are left out and counted.</summary>
@@ -66,9 +68,9 @@ public static class FeedbackRules
     {
         if (outcome is null)
             throw new InvalidInputException($"{place}: expected an object, got null.");
-        if (outcome is { Value: null, Label: null, Actual: null })
+        if (outcome is { Value: null, Label: null, Actual: null, Spans: null })
             throw new InvalidInputException(
-                $"{place}: expected an outcome in the field 'value', or the ground truth in the field 'label' or 'actual'."
+                $"{place}: expected an outcome in the field 'value', or the ground truth in the field 'label', 'actual' or 'spans'."
             );
         // A quality-only outcome contributes no value here.
         var value = outcome.Value ?? 0;
@@ -93,7 +95,8 @@ public static class FeedbackRules
                     $"{place}.prediction: {prediction} is not a prediction ID from this model. The ID contains an unknown experiment number or a future timestamp. Send the ID exactly as the X-Prediction-Id header returned it."
                 );
             return new FeedbackEntry(
-                outcome.Id ?? prediction.ToString(),
+                outcome.Id
+                    ?? (outcome.Row == 0 ? prediction.ToString() : $"{prediction}/{outcome.Row}"),
                 prediction.Version,
                 prediction.Experiment,
                 value,
@@ -129,16 +132,21 @@ public static class FeedbackRules
 
     private static GroundTruthOutcome? ReadGroundTruth(OutcomeReport outcome, string place)
     {
-        if (outcome is { Label: null, Actual: null })
+        if (outcome is { Label: null, Actual: null, Spans: null })
             return null;
         if (outcome.Prediction is not { IsNone: false } prediction)
             throw new InvalidInputException(
                 $"{place}: 'label' and 'actual' require the prediction ID (X-Prediction-Id), which links the ground truth to its prediction."
             );
+        if (outcome is { Spans: not null } and not { Label: null, Actual: null })
+            throw new InvalidInputException(
+                $"{place}: expected 'spans' without 'label' and 'actual'."
+            );
         if (outcome is { Label: not null, Actual: not null })
             throw new InvalidInputException(
                 $"{place}: expected either 'label' or 'actual', not both."
             );
+        CheckText(outcome.Query, MaxIdLength, $"{place}.query");
         CheckText(outcome.Label, MaxLabelLength, $"{place}.label");
         if (outcome.Actual is { } actual && !double.IsFinite(actual))
             throw new InvalidInputException(
@@ -153,8 +161,34 @@ public static class FeedbackRules
             outcome.Row,
             prediction.Version,
             DateTimeOffset.FromUnixTimeMilliseconds(prediction.Milliseconds),
-            outcome.Label,
+            outcome.Label ?? FormatSpans(outcome, place),
             outcome.Actual
+        )
+        {
+            Query = outcome.Query,
+            HasSpans = outcome.Spans is not null,
+        };
+    }
+
+    /// <summary>Writes spans as a dataset's column holds them.</summary>
+    private static string? FormatSpans(OutcomeReport outcome, string place)
+    {
+        if (outcome.Spans is not { } spans)
+            return null;
+        if (spans.Count > MaxSpans)
+            throw new InvalidInputException(
+                $"{place}.spans: expected at most {MaxSpans} spans, got {spans.Count}."
+            );
+        foreach (var (index, span) in spans.Index())
+        {
+            if (span is null || span.Start < 0 || span.End <= span.Start)
+                throw new InvalidInputException(
+                    $"{place}.spans[{index}]: expected 0 <= start < end, got {(span is null ? "null" : $"{span.Start} and {span.End}")}."
+                );
+            CheckText(span.Label ?? "", MaxIdLength, $"{place}.spans[{index}].label");
+        }
+        return JsonSerializer.Serialize(
+            spans.Select(span => new object[] { span.Start, span.End, span.Label })
         );
     }
 }

@@ -14,4 +14,11 @@ public sealed record GroundTruthOutcome(
     DateTimeOffset At,
     string? Label,
     double? Actual
-);
+)
+{
+    /// <summary>The row's query, if its request held several.</summary>
+    public string? Query { get; init; }
+
+    /// <summary>Whether <see cref="Label"/> holds the reported spans as JSON.</summary>
+    public bool HasSpans { get; init; }
+}

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
@@ -9,26 +10,19 @@ namespace OrleansMl.Core.Monitoring.Quality;
 public interface IQualityStore
 {
     /// <summary>Stores predictions and joins any whose outcomes arrived first. Skips rows that are already stored.</summary>
-    /// <param name="begin">The start of the window that receives joined rows, in seconds since 1970.</param>
-    /// <param name="seconds">The window's length.</param>
+    /// <param name="predictions">Whole requests.</param>
     /// <returns>How many were joined.</returns>
     Task<int> AddAsync(
-        string model,
+        JoinContext context,
         IReadOnlyList<LoggedPrediction> predictions,
-        long begin,
-        int seconds,
         CancellationToken cancellationToken
     );
 
-    /// <summary>Joins outcomes with their predictions and adds them to the window in one transaction. Each prediction row is joined once.</summary>
-    /// <param name="begin">The window's start, in seconds since 1970.</param>
-    /// <param name="seconds">The window's length.</param>
+    /// <summary>Joins outcomes with their predictions and adds them to the window and to their experiment in one transaction. Each prediction row is joined once.</summary>
     /// <param name="young">Predictions made since this time may not be stored yet, so their outcomes are held until they are.</param>
     Task<JoinResult> JoinAsync(
-        string model,
+        JoinContext context,
         IReadOnlyList<GroundTruthOutcome> outcomes,
-        long begin,
-        int seconds,
         DateTimeOffset young,
         CancellationToken cancellationToken
     );
@@ -40,6 +34,16 @@ public interface IQualityStore
         int seconds,
         CancellationToken cancellationToken
     );
+
+    /// <summary>Reads the statistics of a traffic experiment, by version.</summary>
+    Task<IReadOnlyDictionary<int, MetricSums>> ReadExperimentAsync(
+        string model,
+        long experiment,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Adds the statistics of rows that were joined elsewhere to a window. They count in no experiment.</summary>
+    Task CountAsync(string model, QualityWindow window, CancellationToken cancellationToken);
 
     /// <summary>Deletes predictions that predate a cutoff or exceed the number to keep, and windows that start before a cutoff in seconds since 1970.</summary>
     Task ForgetAsync(

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Core.Monitoring.Quality;
@@ -14,4 +15,8 @@ public sealed record LoggedPrediction(
     string Reference,
     DateTimeOffset At,
     PredictedValue Value
-);
+)
+{
+    /// <summary>The traffic experiment that chose the version; 0 if none did.</summary>
+    public long Experiment => PredictionId.TryParse(Id, null, out var id) ? id.Experiment : 0;
+}

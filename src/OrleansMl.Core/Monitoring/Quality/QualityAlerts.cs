@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
@@ -17,6 +18,7 @@ public static class QualityAlerts
         string model,
         WatchPolicy policy,
         IReadOnlyList<QualityWindow> windows,
+        IReadOnlyDictionary<int, TaskEvaluator> evaluators,
         long closed,
         IReadOnlyDictionary<string, int> aliases,
         IReadOnlyList<AlertSnapshot> activeAlerts,
@@ -38,7 +40,12 @@ public static class QualityAlerts
                 .GroupBy(window => window.Version)
                 .ToDictionary(
                     group => group.Key,
-                    group => group.Aggregate(QualityCounters.Empty, (sum, w) => sum + w.Tally)
+                    group =>
+                        Measure(
+                            rule,
+                            evaluators[group.Key],
+                            QualityMeasures.Sum(group.Select(window => window.Tally))
+                        )
                 );
             var versions = pooled
                 .Keys.Union(activeAlerts.Where(a => a.Rule == rule.Name).Select(a => a.Version))
@@ -64,25 +71,20 @@ public static class QualityAlerts
 
     private static double? Value(
         AlertRule rule,
-        Dictionary<int, QualityCounters> pooled,
+        Dictionary<int, double?> pooled,
         int version,
         int? baseline
     )
     {
+        var own = pooled.GetValueOrDefault(version);
         if (rule.Baseline is null)
-            return Value(rule, pooled, version);
-        return baseline is { } other
-            ? Value(rule, pooled, version) - Value(rule, pooled, other)
-            : null;
+            return own;
+        return baseline is { } other ? own - pooled.GetValueOrDefault(other) : null;
     }
 
-    private static double? Value(
-        AlertRule rule,
-        Dictionary<int, QualityCounters> pooled,
-        int version
-    ) =>
-        pooled.TryGetValue(version, out var counters) && counters.Count >= rule.MinimumSamples
-            ? QualityMeasures.Of(counters, rule.Measure)
+    private static double? Measure(AlertRule rule, TaskEvaluator evaluator, MetricSums sums) =>
+        sums.Rows >= rule.MinimumSamples
+            ? evaluator.Estimate(sums, rule.Metric ?? QualityMeasures.NameOf(rule.Measure))?.Value
             : null;
 
     private static int? Baseline(AlertRule rule, IReadOnlyDictionary<string, int> aliases) =>

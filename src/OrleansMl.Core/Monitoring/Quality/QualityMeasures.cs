@@ -1,96 +1,160 @@
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks;
+using OrleansMl.Core.Training.Tasks.Anomalies;
+using OrleansMl.Core.Training.Tasks.Classification;
+using OrleansMl.Core.Training.Tasks.Forecasts;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
-/// <summary>
-/// Computes metrics with 95% confidence intervals: Wilson (1927) for accuracy, the normal approximation for means, and the MSE's interval for
-/// RMSE. Calibration error, which is biased upwards in small samples, has no interval.
-/// </summary>
+/// <summary>Presents an evaluator's metrics with 95% confidence intervals, and under the names that policies use.</summary>
 public static class QualityMeasures
 {
     private const double Z = 1.959963984540054;
 
+    private static readonly Dictionary<WatchMeasure, string> Names = new()
+    {
+        [WatchMeasure.Accuracy] = MetricNames.Accuracy,
+        [WatchMeasure.LogLoss] = MetricNames.LogLoss,
+        [WatchMeasure.Brier] = ClassificationEvaluator.Brier,
+        [WatchMeasure.CalibrationError] = ClassificationEvaluator.CalibrationError,
+        [WatchMeasure.MeanAbsoluteError] = MetricNames.MeanAbsoluteError,
+        [WatchMeasure.RootMeanSquareError] = MetricNames.RootMeanSquaredError,
+    };
+
+    public static string AnomalyRate => AnomalyTask.Rate.Name;
+
     /// <summary>Checks whether a measure is a model-wide quality metric computed from ground truth.</summary>
-    public static bool IsQuality(WatchMeasure measure) =>
-        measure is >= WatchMeasure.Accuracy and <= WatchMeasure.RootMeanSquareError;
+    public static bool IsQuality(WatchMeasure measure) => Names.ContainsKey(measure);
 
-    /// <summary>Computes all metrics that are defined for the counters.</summary>
-    public static IReadOnlyList<QualityMetric> Of(QualityCounters counters)
+    /// <summary>Returns the name of a quality measure's metric.</summary>
+    public static string NameOf(WatchMeasure measure) => Names[measure];
+
+    public static MetricSums Sum(IEnumerable<MetricSums> parts)
     {
-        ArgumentNullException.ThrowIfNull(counters);
-        List<QualityMetric> metrics = [];
-        if (counters.Classes > 0)
-            metrics.Add(Share(counters.Correct, counters.Classes));
-        if (counters.Scored > 0)
-        {
-            metrics.Add(
-                Mean(
-                    WatchMeasure.LogLoss,
-                    SampleSummary.OfSums(counters.Scored, counters.LogLoss, counters.LogLossSquares)
-                )
-            );
-            metrics.Add(
-                Mean(
-                    WatchMeasure.Brier,
-                    SampleSummary.OfSums(counters.Scored, counters.Brier, counters.BrierSquares)
-                )
-            );
-            metrics.Add(
-                new QualityMetric
-                {
-                    Measure = WatchMeasure.CalibrationError,
-                    Value =
-                        counters.Calibration.Sum(bin => Math.Abs(bin.Correct - bin.Confidence))
-                        / counters.Scored,
-                }
-            );
-        }
-        if (counters.Count > counters.Classes)
-        {
-            metrics.Add(Mean(WatchMeasure.MeanAbsoluteError, counters.AbsoluteErrors()));
-            var square = Mean(WatchMeasure.RootMeanSquareError, counters.SquaredErrors());
-            metrics.Add(
-                square with
-                {
-                    Value = Math.Sqrt(square.Value),
-                    Low = Math.Sqrt(square.Low!.Value),
-                    High = Math.Sqrt(square.High!.Value),
-                }
-            );
-        }
-        return metrics;
+        var sums = new MetricSums();
+        foreach (var part in parts)
+            sums.Add(part);
+        return sums;
     }
 
-    /// <summary>Computes one metric, or returns null if it is undefined.</summary>
-    public static double? Of(QualityCounters counters, WatchMeasure measure) =>
-        Of(counters).FirstOrDefault(metric => metric.Measure == measure)?.Value;
+    /// <summary>Lists the metrics that live predictions can have, the primary one first. Those of a training loss are not among them.</summary>
+    public static IEnumerable<string> NamesOf(TaskEvaluator evaluator) =>
+        evaluator
+            .ListMetrics()
+            .Except([MetricNames.Loss, MetricNames.PoissonDeviance, MetricNames.TweedieDeviance])
+            .Where(name =>
+                evaluator.Primary.Name is MetricNames.Pinball
+                || name is not (MetricNames.Pinball or MetricNames.Covered)
+            )
+            .OrderBy(name => name != evaluator.Primary.Name);
 
-    private static QualityMetric Share(long right, long count)
+    /// <summary>Returns the metrics that the sums define, followed by those of single forecast steps.</summary>
+    public static IReadOnlyList<LiveMetric> Of(
+        TaskEvaluator evaluator,
+        MetricSums sums,
+        bool withSteps = false
+    )
     {
-        var share = (double)right / count;
-        var interval = WilsonInterval.Of(share, count);
-        return new QualityMetric
-        {
-            Measure = WatchMeasure.Accuracy,
-            Value = share,
-            Low = interval.Low,
-            High = interval.High,
-        };
+        var steps = sums
+            .Ratios.Keys.Where(name => withSteps && QualityText.IsOfStep(name))
+            .OrderBy(QualityText.ParseStep);
+        return
+        [
+            .. NamesOf(evaluator)
+                .Concat(steps)
+                .Select(name => Find(evaluator, sums, name))
+                .OfType<LiveMetric>(),
+        ];
     }
 
-    // These losses are never negative.
-    private static QualityMetric Mean(WatchMeasure measure, SampleSummary losses)
+    /// <summary>Returns those of the metrics that have a <see cref="WatchMeasure"/>.</summary>
+    public static IReadOnlyList<QualityMetric> ToMeasures(IReadOnlyList<LiveMetric> metrics) =>
+        [
+            .. Names.Join(
+                metrics,
+                pair => pair.Value,
+                metric => metric.Name,
+                (pair, metric) =>
+                    new QualityMetric
+                    {
+                        Measure = pair.Key,
+                        Value = metric.Value,
+                        Low = metric.Low,
+                        High = metric.High,
+                    }
+            ),
+        ];
+
+    /// <summary>Returns a version's quality for an experiment.</summary>
+    public static ArmQuality OfArm(TaskEvaluator evaluator, MetricSums sums, string name)
     {
-        var mean = losses.Mean;
-        var half = Z * Math.Sqrt(losses.SquaredDeviations) / losses.Count;
-        return new QualityMetric
+        var sample = evaluator.Estimate(sums, name)
+            is { Variance: { } variance, Units: var units, Value: var value }
+            ? new SampleSummary(units, value * units, variance * units * (units - 1))
+            : default;
+        return new ArmQuality(
+            sums.Rows,
+            Find(evaluator, sums, name),
+            IsLowerBetter(name) == true,
+            sample
+        );
+    }
+
+    /// <summary>Returns whether the better version has the lower value; null if the best value lies in between, as for the bias.</summary>
+    public static bool? IsLowerBetter(string name)
+    {
+        var metric = QualityText.ParseStep(name)?.Metric ?? name;
+        if (
+            metric is ForecastEvaluator.Bias or MetricNames.Covered
+            || metric == ForecastTask.Coverage.Name
+            || metric == AnomalyRate
+        )
+            return null;
+
+        return metric is ClassificationEvaluator.Brier or ClassificationEvaluator.CalibrationError
+            || CommonMetrics
+                .All.Concat(TaskRegistry.OwnMetrics)
+                .Any(each => each.Name == metric && each.IsLowerBetter);
+    }
+
+    private static LiveMetric? Find(TaskEvaluator evaluator, MetricSums sums, string name)
+    {
+        if (evaluator.Estimate(sums, name) is not { } estimate)
+            return null;
+
+        var metric = new LiveMetric { Name = name, Value = estimate.Value };
+        if (name is MetricNames.Accuracy or MetricNames.Precision or MetricNames.Recall)
         {
-            Measure = measure,
-            Value = mean,
-            Low = Math.Max(0, mean - half),
-            High = mean + half,
+            var interval = WilsonInterval.Of(estimate.Value, estimate.Units);
+            return metric with { Low = interval.Low, High = interval.High };
+        }
+        if (
+            name is MetricNames.RootMeanSquaredError
+            && Find(evaluator, sums, TaskEvaluator.SquaredError) is { Low: { } low, High: { } high }
+        )
+            return metric with { Low = Math.Sqrt(low), High = Math.Sqrt(high) };
+
+        // Means over rows use the normal approximation. Queries and series can be few, so they use Student's t.
+        var margin =
+            evaluator.Unit is EvaluationUnit.Row && sums[name].Count > 0
+                ? Z * Math.Sqrt((estimate.Variance ?? 0) * (estimate.Units - 1) / estimate.Units)
+                : estimate.Margin();
+        if (margin is not { } half)
+            return metric;
+
+        var max =
+            name is ClassificationEvaluator.Brier
+                ? double.PositiveInfinity
+                : MetricCatalog.RangeOf(name).Max;
+        var min = name is ForecastEvaluator.Bias ? double.NegativeInfinity : 0;
+        return metric with
+        {
+            Low = Math.Max(min, estimate.Value - half),
+            High = Math.Min(max, estimate.Value + half),
         };
     }
 }

@@ -1,4 +1,6 @@
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Core.Training.Tasks.Classification;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
@@ -10,6 +12,7 @@ public static class QualityReports
     /// <param name="aliases">The model's aliases.</param>
     public static IReadOnlyList<WatchedQuality> Of(
         IReadOnlyList<QualityWindow> windows,
+        IReadOnlyDictionary<int, TaskEvaluator> evaluators,
         IReadOnlyDictionary<string, int> aliases
     )
     {
@@ -21,7 +24,7 @@ public static class QualityReports
                 .GroupBy(window => window.Version)
                 .OrderByDescending(group => group.Key)
                 .Select(group =>
-                    Report(group) with
+                    Report([.. group], evaluators) with
                     {
                         Version = group.Key,
                         Aliases =
@@ -33,42 +36,50 @@ public static class QualityReports
             .. windows
                 .GroupBy(window => window.Reference)
                 .OrderBy(group => group.Key, StringComparer.Ordinal)
-                .Select(group => Report(group) with { Reference = group.Key }),
+                .Select(group => Report([.. group], evaluators) with { Reference = group.Key }),
         ];
     }
 
-    private static WatchedQuality Report(IEnumerable<QualityWindow> windows)
+    private static WatchedQuality Report(
+        List<QualityWindow> windows,
+        IReadOnlyDictionary<int, TaskEvaluator> evaluators
+    )
     {
-        var byBegin = windows
-            .GroupBy(window => (window.Begin, window.Seconds))
-            .OrderByDescending(group => group.Key.Begin)
-            .Select(group =>
-                (
-                    group.Key.Begin,
-                    group.Key.Seconds,
-                    Tally: group.Aggregate(QualityCounters.Empty, (sum, w) => sum + w.Tally)
-                )
-            )
-            .ToList();
-        var (newest, oldest) = (byBegin[0], byBegin[^1]);
+        // An alias can move to a version with another task.
+        var evaluator = evaluators[
+            windows.MaxBy(window => (window.Begin, window.Version))!.Version
+        ];
         return new WatchedQuality
         {
-            Total = Report(
-                oldest.Begin,
-                newest.Begin + newest.Seconds,
-                byBegin.Aggregate(QualityCounters.Empty, (sum, w) => sum + w.Tally)
-            ),
-            Windows = [.. byBegin.Select(w => Report(w.Begin, w.Begin + w.Seconds, w.Tally))],
+            Total = Summarize(windows, evaluator, withSteps: true),
+            Windows =
+            [
+                .. windows
+                    .GroupBy(window => window.Begin)
+                    .OrderByDescending(same => same.Key)
+                    .Select(same => Summarize([.. same], evaluator, withSteps: false)),
+            ],
         };
     }
 
-    private static QualityReport Report(long from, long to, QualityCounters counters) =>
-        new()
+    private static QualityReport Summarize(
+        List<QualityWindow> windows,
+        TaskEvaluator evaluator,
+        bool withSteps
+    )
+    {
+        var sums = QualityMeasures.Sum(windows.Select(window => window.Tally));
+        var metrics = QualityMeasures.Of(evaluator, sums, withSteps);
+        return new QualityReport
         {
-            From = DateTimeOffset.FromUnixTimeSeconds(from),
-            To = DateTimeOffset.FromUnixTimeSeconds(to),
-            Outcomes = counters.Count,
-            UnmatchedLabels = counters.Unmatched,
-            Metrics = QualityMeasures.Of(counters),
+            From = DateTimeOffset.FromUnixTimeSeconds(windows.Min(window => window.Begin)),
+            To = DateTimeOffset.FromUnixTimeSeconds(
+                windows.Max(window => window.Begin + window.Seconds)
+            ),
+            Outcomes = sums.Rows,
+            UnmatchedLabels = sums[ClassificationEvaluator.Unmatched].Count,
+            Metrics = QualityMeasures.ToMeasures(metrics),
+            TaskMetrics = metrics,
         };
+    }
 }

@@ -1,3 +1,5 @@
+using OrleansMl.Core.Training.Evaluators;
+
 namespace OrleansMl.Core.Monitoring.Quality;
 
 /// <summary>The outcomes received in one window.</summary>
@@ -10,5 +12,5 @@ public sealed record QualityWindow(
     string Reference,
     long Begin,
     int Seconds,
-    QualityCounters Tally
+    MetricSums Tally
 );

@@ -9,6 +9,7 @@ internal sealed class ArmCounters(int version)
     private long[] _latencies = new long[LatencyHistogram.Buckets];
     private long _requests;
     private long _errors;
+    private long _cached;
     private double _seconds;
     private double _squares;
 
@@ -20,6 +21,15 @@ internal sealed class ArmCounters(int version)
             _seconds += seconds;
             _squares += seconds * seconds;
             _latencies[LatencyHistogram.Bucket(seconds)]++;
+        }
+    }
+
+    public void RecordCached()
+    {
+        lock (_gate)
+        {
+            _requests++;
+            _cached++;
         }
     }
 
@@ -44,11 +54,16 @@ internal sealed class ArmCounters(int version)
                 Version = version,
                 Requests = _requests,
                 Errors = _errors,
+                Cached = _cached,
                 Seconds = _seconds,
                 SquaredSeconds = _squares,
                 Latencies = _latencies,
             };
-            (_requests, _errors, _seconds, _squares) = (0, 0, 0, 0);
+            _requests = 0;
+            _errors = 0;
+            _cached = 0;
+            _seconds = 0;
+            _squares = 0;
             _latencies = new long[LatencyHistogram.Buckets];
             return statistics;
         }

@@ -13,6 +13,7 @@ public static class ArmStatisticsSums
         {
             Requests = a.Requests + b.Requests,
             Errors = a.Errors + b.Errors,
+            Cached = a.Cached + b.Cached,
             Seconds = a.Seconds + b.Seconds,
             SquaredSeconds = a.SquaredSeconds + b.SquaredSeconds,
             Latencies =

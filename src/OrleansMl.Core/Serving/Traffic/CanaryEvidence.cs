@@ -14,4 +14,11 @@ public sealed record CanaryEvidence(
     OutcomeTally StableOutcomes,
     OutcomeTally CandidateOutcomes,
     int Aliased
-);
+)
+{
+    /// <summary>The old version's quality on ground truth, or null if it has none.</summary>
+    public ArmQuality? StableQuality { get; init; }
+
+    /// <summary>The new version's quality on ground truth, or null if it has none.</summary>
+    public ArmQuality? CandidateQuality { get; init; }
+}

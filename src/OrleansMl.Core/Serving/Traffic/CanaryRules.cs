@@ -53,6 +53,16 @@ public static class CanaryRules
         if (Breach(policy, evidence) is { } breach)
             return new(CanaryMove.RollBack, breach);
         var lasted = (now - status.Since).TotalSeconds;
+
+        // A drop that may be noise has until the end of the step to vanish.
+        var decisive = Decisive(policy, evidence);
+        var drop = decisive?.FindBreach(policy.MaxQualityDrop);
+        if (
+            status.Phase == CanaryPhase.Watching
+            && lasted >= policy.WatchSeconds
+            && drop is not null
+        )
+            return new(CanaryMove.RollBack, drop);
         if (status.Phase == CanaryPhase.Watching)
             return lasted >= policy.WatchSeconds
                 ? new(
@@ -63,7 +73,7 @@ public static class CanaryRules
         var candidate = evidence.Candidate;
         var lacks =
             candidate.Requests < policy.MinRequests ? $"{policy.MinRequests} requests"
-            : policy.MaxQualityDrop is not null && !HasOutcomes(policy, evidence)
+            : policy.MaxQualityDrop is not null && decisive is null
                 ? $"{policy.MinFeedback} outcomes"
             : null;
         if (
@@ -79,9 +89,28 @@ public static class CanaryRules
                 CanaryMove.RollBack,
                 $"{seen}: the error rate is above {policy.MaxErrorRate:P1}"
             );
+        if (drop is not null)
+            return new(CanaryMove.RollBack, drop);
+
+        var comparisons = CanaryQuality.Of(policy, evidence).ToList();
+        if (
+            decisive is null
+            && comparisons.Find(each => each.Drop > policy.MaxQualityDrop) is { } worse
+        )
+            return new(
+                CanaryMove.RollBack,
+                $"the wait for {policy.MinFeedback} outcomes timed out, and {worse.FindBreach(policy.MaxQualityDrop)}"
+            );
+
         var reason = lacks is null
             ? $"{seen}, and no threshold was exceeded"
             : $"{seen}, and the wait for {lacks} timed out";
+        if ((decisive ?? comparisons.FirstOrDefault()) is { } quality)
+            reason +=
+                $"; {quality.Describe("against")}{(policy.MaxQualityDrop is null ? ", which decides nothing without maxQualityDrop" : "")}";
+        else if (policy.MaxQualityDrop is not null)
+            reason +=
+                $"; quality was not tested, because {CanaryQuality.ExplainNone(policy, evidence)}";
         return new(
             status.Step + 1 < policy.Steps.Count ? CanaryMove.Advance : CanaryMove.Promote,
             reason
@@ -109,6 +138,8 @@ public static class CanaryRules
                 return $"error rate {rate:P2} is more than {increase:P2} above the old version's {Rate(stable):P2}";
             if (
                 policy.MaxLatencyRatio is { } ratio
+                && HasLatencies(candidate, policy)
+                && HasLatencies(stable, policy)
                 && LatencyHistogram.Percentile(candidate.Latencies, policy.LatencyPercentile)
                     is { } mine
                 && LatencyHistogram.Percentile(stable.Latencies, policy.LatencyPercentile)
@@ -120,21 +151,19 @@ public static class CanaryRules
         return Quality(policy, evidence);
     }
 
-    private static string? Quality(CanaryPolicy policy, CanaryEvidence evidence)
-    {
-        if (policy.MaxQualityDrop is not { } drop || !HasOutcomes(policy, evidence))
-            return null;
-        var (old, mine) = (Mean(evidence.StableOutcomes), Mean(evidence.CandidateOutcomes));
-        return old - mine > drop
-            ? $"mean outcome {mine:0.####} ({evidence.CandidateOutcomes.Count} outcomes) is more than {drop} below the old version's {old:0.####} ({evidence.StableOutcomes.Count} outcomes)"
+    private static string? Quality(CanaryPolicy policy, CanaryEvidence evidence) =>
+        Decisive(policy, evidence) is { IsSignificant: true } quality
+            ? quality.FindBreach(policy.MaxQualityDrop)
             : null;
-    }
 
-    private static bool HasOutcomes(CanaryPolicy policy, CanaryEvidence evidence) =>
-        evidence.StableOutcomes.Count >= policy.MinFeedback
-        && evidence.CandidateOutcomes.Count >= policy.MinFeedback;
+    private static CanaryQuality? Decisive(CanaryPolicy policy, CanaryEvidence evidence) =>
+        CanaryQuality
+            .Of(policy, evidence)
+            .FirstOrDefault(each => each.Outcomes >= policy.MinFeedback);
 
-    private static double Mean(OutcomeTally statistics) => statistics.Sum / statistics.Count;
+    // The few requests that missed the cache include the version's first, which is always slow.
+    private static bool HasLatencies(ArmTally statistics, CanaryPolicy policy) =>
+        statistics.Requests - statistics.Cached >= policy.MinRequests;
 
     private static double Rate(ArmTally statistics) =>
         statistics.Requests == 0 ? 0 : (double)statistics.Errors / statistics.Requests;

@@ -6,6 +6,9 @@ namespace OrleansMl.Core.Serving.Traffic;
 /// <summary>Describes what a running canary's step is waiting for.</summary>
 public static class CanaryWait
 {
+    private const string NoTraffic =
+        "the canary has had no traffic (tables, batch jobs, calls through a learner and calls that name a version do not count as requests)";
+
     /// <summary>Returns the step's unmet conditions and its deadline as a clause; empty if there is no canary.</summary>
     public static string Describe(TrafficSnapshot traffic, DateTimeOffset now)
     {
@@ -16,14 +19,14 @@ public static class CanaryWait
         List<string> unmet = [];
         if ((traffic.CanaryStepRequests ?? 0) < policy.MinRequests)
             unmet.Add(
-                $"{policy.MinRequests:N0} requests to version {status.Candidate} (minRequests)"
+                $"{policy.MinRequests:N0} requests to version {status.Candidate} (minRequests; {(traffic.CanaryStepRequests is > 0 and var served ? $"{served:N0}" : "none")} so far)"
             );
         if (
             policy.MaxQualityDrop is not null
             && Math.Min(Outcomes(status.Stable), Outcomes(status.Candidate)) < policy.MinFeedback
         )
             unmet.Add(
-                $"{policy.MinFeedback:N0} outcomes with a 'value' for each version (minFeedback)"
+                $"{policy.MinFeedback:N0} outcomes for each version (minFeedback; {Received(status.Stable)}, {Received(status.Candidate)})"
             );
         var deadline =
             unmet.Count == 0 ? ""
@@ -35,10 +38,22 @@ public static class CanaryWait
             unmet.Add($"its minimum duration to end at {Format(held)} (holdSeconds)");
         return unmet.Count == 0
             ? "this step has met its conditions and is about to end"
-            : $"this step is waiting for {string.Join(" and for ", unmet)}{deadline}";
+            : $"this step is waiting for {string.Join(" and for ", unmet)}{deadline}{(traffic.Arms.All(arm => arm.Requests == 0) ? $"; {NoTraffic}" : "")}";
+
+        ArmStatistics? Arm(int version) =>
+            traffic.Arms.FirstOrDefault(arm => arm.Version == version);
 
         long Outcomes(int version) =>
-            traffic.Arms.FirstOrDefault(arm => arm.Version == version)?.Outcomes ?? 0;
+            Math.Max(
+                policy.QualityMetric is null ? Arm(version)?.Outcomes ?? 0 : 0,
+                Arm(version) is { Quality: not null, GroundTruthOutcomes: { } joined } ? joined : 0
+            );
+
+        string Received(int version) =>
+            Outcomes(version) is > 0 and var count ? $"version {version} has {count:N0}"
+            : Arm(version)?.GroundTruthOutcomes is { } joined
+                ? $"the {joined:N0} of version {version} do not define the metric yet"
+            : $"version {version} has none";
     }
 
     /// <summary>Formats the current step, counted from 1, such as <c>2 of 3</c>. A promoted canary is at its last step.</summary>

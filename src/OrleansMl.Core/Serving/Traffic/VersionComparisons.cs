@@ -23,12 +23,12 @@ public static class VersionComparisons
         );
         Add(
             SampleSummary.OfSums(
-                baseline.Requests - baseline.Errors,
+                baseline.Requests - baseline.Errors - baseline.Cached,
                 baseline.Seconds,
                 baseline.SquaredSeconds
             ),
             SampleSummary.OfSums(
-                candidate.Requests - candidate.Errors,
+                candidate.Requests - candidate.Errors - candidate.Cached,
                 candidate.Seconds,
                 candidate.SquaredSeconds
             ),
@@ -54,4 +54,22 @@ public static class VersionComparisons
                 metrics.Add(test(a, b));
         }
     }
+
+    /// <summary>Compares quality on ground truth; empty unless both versions have the same metric on at least two independent units.</summary>
+    public static IReadOnlyList<MetricComparison> CompareQuality(
+        ArmQuality? baseline,
+        ArmQuality? candidate,
+        double confidence
+    ) =>
+        baseline is { Metric.Name: var name, Units.Count: >= 2 }
+        && candidate is { Units.Count: >= 2 }
+        && candidate.Metric?.Name == name
+            ?
+            [
+                SignificanceTests.Means(name, baseline.Units, candidate.Units, confidence) with
+                {
+                    LowerIsBetter = baseline.IsLowerBetter,
+                },
+            ]
+            : [];
 }

@@ -90,6 +90,9 @@ public abstract class TaskEvaluator
             : positions.GroupBy(row => rows[row].Unit).Select(unit => unit.ToArray());
     }
 
+    /// <summary>Lists the metrics that <see cref="Compute"/> can return.</summary>
+    internal IEnumerable<string> ListMetrics() => NameMetrics(new MetricSums());
+
     /// <summary>Returns a row as a model with one constant score would have it; null if that is not the task's baseline.</summary>
     internal virtual ScoredRow? ToBaseline(ScoredRow row) => null;
 

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
@@ -125,7 +126,8 @@ internal sealed class AnomalyTrainer(
 
     private Evaluation Evaluate(SplitTable table, SplitTable? labeled)
     {
-        var flagged = Score(SampleOf(table)).Average(score => score > _threshold ? 1 : 0);
+        var sample = Score(SampleOf(table));
+        var flagged = sample.Average(score => score > _threshold ? 1 : 0);
         var scores = labeled is null
             ? []
             : Score(labeled).Select((score, row) => (score, labeled.Targets[0].Read(row)));
@@ -147,7 +149,7 @@ internal sealed class AnomalyTrainer(
             Values = evaluation.Metrics,
         };
         context.Observer.OnProgress(Progress, [point]);
-        return evaluation;
+        return ScoreReference.AddTo(evaluation, AnomalyPlan.ScoreOutput(_head.Name), sample);
     }
 
     private float[] Score(SplitTable table)

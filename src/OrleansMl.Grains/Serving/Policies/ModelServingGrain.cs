@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving;
@@ -12,6 +13,7 @@ using OrleansMl.Core.Serving.Sequences;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Deletion;
+using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Acceleration;
@@ -32,7 +34,9 @@ internal sealed partial class ModelServingGrain(
     ModelScopeGuard scope,
     TimeProvider time,
     IGrainContext context,
-    ILogger<ModelServingGrain> logger
+    ILogger<ModelServingGrain> logger,
+    QualityReader qualities,
+    IClusterUpgrade? upgrade = null
 ) : Grain, IModelServingGrain, IPurgeableGrain, IMovableGrain
 {
     // Retries arrive soon after the original command, so a short history is enough.
@@ -105,6 +109,9 @@ internal sealed partial class ModelServingGrain(
             cancellationToken
         );
         warnings.AddRange(deviceWarnings);
+        warnings.AddRange(
+            await CheckQualityAsync(model, current.Policy, change.Policy, cancellationToken)
+        );
 
         current = _state.Current;
         if (change.Expected is { } expected && expected != current.Revision)
@@ -253,6 +260,41 @@ internal sealed partial class ModelServingGrain(
         )
             warnings.Add($"watch.reference: {problem}");
         return warnings;
+    }
+
+    /// <summary>Rejects quality settings that the model's task does not support, and returns warnings.</summary>
+    private async Task<IEnumerable<string>> CheckQualityAsync(
+        ModelSnapshot model,
+        ServingPolicy current,
+        ServingPolicy next,
+        CancellationToken cancellationToken
+    )
+    {
+        var metrics = QualityPolicies.ListMetrics(next).ToList();
+        if (metrics.Count == 0 && next.Watch?.Quality is null)
+            return [];
+        if (
+            metrics.Except(QualityPolicies.ListMetrics(current)).Any()
+            && upgrade is not null
+            && await upgrade.IsOpenAsync(cancellationToken)
+        )
+            throw new ConflictException(
+                $"{metrics[0].Key}: silos of the previous release would ignore it. Run 'oml upgrade finish' first."
+            );
+
+        var routed = next.Traffic is { } traffic ? TrafficPolicyChecks.Sharing(traffic, model) : [];
+        var inUse = model
+            .Aliases.Values.Append(model.LatestVersion)
+            .Union(routed)
+            .Where(model.IsServable);
+        List<LiveTask> tasks =
+        [
+            .. (await qualities.FindTasksAsync(Model, inUse, cancellationToken)).Values,
+        ];
+        var problems = QualityPolicies.FindProblems(current, next, tasks).ToList();
+        if (problems.Count > 0)
+            throw new InvalidInputException(string.Join(' ', problems));
+        return QualityPolicies.FindWarnings(next, tasks);
     }
 
     private async Task<string?> CheckReferenceAsync(

@@ -8,7 +8,8 @@ namespace OrleansMl.Grains.Serving.Traffic;
 internal sealed class ExperimentAnalysis(
     string model,
     ModelTrafficState state,
-    IReadOnlyList<OutcomeTally> currentOutcomes
+    IReadOnlyList<OutcomeTally> currentOutcomes,
+    IReadOnlyDictionary<int, ArmQuality> currentQuality
 )
 {
     private const int MaxEndedExperiments = 10;
@@ -35,6 +36,7 @@ internal sealed class ExperimentAnalysis(
                     .Arms.Select(arm => arm.Version)
                     .Concat(currentOutcomes.Select(outcome => outcome.Version))
                     .Concat(best.Keys)
+                    .Concat(currentQuality.Keys)
                     .Distinct()
                     .Order()
                     .Select(version => Statistics(version, best)),
@@ -56,7 +58,7 @@ internal sealed class ExperimentAnalysis(
             state.Policy is { Canary: not null } or { Bandit: not null } or { Split.Count: > 1 };
         return
             !isTesting
-            && VersionsOf(state.Arms, currentOutcomes).Count < 2
+            && VersionsOf(state.Arms, currentOutcomes, currentQuality).Count < 2
             && state.Ended is [var last, ..]
             ? last
             : CurrentResults();
@@ -71,6 +73,7 @@ internal sealed class ExperimentAnalysis(
     public VersionComparison Compare(
         ExperimentResults results,
         IReadOnlyList<OutcomeTally> outcomes,
+        IReadOnlyDictionary<int, ArmQuality> quality,
         int? baseline,
         int? candidate,
         double confidence
@@ -78,7 +81,7 @@ internal sealed class ExperimentAnalysis(
     {
         var (first, second) = ChooseVersions(
             results,
-            VersionsOf(results.Arms, outcomes),
+            VersionsOf(results.Arms, outcomes, quality),
             baseline,
             candidate
         );
@@ -90,20 +93,28 @@ internal sealed class ExperimentAnalysis(
             Baseline = first,
             Candidate = second,
             Confidence = confidence,
-            Metrics = VersionComparisons.Compare(
-                Arm(results.Arms, first),
-                Arm(results.Arms, second),
-                Outcome(outcomes, first),
-                Outcome(outcomes, second),
-                results.Outcome,
-                confidence
-            ),
+            Metrics =
+            [
+                .. VersionComparisons.Compare(
+                    Arm(results.Arms, first),
+                    Arm(results.Arms, second),
+                    Outcome(outcomes, first),
+                    Outcome(outcomes, second),
+                    results.Outcome,
+                    confidence
+                ),
+                .. VersionComparisons.CompareQuality(
+                    quality.GetValueOrDefault(first),
+                    quality.GetValueOrDefault(second),
+                    confidence
+                ),
+            ],
         };
     }
 
     /// <summary>Returns the ended experiments, including the current one if it has anything to compare.</summary>
     public IReadOnlyList<ExperimentResults> EndExperiment(DateTimeOffset now) =>
-        VersionsOf(state.Arms, currentOutcomes).Count < 2
+        VersionsOf(state.Arms, currentOutcomes, currentQuality).Count < 2
             ? state.Ended
             :
             [
@@ -148,6 +159,7 @@ internal sealed class ExperimentAnalysis(
             Experiment = state.Experiment,
             Outcome = state.Policy?.Outcome ?? OutcomeKind.Binary,
             Arms = [.. state.Arms.Select(arm => arm with { Latencies = [] })],
+            QualityMetric = state.Policy?.Canary?.QualityMetric,
             Canary = state.Canary,
         };
 
@@ -155,7 +167,7 @@ internal sealed class ExperimentAnalysis(
     {
         var arm = Arm(state.Arms, version);
         var outcome = Outcome(currentOutcomes, version);
-        var succeeded = arm.Requests - arm.Errors;
+        var succeeded = arm.Requests - arm.Errors - arm.Cached;
         return new ArmStatistics
         {
             Version = version,
@@ -166,6 +178,8 @@ internal sealed class ExperimentAnalysis(
             P95Seconds = LatencyHistogram.Percentile(arm.Latencies, 0.95),
             P99Seconds = LatencyHistogram.Percentile(arm.Latencies, 0.99),
             Outcomes = outcome.Count,
+            GroundTruthOutcomes = currentQuality.GetValueOrDefault(version)?.Outcomes,
+            Quality = currentQuality.GetValueOrDefault(version)?.Metric,
             MeanOutcome = outcome.Count == 0 ? null : outcome.Sum / outcome.Count,
             BestProbability = best.TryGetValue(version, out var probability) ? probability : null,
         };
@@ -207,11 +221,13 @@ internal sealed class ExperimentAnalysis(
 
     private static List<int> VersionsOf(
         IReadOnlyList<ArmTally> arms,
-        IReadOnlyList<OutcomeTally> outcomes
+        IReadOnlyList<OutcomeTally> outcomes,
+        IReadOnlyDictionary<int, ArmQuality> quality
     ) =>
         [
             .. arms.Select(arm => arm.Version)
                 .Union(outcomes.Select(outcome => outcome.Version))
+                .Union(quality.Keys)
                 .Order(),
         ];
 }

@@ -23,4 +23,8 @@ internal sealed record ExperimentResults
 
     [Id(4)]
     public CanaryStatus? Canary { get; init; }
+
+    /// <summary>The metric that the canary named; null for the task's main metric.</summary>
+    [Id(5)]
+    public string? QualityMetric { get; init; }
 }

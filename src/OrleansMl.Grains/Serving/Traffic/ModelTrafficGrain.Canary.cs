@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Traffic;
@@ -23,6 +24,7 @@ internal sealed partial class ModelTrafficGrain
     {
         CommandIds.Check(command.CommandId);
         await SyncPolicyAsync(cancellationToken);
+        await ReadQualityAsync(cancellationToken);
         var state = _state.Current;
         if (state.Commands.Contains(command.CommandId))
             return Analysis.Snapshot();
@@ -52,6 +54,8 @@ internal sealed partial class ModelTrafficGrain
 
             var model = await FindModelAsync(cancellationToken);
             var stable = ExperimentAnalysis.Arm(state.StepArms, status.Stable);
+            var now = time.GetUtcNow();
+            var quality = await ReadCanaryQualityAsync(policy, status, now, cancellationToken);
             var verdict = CanaryRules.Evaluate(
                 policy,
                 status,
@@ -61,13 +65,49 @@ internal sealed partial class ModelTrafficGrain
                     ExperimentAnalysis.Outcome(_outcomes, status.Stable),
                     ExperimentAnalysis.Outcome(_outcomes, status.Candidate),
                     model.Aliases.GetValueOrDefault(policy.Alias)
-                ),
-                time.GetUtcNow()
+                )
+                {
+                    StableQuality = quality.GetValueOrDefault(status.Stable),
+                    CandidateQuality = quality.GetValueOrDefault(status.Candidate),
+                },
+                now
             );
             if (verdict.Move == CanaryMove.Hold)
                 return;
             await ApplyAsync(verdict.Move, verdict.Reason, CanaryActor, null, cancellationToken);
         }
+    }
+
+    /// <summary>
+    /// Reads the versions' quality in this experiment. If one has none when the wait ends, as the old version in a step that takes all
+    /// traffic, their monitored quality is better evidence than none.
+    /// </summary>
+    private async Task<IReadOnlyDictionary<int, ArmQuality>> ReadCanaryQualityAsync(
+        CanaryPolicy policy,
+        CanaryStatus status,
+        DateTimeOffset now,
+        CancellationToken cancellationToken
+    )
+    {
+        await ReadQualityAsync(cancellationToken);
+        var hasTimedOut = (now - status.Since).TotalSeconds >= policy.MaxWaitSeconds;
+        if (
+            !hasTimedOut
+            || policy.MaxQualityDrop is null
+            || _quality.Values.Count(arm => arm.Metric is not null) > 1
+        )
+            return _quality;
+
+        var serving = await GrainFactory
+            .GetGrain<IModelServingGrain>(Model)
+            .GetAsync(cancellationToken);
+        return await qualities.ReadRecentAsync(
+            Model,
+            serving.Policy,
+            status,
+            now,
+            cancellationToken
+        );
     }
 
     private async Task ApplyAsync(

@@ -13,6 +13,7 @@ internal sealed partial class ModelTrafficGrain
     )
     {
         await SyncPolicyAsync(cancellationToken);
+        await ReadQualityAsync(cancellationToken);
         var results = Analysis.DefaultResults();
         return await CompareAsync(results, baseline, candidate, confidence, cancellationToken);
     }
@@ -47,6 +48,12 @@ internal sealed partial class ModelTrafficGrain
         var outcomes = results.EndedAt is null
             ? _outcomes
             : await feedback.ReadAsync(Model, results.Experiment, cancellationToken);
-        return Analysis.Compare(results, outcomes, baseline, candidate, confidence);
+        var quality = await qualities.ReadExperimentAsync(
+            Model,
+            results.Experiment,
+            results.QualityMetric,
+            cancellationToken
+        );
+        return Analysis.Compare(results, outcomes, quality, baseline, candidate, confidence);
     }
 }

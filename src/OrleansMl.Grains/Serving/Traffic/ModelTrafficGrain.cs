@@ -25,6 +25,7 @@ internal sealed partial class ModelTrafficGrain(
         IPersistentState<ModelTrafficState> storage,
     IFeedbackStore feedback,
     QualityJoin join,
+    QualityReader qualities,
     RoutePush push,
     RuleAudit audit,
     TimeProvider time,
@@ -41,11 +42,12 @@ internal sealed partial class ModelTrafficGrain(
 
     private readonly DurableState<ModelTrafficState> _state = new(storage, context, logger);
     private IReadOnlyList<OutcomeTally> _outcomes = [];
+    private IReadOnlyDictionary<int, ArmQuality> _quality = new Dictionary<int, ArmQuality>();
     private DateTimeOffset _feedbackCleanedAt;
 
     private string Model => this.GetPrimaryKeyString();
 
-    private ExperimentAnalysis Analysis => new(Model, _state.Current, _outcomes);
+    private ExperimentAnalysis Analysis => new(Model, _state.Current, _outcomes, _quality);
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
@@ -84,6 +86,7 @@ internal sealed partial class ModelTrafficGrain(
     public async Task<TrafficSnapshot> GetAsync(CancellationToken cancellationToken)
     {
         await SyncPolicyAsync(cancellationToken);
+        await ReadQualityAsync(cancellationToken);
         return Analysis.Snapshot();
     }
 
@@ -126,7 +129,7 @@ internal sealed partial class ModelTrafficGrain(
         CancellationToken cancellationToken
     )
     {
-        var watch = (await SyncPolicyAsync(cancellationToken)).Policy.Watch;
+        var serving = (await SyncPolicyAsync(cancellationToken)).Policy;
         var state = _state.Current;
         if (state.Policy is not { } policy)
             throw new ConflictException(
@@ -142,15 +145,17 @@ internal sealed partial class ModelTrafficGrain(
             model.LatestVersion,
             now
         );
-        if (watch?.Quality is null && outcomes.Any(outcome => outcome.Value is null))
-            throw new ConflictException(
-                $"Cannot record ground truth ('label' or 'actual'): the serving policy of model '{Model}' has no watch.quality section. Add the watch.quality section first. Alternatively, report each outcome as a number in the field 'value'."
-            );
-
-        var quality = await join.JoinAsync(Model, watch, groundTruth, cancellationToken);
+        var quality = await join.JoinAsync(
+            Model,
+            serving,
+            state.Canary,
+            groundTruth,
+            isRequired: outcomes.Any(outcome => outcome.Value is null),
+            cancellationToken
+        );
         var counted =
             entries.Count == 0 ? 0 : await feedback.RecordAsync(Model, entries, cancellationToken);
-        if (counted > 0)
+        if (counted > 0 || quality?.Joined > 0)
         {
             await ReadOutcomesAsync(cancellationToken);
             await EvaluateCanaryAsync(cancellationToken);
@@ -193,6 +198,7 @@ internal sealed partial class ModelTrafficGrain(
         }
 
         var now = time.GetUtcNow();
+        await ReadQualityAsync(cancellationToken);
         var experimentState = new ModelTrafficState
         {
             Revision = serving.Revision,
@@ -229,6 +235,17 @@ internal sealed partial class ModelTrafficGrain(
 
     private async Task ReadOutcomesAsync(CancellationToken cancellationToken) =>
         _outcomes = await feedback.ReadAsync(Model, _state.Current.Experiment, cancellationToken);
+
+    // Read on each use, because the silos that store predictions also join the ground truth that arrived before them.
+    private async Task ReadQualityAsync(CancellationToken cancellationToken) =>
+        _quality = _state.Current is { Policy: { } policy } state
+            ? await qualities.ReadExperimentAsync(
+                Model,
+                state.Experiment,
+                policy.Canary?.QualityMetric,
+                cancellationToken
+            )
+            : new Dictionary<int, ArmQuality>();
 
     private async Task<ModelSnapshot> FindModelAsync(CancellationToken cancellationToken) =>
         await GrainFactory.GetGrain<IModelGrain>(Model).GetAsync(cancellationToken)

@@ -242,6 +242,8 @@ public sealed class ModelPredictor(
             response = await cache.GetOrRunAsync(caching, route, request, this, cancellationToken);
         else
             response = await RunAsync(route, request, cancellationToken);
+        if (response.IsCached && route.IsInExperiment)
+            traffic.RecordCached(route);
 
         if (route.Correction is { } correction)
             response = correction.Apply(route, response);

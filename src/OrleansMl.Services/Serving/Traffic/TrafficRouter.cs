@@ -85,6 +85,13 @@ public sealed class TrafficRouter(
                 .Add(tally => tally with { Dropped = tally.Dropped + 1 });
     }
 
+    /// <summary>Counts a request that the response cache served.</summary>
+    public void RecordCached(in InferenceRoute route)
+    {
+        if (!route.Prediction.IsNone && route.Snapshot.Traffic is { } plan)
+            counters.Arm(Stage(route, plan), route.Version.Version).RecordCached();
+    }
+
     /// <summary>Counts a failed request, unless the cause was a client error, too short a timeout or a disconnect.</summary>
     public void RecordFailure(in InferenceRoute route, InferenceRequest request, Exception error)
     {

@@ -52,18 +52,32 @@ class ModelCalls(TaskCalls):
         label: "_outcomes.Column | None" = None,
         actual: "_outcomes.Column | None" = None,
         value: "_outcomes.Column | None" = None,
+        spans: "_outcomes.Column | None" = None,
+        query: "_outcomes.Column | None" = None,
     ) -> dict[str, int]:
         """Reports what happened to rows from `predict(..., ids=True)`, or from the output of `oml predict --file`.
 
-        `label` is the true class and `actual` the true number, for quality monitoring. `value` is the reward for
-        traffic experiments, where higher is better. Each is a column's name, a Series that is aligned by its index,
-        or a sequence with one element per row. Reporting a row again has no effect.
+        The ground truth is `label` (a class), `actual` (a number or a grade) or `spans` (a list of start, end and label
+        per text). `query` names each row's query, if one call scored several. `value` is a reward for traffic
+        experiments, where higher is better. Each is a column's name, a Series that is aligned by its index, or a
+        sequence with one element per row. Reporting a row again has no effect.
 
         Returns the number of outcomes that were `joined` with their predictions, `counted` in an experiment,
         `repeated`, `unknown` or `late`, and of the rows that were `skipped` for lack of an ID or an outcome.
         """
         name, _ = _references.split(model_id(model))
-        return _outcomes.report(self._transport, name, predictions, given(label=label, actual=actual, value=value))
+        fields = given(label=label, actual=actual, value=value, spans=spans, query=query)
+        return _outcomes.report(self._transport, name, predictions, fields)
+
+    def get_quality(self, name: str) -> pd.DataFrame:
+        """Returns a monitored model's metrics on ground truth: a row per version, with its number of `outcomes`."""
+        rows = {
+            found["version"]: {"outcomes": found["total"]["outcomes"]}
+            | {metric["name"]: metric["value"] for metric in found["total"].get("taskMetrics", [])}
+            for found in self._transport.get(api("models", name, "watch"))["quality"]
+            if "version" in found
+        }
+        return pd.DataFrame.from_dict(rows, orient="index").rename_axis("version")
 
     def get_model(self, model: Model) -> ModelVersion:
         """Returns a version. A name alone means the champion, or the newest version if there is none."""

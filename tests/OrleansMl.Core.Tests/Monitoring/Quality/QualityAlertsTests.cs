@@ -3,6 +3,8 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Core.Training.Tasks.Classification;
 using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Core.Tests.Monitoring.Quality;
@@ -158,6 +160,13 @@ public sealed class QualityAlertsTests
                 Alerts = [rule],
             },
             windows,
+            windows
+                .Select(window => window.Version)
+                .Distinct()
+                .ToDictionary(
+                    version => version,
+                    TaskEvaluator (_) => new ClassificationEvaluator()
+                ),
             closed,
             new Dictionary<string, int> { ["champion"] = 1 },
             standing ?? [],
@@ -171,11 +180,11 @@ public sealed class QualityAlertsTests
             "",
             begin,
             Seconds,
-            new QualityCounters
+            new StoredQuality
             {
                 Count = count,
                 Classes = count,
                 Correct = correct,
-            }
+            }.ToSums()
         );
 }

@@ -104,7 +104,7 @@ public sealed class CanaryRulesTests
         Assert.Equal(CanaryMove.RollBack, Judge(requests: 4, errors: 1, maxWait: 60).Move);
         var verdict = Judge(requests: 0, seconds: 100, maxWait: 100);
         Assert.Equal(CanaryMove.Advance, verdict.Move);
-        Assert.EndsWith(
+        Assert.Contains(
             "0 requests, of which 0 failed, and the wait for 100 requests timed out",
             verdict.Reason
         );
@@ -183,6 +183,42 @@ public sealed class CanaryRulesTests
         );
     }
 
+    [Theory]
+    [InlineData(2.0, 50, 1, CanaryMove.RollBack)]
+    [InlineData(1.2, 50, 1, CanaryMove.Hold)]
+    [InlineData(1.2, 50, 60, CanaryMove.RollBack)]
+    [InlineData(0.5, 50, 60, CanaryMove.Advance)]
+    [InlineData(2.0, 5, 99, CanaryMove.Hold)]
+    [InlineData(2.0, 5, 100, CanaryMove.RollBack)]
+    public void Worse_ground_truth_rolls_back_at_once_if_significant_and_otherwise_when_the_step_ends(
+        double mase,
+        int count,
+        int seconds,
+        CanaryMove expected
+    ) =>
+        Assert.Equal(
+            expected,
+            Judge(seconds: seconds, outcomes: 0, maxWait: 100, truth: Mase(mase, count)).Move
+        );
+
+    [Fact]
+    public void A_timeout_uses_the_few_outcomes_or_says_that_there_are_none()
+    {
+        Assert.Equal(CanaryMove.RollBack, Judge(outcomes: 5, quality: 0.2, maxWait: 60).Move);
+        Assert.EndsWith(
+            "quality was not tested, because the new version has no outcomes",
+            Judge(outcomes: 0, maxWait: 60).Reason
+        );
+    }
+
+    private static ArmQuality Mase(double value, int count) =>
+        new(
+            count,
+            new() { Name = "mase", Value = value },
+            IsLowerBetter: true,
+            new SampleSummary(count, value * count, count - 1)
+        );
+
     private static CanaryVerdict Judge(
         CanaryPhase phase = CanaryPhase.Running,
         int step = 0,
@@ -194,7 +230,8 @@ public sealed class CanaryRulesTests
         int outcomes = 50,
         int? aliased = null,
         double maxErrorRate = 0.05,
-        double? maxWait = null
+        double? maxWait = null,
+        ArmQuality? truth = null
     ) =>
         CanaryRules.Evaluate(
             Policy with
@@ -217,7 +254,11 @@ public sealed class CanaryRulesTests
                 Outcomes(1, 1000, 1),
                 Outcomes(2, outcomes, quality),
                 aliased ?? (phase == CanaryPhase.Watching ? 2 : 1)
-            ),
+            )
+            {
+                StableQuality = truth is null ? null : Mase(1, 100),
+                CandidateQuality = truth,
+            },
             Start.AddSeconds(seconds)
         );
 

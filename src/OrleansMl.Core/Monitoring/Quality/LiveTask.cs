@@ -1,0 +1,93 @@
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks;
+using OrleansMl.Core.Training.Tasks.Classification;
+using OrleansMl.Core.Training.Tasks.OwnLosses;
+using OrleansMl.Core.Training.Tasks.Regression;
+using OrleansMl.Updates.Values;
+
+namespace OrleansMl.Core.Monitoring.Quality;
+
+/// <summary>What a version's live predictions can be scored against, and by which metrics.</summary>
+public sealed class LiveTask(ModelVersionSnapshot version)
+{
+    private const int MaxQuoted = 60;
+
+    public TaskEvaluator Evaluator { get; } = CreateEvaluator(version);
+
+    /// <summary>Why the version has no live quality; null if it has.</summary>
+    public string? Unsupported =>
+        Evaluator switch
+        {
+            { ExpectedTruth: null } => Explain(
+                $"served predictions of the task '{TaskRegistry.Of(version.Signature).Key}' cannot be scored against a label, a number or spans"
+            ),
+            RegressionEvaluator
+                when version.Signature.Outputs.All(output =>
+                    output.Shape.Skip(1).Any(length => length > 1)
+                ) => Explain("it predicts neither a class nor one number per row"),
+            _ => null,
+        };
+
+    /// <summary>Returns why ground truth is of the wrong kind, or null.</summary>
+    public string? Check(GroundTruthOutcome outcome)
+    {
+        var truth = new GroundTruth(outcome.Label, outcome.Actual);
+        var isNoClass =
+            Evaluator is ClassificationEvaluator
+            && (outcome.HasSpans || (outcome.Actual is { } number && !MayBeClass(number)));
+        if (Evaluator.Accepts(truth) && !isNoClass && Unsupported is null)
+            return null;
+
+        var text = truth.AsText() ?? "";
+        return Unsupported
+            ?? $"Row {outcome.Row} of prediction {outcome.Id}: expected {Evaluator.ExpectedTruth}, got '{(text.Length > MaxQuoted ? $"{text[..MaxQuoted]}…" : text)}'.";
+    }
+
+    /// <summary>Returns why the version has no such live metric, or null.</summary>
+    public string? CheckMetric(string name)
+    {
+        var names = QualityMeasures.NamesOf(Evaluator).ToList();
+        var isKnown =
+            names.Contains(name)
+            || (Evaluator.Unit is EvaluationUnit.Series && QualityText.IsOfStep(name));
+        return Unsupported
+            ?? (
+                isKnown
+                    ? null
+                    : $"expected a live metric of {version.Id} ({string.Join(", ", names)}), got '{name}'."
+            );
+    }
+
+    private string Explain(string reason) =>
+        $"{version.Id} has no live quality, because {reason}. Report a reward in 'value', or run 'oml model evaluate' on a dataset.";
+
+    private bool MayBeClass(double number)
+    {
+        var classes = version.Signature.ClassLabels;
+        return classes.Count == 0
+            || classes.Any(name =>
+                double.TryParse(name, out _)
+                || (number is 0 or 1 && BooleanText.Read(name) is not null)
+            );
+    }
+
+    private static TaskEvaluator CreateEvaluator(ModelVersionSnapshot version)
+    {
+        // A model's own loss is not served, but its classes or numbers are.
+        var signature = TrainedColumns.SignatureOf(version);
+        if (TaskRegistry.Of(signature) is OwnLossTask)
+            signature = signature with { Objective = null };
+
+        // Only the evaluations record that an output is a quantile.
+        var evaluator = TaskEvaluator.Of(signature);
+        return
+            evaluator is RegressionEvaluator
+            && version.Signature.Outputs is [var output, ..]
+            && TrainedOutputs.Find(version, output.Name)?.Quantile is { } quantile
+            ? new RegressionEvaluator(quantile)
+            : evaluator;
+    }
+}

@@ -1,0 +1,85 @@
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Watching;
+
+namespace OrleansMl.Core.Monitoring.Quality;
+
+/// <summary>Finds and checks the parts of a serving policy that use ground truth.</summary>
+public static class QualityPolicies
+{
+    private static readonly QualityPolicy Default = new();
+
+    /// <summary>Returns how predictions are stored, or null if they are not. An A/B test or a canary with a quality rule implies the defaults.</summary>
+    public static QualityPolicy? Of(ServingPolicy policy) =>
+        policy.Watch?.Quality
+        ?? (
+            policy.Traffic is { Split.Count: > 1 } or { Canary.MaxQualityDrop: not null }
+                ? Default
+                : null
+        );
+
+    /// <summary>Lists the metrics that a policy names, with their keys.</summary>
+    public static IEnumerable<(string Key, string Metric)> ListMetrics(ServingPolicy policy)
+    {
+        foreach (var rule in (policy.Watch?.Alerts ?? []).Where(rule => rule.Metric is not null))
+            yield return ($"watch.alerts, 'metric' of the rule '{rule.Name}'", rule.Metric!);
+        if (policy.Traffic?.Canary?.QualityMetric is { } metric)
+            yield return ("traffic.canary.qualityMetric", metric);
+    }
+
+    /// <summary>Returns the settings that none of the versions in use supports. Unchanged ones are not checked, so that they block no other change.</summary>
+    public static IEnumerable<string> FindProblems(
+        ServingPolicy current,
+        ServingPolicy next,
+        IReadOnlyList<LiveTask> versions
+    )
+    {
+        if (
+            next.Watch?.Quality is not null
+            && current.Watch?.Quality is null
+            && FindCommon(versions, task => task.Unsupported) is { } reason
+        )
+            yield return $"watch.quality: {reason}";
+
+        foreach (var (key, metric) in ListMetrics(next).Except(ListMetrics(current)))
+        {
+            if (FindCommon(versions, task => task.CheckMetric(metric)) is { } problem)
+                yield return $"{key}: {problem}";
+        }
+
+        if (next.Traffic?.Canary is not { QualityMetric: { } deciding } canary)
+            yield break;
+        if (canary.MaxQualityDrop is null)
+            yield return "traffic.canary.qualityMetric: has no effect without maxQualityDrop.";
+        if (QualityMeasures.IsLowerBetter(deciding) is null)
+            yield return $"traffic.canary.qualityMetric: expected a metric whose higher or lower values are always better, got '{deciding}'.";
+    }
+
+    /// <summary>Returns a warning for each rule whose measure none of the versions has.</summary>
+    public static IEnumerable<string> FindWarnings(
+        ServingPolicy policy,
+        IReadOnlyList<LiveTask> versions
+    )
+    {
+        foreach (var rule in policy.Watch?.Alerts ?? [])
+        {
+            if (
+                rule.Metric is null
+                && QualityMeasures.IsQuality(rule.Measure)
+                && FindCommon(
+                    versions,
+                    task => task.CheckMetric(QualityMeasures.NameOf(rule.Measure))
+                )
+                    is { } problem
+            )
+                yield return $"watch.alerts: the rule '{rule.Name}' cannot fire: {problem}";
+        }
+    }
+
+    private static string? FindCommon(
+        IReadOnlyList<LiveTask> versions,
+        Func<LiveTask, string?> check
+    ) =>
+        versions.Count > 0 && versions.All(task => check(task) is not null)
+            ? check(versions[0])
+            : null;
+}

@@ -1,0 +1,63 @@
+using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks.Forecasts;
+
+namespace OrleansMl.Core.Monitoring.Quality;
+
+/// <summary>Describes live quality, for the command line and the console alike.</summary>
+public static class QualityText
+{
+    /// <summary>Splits a name such as <c>mase_at_3</c>; null unless it is the metric of a forecast's step.</summary>
+    public static (string Metric, int Step)? ParseStep(string name) =>
+        name.Split("_at_") is [var metric, var suffix]
+        && (
+            metric is MetricNames.MeanAbsoluteError
+            || metric == ForecastTask.Mase.Name
+            || metric == ForecastTask.Coverage.Name
+        )
+        && int.TryParse(suffix, out var step)
+            ? (metric, step)
+            : null;
+
+    public static bool IsOfStep(string name) => ParseStep(name) is not null;
+
+    public static string FormatValue(LiveMetric metric) =>
+        FormatValue(metric.Value, metric.Low, metric.High);
+
+    /// <summary>Lists a report's metrics without those of single steps. One that has a <see cref="WatchMeasure"/> appears under that name.</summary>
+    public static IEnumerable<string> Summarize(QualityReport report) =>
+        report
+            .Metrics.Select(metric =>
+                $"{metric.Measure} {FormatValue(metric.Value, metric.Low, metric.High)}"
+            )
+            .Concat(
+                report
+                    .TaskMetrics.ExceptBy(
+                        report.Metrics.Select(metric => QualityMeasures.NameOf(metric.Measure)),
+                        metric => metric.Name
+                    )
+                    .Where(metric => !IsOfStep(metric.Name))
+                    .Select(metric => $"{metric.Name} {FormatValue(metric)}")
+            );
+
+    /// <summary>Returns a line for each metric that has values by forecast step.</summary>
+    public static IEnumerable<string> ListSteps(QualityReport report) =>
+        report
+            .TaskMetrics.Where(metric => IsOfStep(metric.Name))
+            .Select(metric => (Name: ParseStep(metric.Name)!.Value, metric.Value))
+            .GroupBy(each => each.Name.Metric, each => $"{each.Name.Step}: {each.Value:0.###}")
+            .Select(steps => $"{steps.Key} by step: {string.Join(", ", steps)}");
+
+    public static string Describe(ArmStatistics arm) =>
+        $"Version {arm.Version} has ground truth for {Plurals.Count(arm.GroundTruthOutcomes ?? 0, "row")}"
+        + (
+            arm.Quality is { } metric
+                ? $": {metric.Name} {FormatValue(metric)}."
+                : ", which does not define the metric yet."
+        );
+
+    private static string FormatValue(double value, double? low, double? high) =>
+        low is null ? $"{value:0.####}" : $"{value:0.####} ({low:0.####} to {high:0.####})";
+}

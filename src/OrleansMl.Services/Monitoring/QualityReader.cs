@@ -1,0 +1,133 @@
+using System.Collections.Concurrent;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Serving.Routing;
+using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Core.Training.Evaluators;
+
+namespace OrleansMl.Services.Monitoring;
+
+/// <summary>Reads stored quality statistics together with their versions' evaluators. Deleted versions are left out. Thread-safe.</summary>
+internal sealed class QualityReader(IQualityStore store, IModelSource models)
+{
+    private const int MaxCached = 256;
+    private readonly ConcurrentDictionary<ModelVersionId, LiveTask> _tasks = new();
+
+    /// <summary>Returns the tasks of those of the versions that exist.</summary>
+    public async Task<Dictionary<int, LiveTask>> FindTasksAsync(
+        string model,
+        IEnumerable<int> versions,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_tasks.Count >= MaxCached)
+            _tasks.Clear();
+
+        Dictionary<int, LiveTask> found = [];
+        foreach (
+            var id in versions.Distinct().Select(version => new ModelVersionId(model, version))
+        )
+        {
+            if (_tasks.TryGetValue(id, out var known))
+                found[id.Version] = known;
+            else if (await models.FindVersionAsync(id, cancellationToken) is { } version)
+                found[id.Version] = _tasks.GetOrAdd(id, new LiveTask(version));
+        }
+        return found;
+    }
+
+    public async Task<Dictionary<int, TaskEvaluator>> FindEvaluatorsAsync(
+        string model,
+        IEnumerable<int> versions,
+        CancellationToken cancellationToken
+    ) =>
+        (await FindTasksAsync(model, versions, cancellationToken)).ToDictionary(
+            task => task.Key,
+            task => task.Value.Evaluator
+        );
+
+    /// <summary>Reads the windows of a given length that start at or after a time, oldest first.</summary>
+    public async Task<(
+        List<QualityWindow> Windows,
+        Dictionary<int, TaskEvaluator> Evaluators
+    )> ReadWindowsAsync(string model, long from, int seconds, CancellationToken cancellationToken)
+    {
+        var windows = await store.ReadAsync(model, from, seconds, cancellationToken);
+        var evaluators = await FindEvaluatorsAsync(
+            model,
+            windows.Select(window => window.Version),
+            cancellationToken
+        );
+        return ([.. windows.Where(window => evaluators.ContainsKey(window.Version))], evaluators);
+    }
+
+    /// <summary>Reads each version's quality in an experiment.</summary>
+    /// <param name="metric">Null for the task's main metric.</param>
+    public async Task<Dictionary<int, ArmQuality>> ReadExperimentAsync(
+        string model,
+        long experiment,
+        string? metric,
+        CancellationToken cancellationToken
+    ) =>
+        await ToArmsAsync(
+            model,
+            await store.ReadExperimentAsync(model, experiment, cancellationToken),
+            metric,
+            cancellationToken
+        );
+
+    /// <summary>Reads the quality of a canary's two versions in all retained windows, whatever the experiment.</summary>
+    public async Task<Dictionary<int, ArmQuality>> ReadRecentAsync(
+        string model,
+        ServingPolicy serving,
+        CanaryStatus canary,
+        DateTimeOffset now,
+        CancellationToken cancellationToken
+    )
+    {
+        if (QualityPolicies.Of(serving) is not { } policy)
+            return [];
+
+        var windows = await store.ReadAsync(
+            model,
+            QualityClock.Oldest(policy, now),
+            policy.WindowSeconds,
+            cancellationToken
+        );
+        var sums = windows
+            .Where(window => window.Version == canary.Stable || window.Version == canary.Candidate)
+            .GroupBy(window => window.Version, window => window.Tally)
+            .ToDictionary(version => version.Key, QualityMeasures.Sum);
+        return await ToArmsAsync(
+            model,
+            sums,
+            serving.Traffic?.Canary?.QualityMetric,
+            cancellationToken
+        );
+    }
+
+    private async Task<Dictionary<int, ArmQuality>> ToArmsAsync(
+        string model,
+        IReadOnlyDictionary<int, MetricSums> sums,
+        string? metric,
+        CancellationToken cancellationToken
+    )
+    {
+        Dictionary<int, ArmQuality> arms = [];
+        foreach (
+            var (version, evaluator) in await FindEvaluatorsAsync(
+                model,
+                sums.Keys,
+                cancellationToken
+            )
+        )
+        {
+            var name =
+                metric ?? (evaluator.ChooseMetric([.. sums.Values]) ?? evaluator.Primary).Name;
+            arms[version] = QualityMeasures.OfArm(evaluator, sums[version], name);
+        }
+        return arms;
+    }
+}
