@@ -15,8 +15,5 @@ public sealed record PromotionChampion(
     public IReadOnlyList<ReportSummary> Reports { get; init; } = [];
 
     /// <summary>Both versions' scores on the same rows, which comparisons between them use; null if their stored scores are comparable.</summary>
-    public (
-        IReadOnlyList<Evaluation> Candidate,
-        IReadOnlyList<Evaluation> Champion
-    )? Paired { get; init; }
+    public PairedEvaluations? Paired { get; init; }
 }

@@ -227,7 +227,15 @@ public sealed class PromotionRule
             if (_isPaired && champion?.Paired is { } paired)
             {
                 evaluations = metric.OfChampion ? paired.Champion : paired.Candidate;
-                Sources.Add("both versions were scored again on the same rows and scale");
+                Sources.Add(
+                    string.Join(
+                            ' ',
+                            paired.Notes.Prepend(
+                                "both versions were scored again on the same rows and scale."
+                            )
+                        )
+                        .TrimEnd('.')
+                );
             }
 
             foreach (

@@ -3,7 +3,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
@@ -142,7 +141,7 @@ public sealed class ComparedVersions(
     /// <summary>Scores both versions on the same rows for the rules that compare them; null if their stored scores are comparable.</summary>
     /// <param name="dataset">The dataset that the promotion names, or null.</param>
     /// <exception cref="InvalidInputException">The versions have no such rows.</exception>
-    internal async Task<(IReadOnlyList<Evaluation>, IReadOnlyList<Evaluation>)?> RescoreAsync(
+    internal async Task<PairedEvaluations?> RescoreAsync(
         ModelVersionSnapshot candidate,
         ModelVersionSnapshot champion,
         IReadOnlyList<PromotionRule> rules,

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Comparisons.Forecasts;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Training.Tasks.Forecasts;
@@ -112,7 +113,7 @@ public sealed class ForecastComparer(
 
     /// <summary>Returns the candidate's and the champion's metrics on the same windows, for promotion rules.</summary>
     /// <param name="splits">The splits that the rules name; null stands for the default.</param>
-    internal async Task<(IReadOnlyList<Evaluation>, IReadOnlyList<Evaluation>)> RescoreAsync(
+    internal async Task<PairedEvaluations> RescoreAsync(
         IReadOnlyList<ModelVersionSnapshot> models,
         DatasetManifest dataset,
         IEnumerable<string?> splits,
@@ -121,6 +122,7 @@ public sealed class ForecastComparer(
     {
         List<Evaluation> candidate = [];
         List<Evaluation> champion = [];
+        List<string> notes = [];
         foreach (
             var split in splits
                 .Select(split => split ?? Test)
@@ -137,11 +139,12 @@ public sealed class ForecastComparer(
             );
             RequireHeldOut(scored, models, dataset);
 
+            notes.AddRange(scored.Warnings.Prepend(scored.Note));
             var other = scored with { Rows = scored.Against ?? scored.Rows };
             candidate.Add(await DedicatedThread.RunAsync(scored.ToEvaluation, cancellationToken));
             champion.Add(await DedicatedThread.RunAsync(other.ToEvaluation, cancellationToken));
         }
-        return (candidate, champion);
+        return new(candidate, champion, [.. notes.Distinct()]);
     }
 
     private static void RequireHeldOut(
