@@ -97,6 +97,7 @@ internal sealed class CheckedTables(
             )
         );
         CheckGraph(tables);
+        QueryRows.RequireGrades(plan, tables);
         _rowNotes =
         [
             .. tables.Notes,
@@ -114,8 +115,14 @@ internal sealed class CheckedTables(
     }
 
     /// <summary>Loads every row that has a model's targets, in the dataset's order and without checks.</summary>
-    public TrainingTables LoadAll(ModelPlan model) =>
-        loader.Load(model, context.Job.Dataset, context.Job.ShardPaths, context.Observer.Stop);
+    public TrainingTables LoadAll(ModelPlan model, KeyColumns? keys = null) =>
+        loader.Load(
+            model,
+            context.Job.Dataset,
+            context.Job.ShardPaths,
+            context.Observer.Stop,
+            keys: keys
+        );
 
     /// <summary>Streams the raw values of some columns.</summary>
     public IEnumerable<DatasetBatch> Read(IReadOnlyList<string> columns) =>

@@ -143,7 +143,7 @@ public sealed record SearchDocument : IUsesResources
     /// <summary>The metrics to optimize. With several, the results mark the Pareto-optimal trials.</summary>
     [Key(
         "The metrics to optimize. If you list several metrics, they are weighted equally. The results then also mark the Pareto-optimal trials.",
-        Unset = "log_loss; rmse for regression; loss for several outputs"
+        Unset = "log_loss; rmse for regression; loss for several outputs; the primary metric of a named task"
     )]
     [Text("a metric", 100, "^[A-Za-z0-9_]+$")]
     [Count(1, 5)]

@@ -97,10 +97,9 @@ public static class SearchSubject
                     : [.. document.EncoderFiles.Select(file => file.Encoder)],
             Metrics =
                 document.Optimize.Count > 0 ? document.Optimize
-                : config.Task is TableTask task ? [task.Score]
+                : config.Task is { } task ? [task.Score]
                 : config.Outputs is [{ Loss.VariancePower: { } power }] ? [Deviance.NameOf(power)]
-                : config.HasObjective || config.Outputs is not [{ Type: not FeatureType.Tags }]
-                    ? [MetricNames.Loss]
+                : config.Outputs is not [{ Type: not FeatureType.Tags }] ? [MetricNames.Loss]
                 : config.Outputs[0].Loss.Kind is LossKind.Quantile ? [MetricNames.Loss]
                 : config.Outputs[0].Type is FeatureType.Number or FeatureType.Vector
                     ? [MetricNames.RootMeanSquaredError]
@@ -144,7 +143,8 @@ public static class SearchSubject
                     .Of(document, dataset, model, isAnytime)
                     .Select(own => own.After(past?.GetValueOrDefault(own.Name) ?? [])),
             ];
-        // Trials are compared on held-out rows.
+
+        RequireFolds(ConfigOf(space), dataset);
         return
         [
             new NamedSpace(
@@ -165,6 +165,27 @@ public static class SearchSubject
                 []
             ),
         ];
+    }
+
+    /// <summary>Rejects a model without cross-validation before the search adds that key, which its author never wrote.</summary>
+    private static void RequireFolds(TrainingConfig config, DatasetManifest dataset)
+    {
+        if (config.Online is not null)
+            throw new InvalidInputException(
+                "search: trials are compared by cross-validation, which an online run does not have. Search without 'online', and add it to the best configuration."
+            );
+        if (config.Task is not TableTask task)
+            return;
+
+        if (!task.HasFolds)
+            throw new InvalidInputException(
+                $"search: trials are compared by cross-validation, which 'type: {task.Key}' does not have. Train each configuration, and compare the versions with: oml model compare"
+            );
+        var column = config.Outputs[0].Column;
+        if (task.DescribeMissingTarget(column, dataset) is not null)
+            throw new InvalidInputException(
+                $"search: trials are compared by {task.Score}, which needs labels, but {dataset.Id} has no column '{column}'. Name the labels under the output's 'column'."
+            );
     }
 
     /// <summary>Computes the meta-features of a search's table.</summary>

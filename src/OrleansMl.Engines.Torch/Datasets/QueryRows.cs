@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Tasks.Rankings;
@@ -23,6 +24,25 @@ internal static class QueryRows
     /// <summary>Counts the rows of each query, in the order of gathered rows.</summary>
     public static int[] SizesOf(SplitTable rows) =>
         [.. QueriesOf(rows).GroupBy(query => query).Select(query => query.Count())];
+
+    /// <summary>Rejects fractional grades, which a dataset's statistics do not reveal.</summary>
+    /// <exception cref="InvalidInputException">A grade is not an integer.</exception>
+    public static void RequireGrades(TrainingPlan plan, TrainingTables tables)
+    {
+        if (plan.Model.Heads is not [{ Task: RankingPlan } head])
+            return;
+
+        var fractions = tables
+            .Filled.SelectMany(table =>
+                Enumerable.Range(0, table.Rows).Select(table.Targets[0].Read)
+            )
+            .Where(grade => !float.IsInteger(grade))
+            .ToList();
+        if (fractions.Count > 0)
+            throw new InvalidInputException(
+                $"Expected relevance grades, which are integers, but the column '{head.Column}' has fractions such as {fractions[0]} in {Plurals.Count(fractions.Count, "row")}. Number its levels 0, 1, 2 and so on, and import the dataset again."
+            );
+    }
 
     /// <summary>Returns notes on the queries that distort a ranking's scores.</summary>
     public static IEnumerable<string> Notes(TrainingPlan plan, TrainingTables tables)

@@ -89,7 +89,7 @@ internal sealed class OutOfFoldPredictions
         }
 
         var means = Summarize(each, values => values.Average());
-        var spread = Summarize(each, StandardDeviation);
+        var spread = SpreadOf(each);
         var baseline = Summarize(baselines, values => values.Average());
 
         var pooled = all.ToEvaluation(Split);
@@ -166,6 +166,11 @@ internal sealed class OutOfFoldPredictions
         for (var i = 0; i < _heads.Count; i++)
             file.Get($"answers.{_heads[i].Name}").AsSingles().CopyTo(_values[i]);
     }
+
+    /// <summary>Returns each metric's standard deviation over the folds.</summary>
+    public static Dictionary<string, double> SpreadOf(
+        List<IReadOnlyDictionary<string, double>> folds
+    ) => Summarize(folds, StandardDeviation);
 
     private string? NoteOn(int head, int folds)
     {

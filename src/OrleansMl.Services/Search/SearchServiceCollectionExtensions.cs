@@ -25,6 +25,7 @@ public static class SearchServiceCollectionExtensions
                     // The longest suffix of a trial.
                     rules.MaxIdLength = ResourceName.MaxLength - ".t999.99".Length;
                     rules.WaitsForComputeSlots = true;
+                    rules.Version = 2;
 
                     // A search only waits for its trials, which use the training slots.
                     rules.Slots = _ => roles.Contains(SiloRoles.Train) ? 4 : 0;

@@ -16,6 +16,9 @@ public abstract class TableTask : TaskDescriptor
 
     private protected TableTask() { }
 
+    /// <summary>Whether the task can be cross-validated, as the trials of a search are.</summary>
+    internal bool HasFolds => !Unsupported.Contains("cross_validation");
+
     /// <summary>The settings that the task rejects.</summary>
     private protected virtual IEnumerable<string> Unsupported => ["start_from", $"{Path}.weight"];
 

@@ -10,6 +10,7 @@ using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Tasks.Anomalies;
 using OrleansMl.Core.Training.Trees;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Estimators;
 using OrleansMl.Engines.Torch.Export;
 using OrleansMl.Engines.Torch.Training;
 
@@ -29,9 +30,13 @@ internal sealed class AnomalyTrainer(
     private const int RowsPerPulse = 1_024;
 
     private readonly TrainingClock _clock = new(context.Time, 0);
-    private readonly TrainingTables _rows = tables.LoadAll(plan.Model);
+    private readonly TrainingTables _rows = tables.LoadAll(
+        plan.Model,
+        KeyColumns.Of(plan, context.Job.Dataset)
+    );
     private readonly HeadPlan _head = plan.Model.Heads[0];
     private IsolationForest _forest = null!;
+    private AnomalyFolds? _folds;
     private float _threshold;
     private int _trees;
 
@@ -39,7 +44,7 @@ internal sealed class AnomalyTrainer(
         new()
         {
             Step = _trees,
-            TotalSteps = Model.Trees!.NumIterations,
+            TotalSteps = Model.Trees!.NumIterations * (FoldCount + 1),
             Epoch = 1,
             Epochs = 1,
         };
@@ -52,40 +57,22 @@ internal sealed class AnomalyTrainer(
             _head.Source is null
                 ? "Without labels, nothing shows whether the flagged rows are the ones that matter. To measure that, name a boolean column under 'column'."
                 : $"The labels in '{_head.Column}' were not used for training; they only evaluate the scores.",
+            .. _folds?.Notes ?? [],
         ];
 
     public IReadOnlyList<TrainingWarning> Warnings => [];
 
+    public IReadOnlyList<IReadOnlyDictionary<string, double>> FoldScores => _folds?.Scores ?? [];
+
     public ModelPlan Model => plan.Model;
+
+    private int FoldCount => plan.CrossValidation is { } config ? config.Tried ?? config.Folds : 0;
 
     private double Rate => ((AnomalyPlan)_head.Task!).Rate;
 
-    public bool Run()
-    {
-        if (_rows.Train.Rows < MinRows)
-            throw new InvalidInputException(
-                $"An isolation forest needs at least {MinRows} training rows, got {_rows.Train.Rows}."
-            );
-
-        _forest = new IsolationForest(
-            Model,
-            _rows.Train,
-            plan.Trainer.Seed,
-            () => Report(_trees + 1)
-        );
-        var scores = Score(SampleOf(_rows.Train));
-        Array.Sort(scores);
-
-        // Halfway between two scores, the serving engine's rounding flags the same rows.
-        var highest = scores[^((int)(Rate * scores.Length) + 1)];
-        _threshold =
-            (highest + scores.FirstOrDefault(score => score > highest, highest + 1e-4f)) / 2;
-        return true;
-    }
-
-    public IReadOnlyList<Evaluation> Evaluate()
-    {
-        var labeled = _head.Source is null
+    /// <summary>The rows that have a label; null if the dataset has no labels.</summary>
+    private TrainingTables? Labeled =>
+        field ??= _head.Source is null
             ? null
             : tables.LoadAll(
                 Model with
@@ -93,16 +80,37 @@ internal sealed class AnomalyTrainer(
                     Heads = [_head with { Type = FeatureType.Binary, Task = null }],
                 }
             );
-        return
-        [
-            .. _rows.Filled.Select(table =>
-                Evaluate(table, labeled?.Filled.FirstOrDefault(other => other.Split == table.Split))
-            ),
-        ];
+
+    public bool Run()
+    {
+        if (FoldCount > 0)
+            CrossValidate();
+        if (!context.Job.CrossValidationOnly)
+            _threshold = Fit(TrainingRowsOf(_rows));
+        return true;
+    }
+
+    public IReadOnlyList<Evaluation> Evaluate()
+    {
+        if (context.Job.CrossValidationOnly)
+            return [_folds!.ToEvaluation()];
+
+        var evaluations = _rows
+            .Filled.Where(table => _folds is null || table.Split != _rows.Validation.Split)
+            .Select(table =>
+                Evaluate(table, Labeled?.Filled.FirstOrDefault(other => other.Split == table.Split))
+            )
+            .ToList();
+        if (_folds is not null)
+            evaluations.Insert(1, _folds.ToEvaluation());
+        return evaluations;
     }
 
     public void Write(ModelFiles files)
     {
+        if (context.Job.CrossValidationOnly)
+            return;
+
         var scores = Score(_rows.RawSplit.First((int)_rows.RawInputs[0].Shape[0]));
         var expected = new InferenceTensor
         {
@@ -124,32 +132,75 @@ internal sealed class AnomalyTrainer(
     private static SplitTable SampleOf(SplitTable table) =>
         table.Rows > MaxScoredRows ? table.Sample(MaxScoredRows) : table;
 
+    private SplitTable TrainingRowsOf(TrainingTables all) =>
+        FoldCount > 0 && all.Validation.Rows > 0 ? all.Train.Concat(all.Validation) : all.Train;
+
+    /// <summary>Replaces the forest, and returns its threshold.</summary>
+    private float Fit(SplitTable rows)
+    {
+        if (rows.Rows < MinRows)
+            throw new InvalidInputException(
+                $"An isolation forest needs at least {MinRows} training rows, got {rows.Rows}."
+            );
+
+        _forest = new IsolationForest(Model, rows, plan.Trainer.Seed, () => Report(_trees + 1));
+        var scores = Score(SampleOf(rows));
+        Array.Sort(scores);
+
+        // Halfway between two scores, the serving engine's rounding flags the same rows.
+        var highest = scores[^((int)(Rate * scores.Length) + 1)];
+        return (highest + scores.FirstOrDefault(score => score > highest, highest + 1e-4f)) / 2;
+    }
+
+    private void CrossValidate()
+    {
+        // A missing target drops its row, whereas a missing key keeps it.
+        var labels = TrainingRowsOf(
+            tables.LoadAll(Model, new KeyColumns(Time: null, _head.Column))
+        ).Groups!;
+        _folds = new AnomalyFolds(
+            plan,
+            TrainingRowsOf(_rows),
+            row => !double.IsNegativeInfinity(labels[row][0]),
+            TrainingRowsOf(Labeled!).Targets[0]
+        );
+
+        // A trial ends at its rung. Without a checkpoint, its next rung repeats these folds.
+        var count = context.Job.CrossValidationOnly
+            ? context.Job.Pauses.Append(FoldCount).Min()
+            : FoldCount;
+        for (var fold = 0; fold < count; fold++)
+        {
+            _folds.ScoreNext(Fit, Score);
+            Report(OutOfFoldPredictions.Split, _folds.Scores[fold]);
+        }
+    }
+
     private Evaluation Evaluate(SplitTable table, SplitTable? labeled)
     {
         var sample = Score(SampleOf(table));
         var flagged = sample.Average(score => score > _threshold ? 1 : 0);
         var scores = labeled is null
             ? []
-            : Score(labeled).Select((score, row) => (score, labeled.Targets[0].Read(row)));
-        var evaluation = AnomalyPlan.Evaluate(
-            table.Split,
-            _head.Name,
-            scores,
-            table.Rows,
-            flagged,
-            _threshold
-        );
+            : Score(labeled)
+                .Select((score, row) => (score, score > _threshold, labeled.Targets[0].Read(row)));
+        var evaluation = AnomalyPlan.Evaluate(table.Split, _head.Name, scores, table.Rows, flagged);
 
+        Report(table.Split, evaluation.Metrics);
+        return ScoreReference.AddTo(evaluation, AnomalyPlan.ScoreOutput(_head.Name), sample);
+    }
+
+    private void Report(string split, IReadOnlyDictionary<string, double> metrics)
+    {
         var point = new MetricPoint
         {
             Step = _trees,
             Epoch = 1,
-            Series = table.Split,
+            Series = split,
             ElapsedSeconds = Seconds,
-            Values = evaluation.Metrics,
+            Values = metrics,
         };
         context.Observer.OnProgress(Progress, [point]);
-        return ScoreReference.AddTo(evaluation, AnomalyPlan.ScoreOutput(_head.Name), sample);
     }
 
     private float[] Score(SplitTable table)

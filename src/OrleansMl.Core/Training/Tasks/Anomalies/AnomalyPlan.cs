@@ -29,16 +29,15 @@ public sealed record AnomalyPlan(double Rate) : TaskPlan
         ];
 
     /// <summary>Scores the rows of a split.</summary>
-    /// <param name="labeled">The scores and labels of the rows that have one.</param>
+    /// <param name="labeled">The scores, flags and labels of the rows that have one.</param>
     /// <param name="rows">The number of all rows.</param>
     /// <param name="flagged">The fraction of them above the threshold.</param>
     public static Evaluation Evaluate(
         string split,
         string output,
-        IEnumerable<(float Score, float Label)> labeled,
+        IEnumerable<(float Score, bool IsFlagged, float Label)> labeled,
         long rows,
-        double flagged,
-        double threshold
+        double flagged
     )
     {
         var evaluator = new AnomalyEvaluator();
@@ -47,7 +46,7 @@ public sealed record AnomalyPlan(double Rate) : TaskPlan
             labeled
                 .Select(row =>
                     evaluator.Score(
-                        new() { Number = row.Score, Flag = row.Score > threshold },
+                        new() { Number = row.Score, Flag = row.IsFlagged },
                         new(null, row.Label)
                     )
                 )

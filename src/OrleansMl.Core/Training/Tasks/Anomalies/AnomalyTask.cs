@@ -6,6 +6,7 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Tasks.Anomalies;
 
@@ -26,9 +27,6 @@ internal sealed class AnomalyTask : TableTask
     ];
 
     public override string Baseline => "random scores";
-
-    private protected override IEnumerable<string> Unsupported =>
-        [.. base.Unsupported, "cross_validation"];
 
     internal override TaskEvaluator CreateEvaluator(ModelSignature signature) =>
         new AnomalyEvaluator();
@@ -53,6 +51,25 @@ internal sealed class AnomalyTask : TableTask
                 "trees",
                 "num_iterations",
                 $"expected at most {AnomalyPlan.MaxTrees:N0} trees for an isolation forest, got {config.Trees.NumIterations:N0}."
+            );
+    }
+
+    internal override void Check(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        ModelStart? start,
+        DocumentParseContext reading
+    )
+    {
+        base.Check(config, dataset, start, reading);
+        var column = config.Outputs[0].Column;
+        if (
+            config.CrossValidation is not null
+            && DescribeMissingTarget(column, dataset) is not null
+        )
+            reading.ReportKey(
+                "cross_validation",
+                $"the folds of an anomaly model are scored against labels, but {dataset.Id} has no column '{column}'. Name a boolean column under 'column', or remove this setting."
             );
     }
 
