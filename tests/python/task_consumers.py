@@ -12,7 +12,8 @@ import pandas as pd
 import pytest
 from PIL import Image
 from script_tasks import until
-from task_parity import TOLERANCE
+
+TOLERANCE = 1e-3
 
 
 def metrics_of(version, split):
@@ -81,7 +82,8 @@ def check(silo, client, task, folder, kinds=None):
 
     compared = oml("model", "compare", f"{name}-bundled@1", "--dataset", name, "--split", "test")
     assert compared["slices"][0]["metrics"] == pytest.approx(metrics_of(version, "test"), rel=TOLERANCE)
-    assert "predicts no single label per row" in silo.oml("model", "report", f"{name}@1").stdout
+    reported = client.model_report(f"{name}@1").metrics.value["performance.loss"]
+    assert reported == pytest.approx(metrics_of(version, "test")["loss"], rel=TOLERANCE)
 
     oml("flow", "from-run", name, run.id)
     oml("flow", "run", name)

@@ -122,3 +122,65 @@ def test_auto_searches_with_a_poisson_loss(silo, client, tmp_path):
     version = client.get_model("claims")
     assert version.raw["evaluations"][0]["metrics"]["poisson_deviance"] < 1.6
     assert version.predict(x - 3).prediction.min() > 0
+
+
+def test_fractional_grades_are_rejected_by_their_column(client):
+    client.import_dataset("halves", table(90, 1).assign(user=np.arange(90) // 3, grade=[0, 0.5, 1] * 30), group="user")
+
+    with pytest.raises(orleansml.TaskFailedError, match=r"'grade' has fractions such as 0\.5 in 30 rows"):
+        train(client, "halves", {"name": "grade", "type": "ranking", "query": "user"})
+
+
+def test_the_folds_of_a_forest_score_only_the_labeled_rows(client):
+    x = table(600, 2)
+    labels = (x.f1.abs() > 2).astype("boolean").mask(x.index % 3 == 0)
+    client.import_dataset("partly-labeled", x.assign(odd=labels), test=0)
+
+    version = train(client, "partly-labeled", {"name": "odd", "type": "anomaly"}, cross_validation=3)
+
+    _, folds = version.raw["evaluations"]
+    assert (folds["split"], folds["examples"]) == ("cross_validation", 400)
+    assert folds["metrics"]["roc_auc"] > 0.9
+
+
+def test_a_forest_without_labels_has_a_report_but_no_search(client):
+    x = table(2000, 1).assign(shop=["a"] * 1900 + ["b"] * 100, same=1.0)
+    x.loc[x.shop == "b", "f1"] *= 100
+    client.import_dataset("unlabeled", x, test=0.4)
+    output = {"name": "odd", "type": "anomaly", "rate": 0.05}
+    keys = {"input_features": [{"name": name, "type": "number"} for name in ("same", "f1")]}
+    version = train(client, "unlabeled", output, **keys)
+
+    report = client.model_report(version)
+
+    assert report.metrics.value["performance.anomaly_rate"] == pytest.approx(score(version, "anomaly_rate"))
+    assert report.tables["performance.weak_slices"].slice[0] == "shop = 'b'"
+    assert list(report.tables["interpretability.feature_importance"].feature) == ["f1", "same"]
+    training = keys | {"model": "unlabeled", "dataset": "unlabeled", "output_features": [output]}
+    with pytest.raises(orleansml.InvalidInputError, match="needs labels"):
+        client.submit("search", {"training": training})
+
+
+def test_a_report_samples_whole_queries_and_finds_no_slice_in_noise(client):
+    x = table(14_000, 2).assign(user=np.arange(14_000) % 2000, grade=np.random.default_rng(1).integers(0, 3, 14_000))
+    client.import_dataset("interleaved", x, group="user", validation=0, test=0.9)
+    version = train(client, "interleaved", {"name": "grade", "type": "ranking", "query": "user"})
+
+    report = client.model_report(version)
+
+    assert report.raw["rows"] % 7 == 0
+    assert report.raw["rows"] == pytest.approx(10_000, rel=0.1)
+    assert report.metrics.value["performance.ndcg_at_10"] == pytest.approx(score(version, "ndcg_at_10"), abs=0.005)
+    assert report.metrics.value["performance.weak_slices"] == 0
+    assert "no_better_than_baseline" in list(report.findings.code)
+
+
+def test_a_forecasts_report_ranks_its_known_columns_in_the_backtest(client):
+    x = table(300, 3).assign(day=pd.date_range("2025-01-01", periods=300))
+    client.import_dataset("driven", x.assign(sales=100 + 20 * x.f2 + x.f3), validation=0, test=0)
+    output = {"name": "sales", "type": "forecast", "time": "day", "horizon": 7, "known": ["f1", "f2"]}
+
+    report = client.model_report(train(client, "driven", output | {"methods": ["trees"]}))
+
+    assert "held-out backtest rows" in report.raw["basis"]
+    assert list(report.tables["interpretability.feature_importance"].feature) == ["f2", "f1"]

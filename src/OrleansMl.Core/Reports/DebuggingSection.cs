@@ -34,7 +34,7 @@ public sealed class DebuggingSection : IReportSection
         {
             section.Skip(
                 "training diagnostics",
-                "they are not recorded for imported, federated, online or differentially private models, or by release 0.2.0 and earlier"
+                "they are not recorded for imported, federated, online or differentially private models, for forecasts and anomaly models, or by release 0.2.0 and earlier"
             );
             return;
         }

@@ -11,4 +11,7 @@ public interface IReportSection
 
     /// <summary>Computes the section on the report's own thread, so it may block. An exception ends this section only.</summary>
     void Write(ReportContext context, SectionWriter section);
+
+    /// <summary>Like <see cref="Write"/>, for a named task. The context then has the task's scores instead of rows and predictions.</summary>
+    void WriteTask(ReportContext context, SectionWriter section) => Write(context, section);
 }

@@ -3,7 +3,9 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Explanations.Perturbation;
 using OrleansMl.Core.Reports.Gradients;
+using OrleansMl.Core.Reports.Tasks;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Reports;
 
@@ -109,6 +111,13 @@ public sealed record ReportContext
 
     /// <summary>Why a worker cannot compute the model's gradients; null if it can. Linear models count as networks.</summary>
     public string? NetworkObstacle { get; init; }
+
+    /// <summary>The scored rows of a named task; null for classification and regression.</summary>
+    internal TaskRows? Task { get; init; }
+
+    /// <summary>Why an analysis does not apply to a named task.</summary>
+    internal string TaskObstacle =>
+        $"the analysis needs a classification or a regression, but the model's task is '{TaskRegistry.Of(Version.Signature).Key}'";
 
     /// <summary>Cancels the report. Check it in long loops that predict nothing.</summary>
     public CancellationToken Stop { get; init; }

@@ -60,13 +60,6 @@ internal sealed class ObjectiveEvaluator(
                 );
         }
 
-        IInferenceSession Load(ObjectiveScoring scoring)
-        {
-            var path = Path.Combine(folder.FullName, "objective.onnx");
-            using (var file = File.Create(path))
-                scoring.Model.Write(file);
-
-            return engine.Load(path, scoring.Signature);
-        }
+        IInferenceSession Load(ObjectiveScoring scoring) => scoring.Load(engine, folder);
     }
 }

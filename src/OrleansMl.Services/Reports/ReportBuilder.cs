@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Explanations.Perturbation;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Gradients;
@@ -12,6 +11,8 @@ using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Tasks;
+using OrleansMl.Services.Comparisons.Forecasts;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Training;
@@ -22,6 +23,7 @@ namespace OrleansMl.Services.Reports;
 internal sealed partial class ReportBuilder(
     IEnumerable<IReportSection> sections,
     ReportDataLoader loader,
+    ForecastScorer forecasts,
     IGrainFactory grains,
     TrainingSlots slots,
     ILocalArtifacts artifacts,
@@ -72,37 +74,35 @@ internal sealed partial class ReportBuilder(
             ?? throw new UnavailableException(
                 "This silo has no inference engine, so it cannot compute reports."
             );
+        if (TaskRegistry.Of(version.Signature).IsNamed)
+        {
+            using var scoring = new TaskScoring(
+                subject,
+                context,
+                general,
+                loader,
+                forecasts,
+                runtime
+            );
+            context = context with { Task = await scoring.ScoreAsync(onnx.Path) };
+            return await WriteTaskAsync(subject, context, scoring.Selection, general, progress);
+        }
+
         var data = await loader.LoadAsync(subject, request, stop);
         foreach (var note in data.Notes)
             general.AddNote(note);
 
-        if (await BlockedRows.FindWarningAsync(grains, dataset.Id, stop) is { } blocked)
-            general.AddFinding(
-                FindingSeverity.Warning,
-                TrainingWarningCodes.BlockedData,
-                blocked,
-                $"{dataset.Id}",
-                "Run the report on a dataset version that is not blocked (--data)."
-            );
-
-        var units = await TrainingDatasets.CompareUnitsAsync(
-            grains,
-            artifacts,
-            version,
-            dataset,
+        await ReviewDataAsync(
+            subject,
             data.Mapping.Columns.Select(column => column.Name).Append(data.Target.Truth.Name),
+            general,
             stop
         );
-        foreach (var difference in units)
-            general.AddFinding(
-                FindingSeverity.Warning,
-                "unit_mismatch",
-                $"In {dataset.Id}, {difference}.",
-                "1 column",
-                "Convert the values to the unit of the training data, and import them again."
-            );
-
-        using var images = await OpenImagesAsync(subject, data, stop);
+        using var images = await loader.OpenImagesAsync(
+            subject,
+            [data.Evaluated, data.Training],
+            stop
+        );
         using var session = await ScoringCalls.OffPoolAsync(
             () => runtime.Load(onnx.Path, version.Signature),
             stop
@@ -134,18 +134,64 @@ internal sealed partial class ReportBuilder(
         };
     }
 
-    private async Task<DatasetImages> OpenImagesAsync(
+    private async Task<ModelReport> WriteTaskAsync(
         ReportSubject subject,
-        ReportData data,
+        ReportContext context,
+        RowSelection selection,
+        SectionWriter general,
+        Func<int, Task> progress
+    )
+    {
+        var rows = context.Task!.Rows;
+        if (selection.Note is { } note)
+            general.AddNote(note);
+        RowFindings.AddSelection(general, selection, rows.Count);
+        var read = subject.Version.Signature.Inputs.Select(input => input.Column ?? input.Name);
+        await ReviewDataAsync(subject, read.Union(context.Task.Unsliced), general, context.Stop);
+
+        return await WriteAsync(context, general, obstacle: null, progress) with
+        {
+            Dataset = subject.Dataset!.Id,
+            Split = selection.Split,
+            Rows = rows.Count,
+            IsHeldOut = selection.IsHeldOut,
+            Basis = selection.Describe(subject.Dataset, rows.Count),
+        };
+    }
+
+    private async Task ReviewDataAsync(
+        ReportSubject subject,
+        IEnumerable<string> columns,
+        SectionWriter general,
         CancellationToken stop
     )
     {
-        var hashes = new[] { data.Evaluated, data.Training }
-            .SelectMany(rows => rows.Schema.Zip(rows.Columns))
-            .Where(column => column.First.Kind is ColumnKind.ImageFile)
-            .SelectMany(column => column.Second.Texts!);
-        var packs = (subject.Dataset!.ImagePacks ?? []).Union(subject.Training?.ImagePacks ?? []);
-        return await DatasetImages.OpenAsync(artifacts, [.. packs], hashes, stop);
+        var dataset = subject.Dataset!;
+        if (await BlockedRows.FindWarningAsync(grains, dataset.Id, stop) is { } blocked)
+            general.AddFinding(
+                FindingSeverity.Warning,
+                TrainingWarningCodes.BlockedData,
+                blocked,
+                $"{dataset.Id}",
+                "Run the report on a dataset version that is not blocked (--data)."
+            );
+
+        var units = await TrainingDatasets.CompareUnitsAsync(
+            grains,
+            artifacts,
+            subject.Version,
+            dataset,
+            columns,
+            stop
+        );
+        foreach (var difference in units)
+            general.AddFinding(
+                FindingSeverity.Warning,
+                "unit_mismatch",
+                $"In {dataset.Id}, {difference}.",
+                "1 column",
+                "Convert the values to the unit of the training data, and import them again."
+            );
     }
 
     private async Task<ReportContext> CreateContextAsync(
@@ -273,7 +319,10 @@ internal sealed partial class ReportBuilder(
 
             try
             {
-                section.Write(context, writer);
+                if (context.Task is null)
+                    section.Write(context, writer);
+                else
+                    section.WriteTask(context, writer);
             }
             catch (Exception error) when (!context.Stop.IsCancellationRequested)
             {

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Tensors;
@@ -43,7 +44,7 @@ internal sealed class ReportDataLoader(
         var target = ReportTarget.Of(version, dataset, request.Label);
         var selection = RowSelection.Of(version, dataset, request.Split, subject.Originals);
         var reader = new OutputReader(version, target);
-        using var inputs = await MatchAsync(version, dataset, target, stop);
+        using var inputs = await MatchAsync(version, dataset, target.Truth.Name, stop);
 
         var features = SessionModel.FeaturesOf(inputs.Mapping);
         if (features.FirstOrDefault(column => column.Kind is ColumnKind.Tensor) is { } tensor)
@@ -52,13 +53,15 @@ internal sealed class ReportDataLoader(
             );
 
         var weakLabels = ProbabilisticLabels.Find(dataset, target.Truth.Name);
-        var (others, omitted) = ChooseOtherColumns(dataset, features, target, request, weakLabels);
+        var (others, omitted) = ChooseOtherColumns(
+            dataset,
+            features,
+            [target.Truth.Name, .. target.Others],
+            request,
+            weakLabels
+        );
         List<DatasetColumn> schema = [.. features, .. others];
-        var (maxRows, maxValues) = request.Full ? FullLimit : ShortLimit;
-        var limit = Math.Clamp(maxValues / schema.Sum(ColumnRows.WidthOf), 32, maxRows);
-
-        if (features.Any(column => column.Kind is ColumnKind.ImageFile))
-            limit = Math.Min(limit, request.Full ? FullImageFiles : ShortImageFiles);
+        var limit = LimitOf(schema, request);
         List<ReportSample> samples =
         [
             new(dataset, selection.Split, limit, request.Seed, weakLabels),
@@ -104,9 +107,7 @@ internal sealed class ReportDataLoader(
             unlabeled > 0
                 ? $"{unlabeled:N0} rows without a value in '{target.Truth.Name}' were left out."
                 : null,
-            omitted > 0
-                ? $"{omitted:N0} columns that are not model inputs were left out of the report. To include one of these columns, pass it to --group."
-                : null,
+            DescribeOmitted(omitted),
             target.Others.Count > 0
                 ? $"The report describes the target '{target.Output}'. Use --label to choose one of the model's other targets: {string.Join(", ", target.Others)}."
                 : null,
@@ -125,14 +126,68 @@ internal sealed class ReportDataLoader(
         };
     }
 
-    private async Task<RowInputs> MatchAsync(
-        ModelVersionSnapshot version,
+    /// <summary>Samples the rows of a named task: its features, and then the columns to slice by.</summary>
+    /// <exception cref="Contracts.InvalidInputException">The split is empty.</exception>
+    public async Task<ReportRows> LoadAsync(
         DatasetManifest dataset,
-        ReportTarget target,
+        TaskSample task,
+        ReportDocument request,
+        SectionWriter general,
         CancellationToken stop
     )
     {
-        var source = RowSource.Of(dataset) with { AllowsOrder = true, Target = target.Truth.Name };
+        var (others, omitted) = ChooseOtherColumns(
+            dataset,
+            task.Features,
+            task.Columns.Names,
+            request,
+            weakLabels: null
+        );
+        if (DescribeOmitted(omitted) is { } note)
+            general.AddNote(note);
+
+        List<DatasetColumn> schema = [.. task.Features, .. others];
+        var limit = Math.Min(task.MaxRows, LimitOf(schema, request));
+        var sample = new ReportSample(dataset, task.Split, limit, request.Seed)
+        {
+            Query = task.Columns.Query,
+        };
+        await ReadAsync(
+            dataset,
+            task.Inputs,
+            task.Inputs is null ? schema : others,
+            [sample],
+            stop
+        );
+        return sample.Parts.Count > 0
+            ? await ScoringCalls.OffPoolAsync(() => sample.ToRows(schema), stop)
+            : throw new Contracts.InvalidInputException(
+                $"{dataset.Id} has no rows to evaluate in the split '{task.Split}'."
+            );
+    }
+
+    public async Task<DatasetImages> OpenImagesAsync(
+        ReportSubject subject,
+        IEnumerable<ReportRows> samples,
+        CancellationToken stop
+    )
+    {
+        var hashes = samples
+            .SelectMany(rows => rows.Schema.Zip(rows.Columns))
+            .Where(column => column.First.Kind is ColumnKind.ImageFile)
+            .SelectMany(column => column.Second.Texts!);
+        var packs = (subject.Dataset!.ImagePacks ?? []).Union(subject.Training?.ImagePacks ?? []);
+        return await DatasetImages.OpenAsync(artifacts, [.. packs], hashes, stop);
+    }
+
+    public async Task<RowInputs> MatchAsync(
+        ModelVersionSnapshot version,
+        DatasetManifest dataset,
+        string? label,
+        CancellationToken stop
+    )
+    {
+        var source = RowSource.Of(dataset) with { AllowsOrder = true, Target = label };
 
         // The training rows already hold their features, with the values that training saw.
         return dataset.Id == version.Lineage.Dataset
@@ -140,10 +195,43 @@ internal sealed class ReportDataLoader(
             : await signatures.OfRowsAsync(version.Id, source, stop);
     }
 
+    private static int LimitOf(List<DatasetColumn> schema, ReportDocument request)
+    {
+        var (maxRows, maxValues) = request.Full ? FullLimit : ShortLimit;
+        var limit = Math.Clamp(maxValues / schema.Sum(ColumnRows.WidthOf), 32, maxRows);
+
+        if (schema.Exists(column => column.Kind is ColumnKind.ImageFile))
+            limit = Math.Min(limit, request.Full ? FullImageFiles : ShortImageFiles);
+        return limit;
+    }
+
+    private static string? DescribeOmitted(int omitted) =>
+        omitted > 0
+            ? $"{omitted:N0} columns that are not model inputs were left out of the report. To include one of these columns, pass it to --group."
+            : null;
+
+    private static async Task<IEnumerable<ColumnBatch>> JoinAsync(
+        RowInputs inputs,
+        Dictionary<string, ColumnBatch> columns,
+        int rows,
+        CancellationToken stop
+    )
+    {
+        var joined = await inputs.JoinAsync(
+            [.. inputs.Columns.Select(column => columns[column.Name])],
+            rows,
+            stop
+        );
+        return inputs
+            .Mapping.Columns.Zip(joined.Columns)
+            .DistinctBy(pair => pair.First.Name)
+            .Select(pair => pair.Second);
+    }
+
     private static (List<DatasetColumn> Kept, int Omitted) ChooseOtherColumns(
         DatasetManifest dataset,
         IReadOnlyList<DatasetColumn> features,
-        ReportTarget target,
+        IReadOnlyList<string> targets,
         ReportDocument request,
         ProbabilisticLabels? weakLabels
     )
@@ -151,7 +239,7 @@ internal sealed class ReportDataLoader(
         HashSet<string?> needed =
         [
             .. request.Groups,
-            .. target.Others,
+            .. targets,
             dataset.Splits.Group,
             dataset.Splits.Time,
             weakLabels?.Source,
@@ -164,7 +252,7 @@ internal sealed class ReportDataLoader(
                     .Concat(weakLabels?.Probabilities.Values ?? []),
                 column => column.Name
             )
-            .OrderByDescending(column => column.Name == target.Truth.Name)
+            .OrderByDescending(column => column.Name == targets.ElementAtOrDefault(0))
             .ThenByDescending(column => needed.Contains(column.Name))
             .ToList();
         return ([.. all.Take(MaxOtherColumns)], Math.Max(0, all.Count - MaxOtherColumns));
@@ -172,7 +260,7 @@ internal sealed class ReportDataLoader(
 
     private async Task ReadAsync(
         DatasetManifest dataset,
-        RowInputs inputs,
+        RowInputs? inputs,
         List<DatasetColumn> others,
         List<ReportSample> samples,
         CancellationToken stop
@@ -180,7 +268,7 @@ internal sealed class ReportDataLoader(
     {
         List<DatasetColumn> read =
         [
-            .. inputs.Columns.Concat(others).DistinctBy(column => column.Name),
+            .. (inputs?.Columns ?? []).Concat(others).DistinctBy(column => column.Name),
         ];
         var first = 0L;
         foreach (var shard in dataset.Shards)
@@ -205,15 +293,9 @@ internal sealed class ReportDataLoader(
                             pair => pair.Item.Name,
                             pair => ColumnRows.Take(batch.Columns[pair.Index], pair.Item, rows)
                         );
-                    var joined = await inputs.JoinAsync(
-                        [.. inputs.Columns.Select(column => taken[column.Name])],
-                        rows.Length,
-                        stop
-                    );
-                    var features = inputs
-                        .Mapping.Columns.Zip(joined.Columns)
-                        .DistinctBy(pair => pair.First.Name)
-                        .Select(pair => pair.Second);
+                    var features = inputs is null
+                        ? []
+                        : await JoinAsync(inputs, taken, rows.Length, stop);
                     sample.Parts.Add([.. features, .. others.Select(column => taken[column.Name])]);
                 }
                 first += batch.Rows;

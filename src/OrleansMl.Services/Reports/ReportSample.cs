@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Updates.Numbers;
@@ -21,6 +22,10 @@ internal sealed class ReportSample(
     private readonly ProbabilisticLabels? _humanOnly =
         split == "test" && weakLabels is { TestsOnHumanLabels: true } ? weakLabels : null;
     private long _seen;
+    private ulong? _firstQuery;
+
+    /// <summary>The column whose rows are drawn together or not at all. The limit then holds only on average.</summary>
+    public string? Query { get; init; }
 
     public List<long> RowNumbers { get; } = [];
 
@@ -30,12 +35,13 @@ internal sealed class ReportSample(
     {
         var total = _humanOnly?.HumanTestRows ?? RowSelection.CountRows(dataset, split);
         var source = columns.FindIndex(column => column.Name == _humanOnly?.Source);
+        var query = columns.FindIndex(column => column.Name == Query);
         List<int> drawn = [];
         foreach (var row in batch.RowsOf(split == RowSelection.All ? null : split))
         {
             if (_humanOnly?.IsScored(batch.Columns[source], row) == false)
                 continue;
-            if (_random.NextBelow(Math.Max(1, total - _seen++)) >= limit - RowNumbers.Count)
+            if (!(query < 0 ? DrawRow(total) : DrawQuery(batch.Columns[query], row, total)))
                 continue;
             drawn.Add(row);
             RowNumbers.Add(first + row);
@@ -43,33 +49,53 @@ internal sealed class ReportSample(
         return [.. drawn];
     }
 
+    /// <summary>Returns the drawn rows, whose targets are still 0.</summary>
+    public ReportRows ToRows(List<DatasetColumn> schema) =>
+        new()
+        {
+            Schema = schema,
+            Columns =
+            [
+                .. schema.Select((_, i) => ColumnBatch.Join(Parts.ConvertAll(part => part[i]))),
+            ],
+            Targets = new double[RowNumbers.Count],
+            RowNumbers = [.. RowNumbers],
+        };
+
     /// <summary>Returns the rows that have a ground truth.</summary>
     public ReportRows Label(List<DatasetColumn> schema, ReportTarget target, OutputReader reader)
     {
         if (Parts.Count == 0)
             return ReportRows.Empty;
 
-        List<ColumnBatch> columns =
-        [
-            .. schema.Select((_, i) => ColumnBatch.Join(Parts.ConvertAll(part => part[i]))),
-        ];
-        var groundTruth = columns[schema.FindIndex(column => column.Name == target.Truth.Name)];
+        var rows = ToRows(schema);
+        var groundTruth = rows.Columns[rows.IndexOf(target.Truth.Name)];
         double[] targets =
         [
             .. RowNumbers.Select((_, row) => reader.ReadGroundTruth(groundTruth, row)),
         ];
-        var rows = new ReportRows
-        {
-            Schema = schema,
-            Columns = columns,
-            Targets = targets,
-            RowNumbers = [.. RowNumbers],
-        };
+        rows = rows with { Targets = targets };
 
         int[] labeled =
         [
             .. Enumerable.Range(0, rows.Count).Where(row => double.IsFinite(targets[row])),
         ];
         return labeled.Length == rows.Count ? rows : rows.Take(labeled);
+    }
+
+    private bool DrawRow(long total)
+    {
+        var left = Math.Max(1, total - _seen);
+        _seen++;
+        return _random.NextBelow(left) < limit - RowNumbers.Count;
+    }
+
+    private bool DrawQuery(ColumnBatch queries, int row, long total)
+    {
+        // Always drawing the first query keeps a sample of a few large ones from being empty.
+        var query = SplitKeys.GroupOf(queries, row) ?? 0;
+        _firstQuery ??= query;
+        var random = new SplitMix64(query ^ ((ulong)seed << 32));
+        return query == _firstQuery || random.NextBelow(total) < limit;
     }
 }

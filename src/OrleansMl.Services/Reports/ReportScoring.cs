@@ -16,7 +16,6 @@ namespace OrleansMl.Services.Reports;
 internal sealed class ReportScoring(ReportData data, SectionWriter general, TimeProvider time)
 {
     private const int MinRows = 512;
-    private const int FewRows = 30;
     private const int MaxClasses = 10_000;
 
     // Enough for every image corruption, however slow the encoder is.
@@ -133,30 +132,14 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
     private void Review(ScorableRows evaluated)
     {
         var (reader, rows) = (data.Reader, evaluated.Rows);
-        if (data.Selection.IsHeldOut == false)
-            general.AddFinding(
-                FindingSeverity.Warning,
-                "not_held_out",
-                "The model was evaluated on rows that it was trained on, so its scores are too optimistic.",
-                $"{rows.Count:N0} rows of the split '{data.Selection.Split}'",
-                "Run the report on a test split, or on a dataset that the model has not seen (--data)."
-            );
-        if (rows.Count < FewRows)
-            general.AddFinding(
-                FindingSeverity.Warning,
-                "few_rows",
-                "Too few rows were evaluated for reliable scores.",
-                $"{rows.Count} rows",
-                "Run the report on a larger labeled dataset (--data)."
-            );
-        if (evaluated.Rejected > 0)
-            general.AddFinding(
-                FindingSeverity.Warning,
-                "unscorable_rows",
-                $"The model cannot score some rows, and all metrics leave them out. The first error was: {evaluated.Reason}.",
-                $"{evaluated.Rejected:N0} of {evaluated.Rejected + rows.Count:N0} rows",
-                "Fix these values, or train a model that accepts them."
-            );
+        RowFindings.AddSelection(general, data.Selection, rows.Count);
+        RowFindings.AddUnscored(
+            general,
+            evaluated.Rejected,
+            evaluated.Rejected + rows.Count,
+            evaluated.Reason,
+            evaluated.Imputed
+        );
 
         var unknown = rows.Targets.Count(target =>
             reader.ModelClassCount > 0 && target >= reader.ModelClassCount
@@ -179,10 +162,6 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
                 "Correct these labels, or train the model with these classes."
             );
 
-        if (evaluated.Imputed > 0)
-            general.AddNote(
-                $"{evaluated.Imputed:N0} missing values were imputed, as in batch scoring."
-            );
         if (reader.ConvertsLogits)
             general.AddNote(
                 "The model's scores are not probabilities, so they were treated as logits and converted with softmax."

@@ -45,6 +45,7 @@ public static class ReportServiceCollectionExtensions
             rules =>
             {
                 rules.WaitsForComputeSlots = true;
+                rules.Version = 2;
                 rules.Slots = _ => roles.Contains(SiloRoles.Serve) ? 4 : 0;
             }
         );

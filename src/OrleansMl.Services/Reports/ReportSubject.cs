@@ -7,6 +7,8 @@ using OrleansMl.Core.Models;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Reports.Rows;
+using OrleansMl.Core.Reports.Tasks;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Projects;
 
@@ -48,6 +50,16 @@ internal sealed record ReportSubject(
             ?? throw new NotFoundException($"Model version {request.Model} was not found.");
         if (ReportTarget.FindObstacle(version) is { } obstacle)
             return new(version, null, obstacle);
+        if (
+            TaskRegistry.Of(version.Signature).IsNamed
+            && version.Lineage.Dataset is null
+            && request.Dataset is null
+        )
+            return new(
+                version,
+                null,
+                "its training dataset is not in this cluster; name a labeled dataset (--data)"
+            );
 
         var reference = DatasetReference.Parse(
             request.Dataset
@@ -89,9 +101,7 @@ internal sealed record ReportSubject(
         );
 
         // Reject a misspelled column now rather than in the task.
-        var reader = new OutputReader(version, ReportTarget.Of(version, dataset, request.Label));
-        if (request.ExplainedClass is { } explained && reader.ModelClassCount > 0)
-            _ = ExplainedClass.IndexOf(explained, reader.Classes);
+        CheckTarget(version, dataset, request);
         foreach (var group in request.Groups)
             ReportTarget.RequireColumn(dataset, "groups", group);
         GroupMetrics.RequireDistinctNames(request.Groups);
@@ -118,6 +128,23 @@ internal sealed record ReportSubject(
                         .GetGrain<IDatasetGrain>(id.Name)
                         .DescribeVersionAsync(id.Version, cancellationToken)
             );
+    }
+
+    private static void CheckTarget(
+        ModelVersionSnapshot version,
+        DatasetManifest dataset,
+        ReportDocument request
+    )
+    {
+        if (TaskRegistry.Of(version.Signature).IsNamed)
+        {
+            _ = TaskColumns.Of(version, dataset, request.Label);
+            return;
+        }
+
+        var reader = new OutputReader(version, ReportTarget.Of(version, dataset, request.Label));
+        if (request.ExplainedClass is { } explained && reader.ModelClassCount > 0)
+            _ = ExplainedClass.IndexOf(explained, reader.Classes);
     }
 
     private static async Task<DatasetManifest?> FindTrainingAsync(

@@ -97,6 +97,7 @@ public sealed class ReportGrainTests(SharedCluster shared) : IClassFixture<Share
         var builder = new ReportBuilder(
             sections,
             loader: null!,
+            forecasts: null!,
             _cluster.Grains,
             slots: null!,
             _cluster.Engine,

@@ -11,7 +11,7 @@ internal sealed class FeatureImportance(
     double[] shap
 )
 {
-    private const int TableRows = 50;
+    public const int TableRows = 50;
     private const int ChartRows = 20;
     private const int MinRows = 50;
     private const int NamedFeatures = 10;
@@ -45,7 +45,9 @@ internal sealed class FeatureImportance(
             .ToDictionary(feature => feature, feature => Permute(feature, losses));
 
         AddTable(section, increases, rows);
-        AddChart(section);
+        section.Add(
+            Chart("mean |SHAP|", Ranking.Select(feature => (sample.Names[feature], shap[feature])))
+        );
         if (_total == 0)
         {
             section.AddFinding(
@@ -142,26 +144,31 @@ internal sealed class FeatureImportance(
         }
     }
 
-    private void AddChart(SectionWriter section) =>
-        section.Add(
-            new ReportChart
-            {
-                Name = "feature_importance",
-                Title = "Feature importance",
-                Kind = ChartKind.Bar,
-                XLabel = "feature",
-                YLabel = "mean |SHAP|",
-                Categories = [.. Ranking.Take(ChartRows).Select(feature => sample.Names[feature])],
-                Series =
-                [
-                    new ReportSeries
-                    {
-                        Name = "mean |SHAP|",
-                        Y = [.. Ranking.Take(ChartRows).Select(feature => shap[feature])],
-                    },
-                ],
-            }
-        );
+    /// <summary>Draws the first features of a ranking.</summary>
+    public static ReportChart Chart(
+        string measure,
+        IEnumerable<(string Name, double Value)> features
+    )
+    {
+        var shown = features.Take(ChartRows).ToList();
+        return new()
+        {
+            Name = "feature_importance",
+            Title = "Feature importance",
+            Kind = ChartKind.Bar,
+            XLabel = "feature",
+            YLabel = measure,
+            Categories = [.. shown.Select(feature => feature.Name)],
+            Series =
+            [
+                new ReportSeries
+                {
+                    Name = measure,
+                    Y = [.. shown.Select(feature => feature.Value)],
+                },
+            ],
+        };
+    }
 
     /// <summary>Reports a feature that carries nearly everything, and returns whether it looks like a leak.</summary>
     private bool AddDominant(SectionWriter section, double loss, double increase)

@@ -21,6 +21,10 @@ public sealed class GradientSection : IReportSection
     public string Name => ReportSections.Interpretability;
 
     /// <inheritdoc/>
+    public void WriteTask(ReportContext context, SectionWriter section) =>
+        section.Skip("integrated gradients", context.TaskObstacle);
+
+    /// <inheritdoc/>
     public void Write(ReportContext context, SectionWriter section)
     {
         ArgumentNullException.ThrowIfNull(context);

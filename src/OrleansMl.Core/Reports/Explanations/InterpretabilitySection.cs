@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Explanations;
 using OrleansMl.Core.Explanations.Scores;
+using OrleansMl.Core.Reports.Tasks;
 
 namespace OrleansMl.Core.Reports.Explanations;
 
@@ -10,6 +11,13 @@ public sealed class InterpretabilitySection(IEnumerable<IScoreLayerReader> reade
 {
     /// <inheritdoc/>
     public string Name => ReportSections.Interpretability;
+
+    /// <inheritdoc/>
+    public void WriteTask(ReportContext context, SectionWriter section)
+    {
+        TaskImportance.Write(context.Task!, section);
+        section.Skip("SHAP values and partial dependence", context.TaskObstacle);
+    }
 
     /// <inheritdoc/>
     public void Write(ReportContext context, SectionWriter section)

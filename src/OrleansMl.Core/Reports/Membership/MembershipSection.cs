@@ -14,6 +14,10 @@ public sealed class MembershipSection : IReportSection
     public string Name => ReportSections.Privacy;
 
     /// <inheritdoc/>
+    public void WriteTask(ReportContext context, SectionWriter section) =>
+        section.Skip("membership inference", context.TaskObstacle);
+
+    /// <inheritdoc/>
     public void Write(ReportContext context, SectionWriter section)
     {
         ArgumentNullException.ThrowIfNull(context);

@@ -44,18 +44,12 @@ internal static class GroupScores
         (MetricNames.Precision, "predictive parity"),
     ];
 
-    public static void Write(ScoredRows scored, string column, SectionWriter section)
+    public static void Write(ISlicedScores scored, string column, SectionWriter section)
     {
-        var rows = scored.Context.Evaluated;
-        var index = rows.IndexOf(column);
-        if (
-            index < 0
-            || BinnedColumn.ForGroups(rows.Schema[index], rows.Columns[index], rows.Count)
-                is not { } bins
-        )
+        if (scored.GroupBy(column) is not { } bins)
         {
             section.Fail(
-                $"Cannot group by '{column}': expected a column of numbers, dates, booleans or text in the evaluated rows."
+                $"Cannot group by '{column}': expected a column of numbers, dates, booleans or text with one value for each of the evaluated {scored.Items}."
             );
             return;
         }
@@ -73,12 +67,12 @@ internal static class GroupScores
         var large = groups.FindAll(group => group.Rows.Length >= GroupMetrics.MinRows);
         section.AddMetric(
             GroupMetrics.SmallGroups(column),
-            $"Groups of {column} with fewer than {GroupMetrics.MinRows} rows",
+            $"Groups of {column} with fewer than {GroupMetrics.MinRows} {scored.Items}",
             groups.Count - large.Count
         );
         if (large.Count < groups.Count)
             section.AddNote(
-                $"{groups.Count - large.Count} of the {groups.Count} groups of '{column}' have fewer than {GroupMetrics.MinRows} rows. These small groups are ignored when finding the worst group and the gaps between groups."
+                $"{groups.Count - large.Count} of the {groups.Count} groups of '{column}' have fewer than {GroupMetrics.MinRows} {scored.Items}. These small groups are ignored when finding the worst group and the gaps between groups."
             );
         if (large.Count == 0)
             return;
@@ -87,7 +81,7 @@ internal static class GroupScores
             scored.MainMetric,
             large.ConvertAll(group => group.Metrics[scored.MainMetric])
         );
-        var higherIsBetter = MetricNames.HigherIsBetter(metric);
+        var higherIsBetter = scored.HasLabels && MetricNames.HigherIsBetter(metric);
         section.AddMetric(
             $"worst_{metric}_by_{name}",
             $"Worst {metric} by {column}",
@@ -103,7 +97,7 @@ internal static class GroupScores
             );
         if (large.Count > 1 && scored.Context.PositiveClass is not null)
             AddFairnessGaps(column, large, section);
-        if (groups.Count > 1)
+        if (groups.Count > 1 && scored.HasLabels)
             FindWeakGroup(scored, column, large, section);
     }
 
@@ -128,7 +122,11 @@ internal static class GroupScores
         }
     }
 
-    private static Group Score(ScoredRows scored, string label, int[] rows)
+    private static Group Score(ISlicedScores scored, string label, int[] rows) =>
+        new(label, rows, scored.ScoreGroup(rows), scored.MainInterval(rows));
+
+    /// <summary>Returns the metrics of a group of a classification or a regression.</summary>
+    public static Dictionary<string, double> MetricsOf(ScoredRows scored, int[] rows)
     {
         var accumulator = scored.Accumulate(rows);
         var metrics = scored.Defined(accumulator.Compute());
@@ -147,25 +145,31 @@ internal static class GroupScores
             metrics[PositiveRate] = (double)confusion.Actual(positive) / rows.Length;
             metrics[SelectionRate] = (double)confusion.Predicted(positive) / rows.Length;
         }
-        return new Group(label, rows, metrics, scored.MainInterval(accumulator, rows));
+
+        var shown = scored.Context.PositiveClass is null ? OtherMetrics : TwoClassMetrics;
+        return shown
+            .Prepend(scored.MainMetric)
+            .Where(metrics.ContainsKey)
+            .ToDictionary(name => name, name => metrics[name]);
     }
 
     private static ReportTable Table(
-        ScoredRows scored,
+        ISlicedScores scored,
         string column,
         string name,
         List<Group> groups
     )
     {
-        var shown = Array.FindAll(
-            scored.Context.PositiveClass is null ? OtherMetrics : TwoClassMetrics,
-            metric => groups.Exists(group => group.Metrics.ContainsKey(metric))
-        );
+        var shown = groups
+            .OrderByDescending(group => group.Metrics.Count)
+            .SelectMany(group => group.Metrics.Keys)
+            .Except([scored.MainMetric])
+            .ToList();
         return new ReportTable
         {
             Name = $"groups_{name}",
             Title = $"Scores by {column}",
-            Columns = [column, "rows", scored.MainMetric, "95% interval", .. shown],
+            Columns = [column, scored.Items, scored.MainMetric, "95% interval", .. shown],
             Rows =
             [
                 .. groups.Select(
@@ -185,7 +189,7 @@ internal static class GroupScores
     }
 
     private static ReportChart Chart(
-        ScoredRows scored,
+        ISlicedScores scored,
         string column,
         string name,
         List<Group> groups
@@ -216,7 +220,7 @@ internal static class GroupScores
     }
 
     private static void FindWeakGroup(
-        ScoredRows scored,
+        ISlicedScores scored,
         string column,
         List<Group> groups,
         SectionWriter section

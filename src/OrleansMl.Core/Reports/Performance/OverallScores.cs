@@ -78,29 +78,59 @@ internal static class OverallScores
                 )
         );
         section.Add(
-            new ReportTable
-            {
-                Name = "baseline",
-                Title = "Model and baseline",
-                Description = $"The baseline ignores the inputs and always predicts {constant}.",
-                Columns = ["predictor", .. shown],
-                Rows =
-                [
-                    ["model", .. shown.Select(name => (ReportCell)scored.Metrics[name])],
-                    ["baseline", .. shown.Select(name => (ReportCell)baseline[name])],
-                ],
-            }
+            BaselineTable(
+                $"The baseline ignores the inputs and always predicts {constant}.",
+                shown,
+                scored.Metrics,
+                baseline
+            )
         );
-        if (isBetter)
-            return;
+        if (!isBetter)
+            AddBaselineFinding(
+                section,
+                $"always predicting {constant}",
+                metric,
+                scored.Metrics[metric],
+                baseline[metric],
+                scored.All.Length
+            );
+    }
 
-        var (own, other) = (scored.Metrics[metric], baseline[metric]);
+    public static ReportTable BaselineTable(
+        string description,
+        string[] shown,
+        IReadOnlyDictionary<string, double> model,
+        IReadOnlyDictionary<string, double> baseline
+    ) =>
+        new()
+        {
+            Name = "baseline",
+            Title = "Model and baseline",
+            Description = description,
+            Columns = ["predictor", .. shown],
+            Rows =
+            [
+                ["model", .. shown.Select(name => (ReportCell)model[name])],
+                ["baseline", .. shown.Select(name => (ReportCell)baseline[name])],
+            ],
+        };
+
+    /// <summary>Reports a model that is not significantly better than its baseline.</summary>
+    public static void AddBaselineFinding(
+        SectionWriter section,
+        string baseline,
+        string metric,
+        double own,
+        double other,
+        long rows
+    )
+    {
         var isAhead = MetricNames.HigherIsBetter(metric) ? own > other : own < other;
         section.AddFinding(
             isAhead ? FindingSeverity.Warning : FindingSeverity.Critical,
             "no_better_than_baseline",
-            $"The model is {(isAhead ? "not significantly" : "no")} better than always predicting {constant}.",
-            $"{metric} {ScoredRows.Format(own)} against {ScoredRows.Format(other)} on {scored.All.Length:N0} rows",
+            $"The model is {(isAhead ? "not significantly" : "no")} better than {baseline}.",
+            $"{metric} {ScoredRows.Format(own)} against {ScoredRows.Format(other)} on {rows:N0} rows",
             isAhead
                 ? "Evaluate on more rows, or add inputs that carry information about the target."
                 : "Check that the labels are matched to the right rows and that the inputs carry information about the target."

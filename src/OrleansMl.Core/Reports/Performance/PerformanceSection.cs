@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Reports.Tasks;
 using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Reports.Performance;
@@ -33,8 +34,23 @@ public sealed class PerformanceSection : IReportSection
         else
             Residuals.Write(scored, section);
 
+        WriteSlices(scored, section);
+    }
+
+    /// <inheritdoc/>
+    public void WriteTask(ReportContext context, SectionWriter section)
+    {
+        TaskPerformance.Write(context, section);
+        if (context.Task!.SliceObstacle is { } obstacle)
+            section.Skip("weak slices and groups", obstacle);
+        else
+            WriteSlices(new TaskSlices(context), section);
+    }
+
+    private static void WriteSlices(ISlicedScores scored, SectionWriter section)
+    {
         WeakSlices.Write(scored, section);
-        foreach (var column in context.Options.Groups.Distinct())
+        foreach (var column in scored.Context.Options.Groups.Distinct())
             GroupScores.Write(scored, column, section);
     }
 

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Numerics;
+using OrleansMl.Core.Reports.Performance.Slices;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Metrics.Intervals;
@@ -9,7 +10,7 @@ using OrleansMl.Core.Training.Tasks.Regression;
 namespace OrleansMl.Core.Reports.Performance;
 
 /// <summary>A report's rows and predictions, scored by the same code as a training run's evaluation.</summary>
-internal sealed class ScoredRows
+internal sealed class ScoredRows : ISlicedScores
 {
     private static readonly string[] NeedProbabilities =
     [
@@ -24,13 +25,15 @@ internal sealed class ScoredRows
         All = [.. Enumerable.Range(0, context.Evaluated.Count)];
         Head = context.Plan?.Heads.FirstOrDefault(head => head.Name == context.Output);
         Errors = Array.ConvertAll(All, row => ErrorOf(Predicted[row], Targets[row]));
-        Dependence = FindDependence(context);
+        Dependence = FindDependence(context, context.Evaluated);
         Baseline = FindBaseline(context);
         Overall = Accumulate(All);
         Metrics = Defined(Overall.Compute());
     }
 
     public ReportContext Context { get; }
+
+    public string Items => "rows";
 
     /// <summary>The positions of all rows.</summary>
     public int[] All { get; }
@@ -96,11 +99,11 @@ internal sealed class ScoredRows
     }
 
     /// <summary>Returns the 95% interval of <see cref="MainMetric"/> for some rows; null if they are too few.</summary>
-    public ConfidenceInterval? MainInterval(OutputMetrics metrics, int[] rows)
+    public ConfidenceInterval? MainInterval(int[] rows)
     {
         var groups = Dependence.Groups is { } all ? Array.ConvertAll(rows, row => all[row]) : null;
         var reported = new Dictionary<string, double> { [MainMetric] = MainScore(rows) };
-        return metrics
+        return Accumulate(rows)
             .ComputeIntervals(new MetricIntervals(new RowDependence { Groups = groups }), reported)
             .GetValueOrDefault(MainMetric);
     }
@@ -139,12 +142,27 @@ internal sealed class ScoredRows
         return classes;
     }
 
-    private static RowDependence FindDependence(ReportContext context)
+    public Dictionary<string, double> ScoreGroup(int[] rows) => GroupScores.MetricsOf(this, rows);
+
+    public bool IsSevere(int[] rows) => WeakSlices.IsSevere(this, rows);
+
+    public SliceSearch CreateSearch() => WeakSlices.CreateSearch(this);
+
+    public BinnedColumn? GroupBy(string column)
+    {
+        var rows = Context.Evaluated;
+        var index = rows.IndexOf(column);
+        return index < 0
+            ? null
+            : BinnedColumn.ForGroups(rows.Schema[index], rows.Columns[index], rows.Count);
+    }
+
+    /// <summary>Returns the groups and times of some rows of the report's dataset.</summary>
+    public static RowDependence FindDependence(ReportContext context, ReportRows rows)
     {
         if (context.Dataset is not { } dataset)
             return RowDependence.None;
 
-        var rows = context.Evaluated;
         var columns = rows
             .Schema.Zip(rows.Columns)
             .DistinctBy(pair => pair.First.Name)

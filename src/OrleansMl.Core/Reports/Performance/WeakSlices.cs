@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Reports.Performance;
 internal static class WeakSlices
 {
     /// <summary>Every model has harder and easier rows, so a slice is only a warning if its error is this many times that of the others.</summary>
-    private const double WarningRatio = 2;
+    public const double WarningRatio = 2;
 
     /// <summary>A warning also needs an error of at least this fraction of what a constant prediction has within the slice.</summary>
     private const double ConstantRatio = 0.8;
@@ -17,33 +17,21 @@ internal static class WeakSlices
 
     private const double SmallestPValue = 1e-300;
 
-    public static void Write(ScoredRows scored, SectionWriter section)
+    public static void Write(ISlicedScores scored, SectionWriter section)
     {
         const string Analysis = "the search for weak slices";
         if (scored.All.Length < 2 * SliceSearch.MinRows)
         {
-            section.Skip(Analysis, $"it needs at least {2 * SliceSearch.MinRows} rows");
+            section.Skip(Analysis, $"it needs at least {2 * SliceSearch.MinRows} {scored.Items}");
             return;
         }
 
-        // A column that reveals the outcome selects the errors without explaining them, and would hide the slices that do.
-        var columns = Columns(scored.Context).ToList();
-        var search = new SliceSearch(columns.ConvertAll(column => column.Bins))
-        {
-            Secondary =
-            [
-                .. columns
-                    .Where(column =>
-                        !column.IsInput && ExplainedFraction(scored, column.Bins) >= OutcomeFraction
-                    )
-                    .Select(column => column.Bins),
-            ],
-        };
+        var search = scored.CreateSearch();
         if (search.Conditions == 0)
         {
             section.Skip(
                 Analysis,
-                "the rows have no column of numbers, dates or categories to slice by"
+                $"the {scored.Items} have no column of numbers, dates or categories to slice by"
             );
             return;
         }
@@ -51,7 +39,13 @@ internal static class WeakSlices
         var slices = search.Find(scored.Errors, scored.Dependence, scored.Context.Stop);
         var method =
             $"{search.Conditions:N0} candidate slices, each defined by one or two columns. The overall significance level is {SliceSearch.Significance:0%} (Bonferroni correction)";
-        section.AddMetric("weak_slices", "Weak slices", slices.Count, higherIsBetter: false);
+        var title = scored.HasLabels ? "Weak slices" : "Slices with more flagged rows";
+        section.AddMetric(
+            "weak_slices",
+            title,
+            slices.Count,
+            higherIsBetter: scored.HasLabels ? false : null
+        );
         if (slices.Count == 0)
         {
             section.AddNote($"No weak slice was found among {method}.");
@@ -62,23 +56,33 @@ internal static class WeakSlices
             new ReportTable
             {
                 Name = "weak_slices",
-                Title = "Weak slices",
+                Title = title,
                 Description =
                     $"The search tested {method}. Each slice in the table was tested without the rows of the slices above it.",
                 Columns =
                 [
                     "slice",
-                    "rows",
+                    scored.Items,
                     scored.MainMetric,
                     "95% interval",
-                    "other rows",
+                    $"other {scored.Items}",
                     "corrected p-value",
                 ],
                 Rows = [.. slices.Select(slice => Row(scored, slice))],
             }
         );
 
-        var severe = slices.Find(slice => IsSevere(scored, slice.Rows));
+        if (scored.HasLabels)
+            AddFinding(scored, slices, section);
+    }
+
+    private static void AddFinding(
+        ISlicedScores scored,
+        List<WeakSlice> slices,
+        SectionWriter section
+    )
+    {
+        var severe = slices.Find(slice => scored.IsSevere(slice.Rows));
         var first = severe ?? slices[0];
         section.AddFinding(
             severe is null ? FindingSeverity.Info : FindingSeverity.Warning,
@@ -92,10 +96,28 @@ internal static class WeakSlices
     }
 
     /// <summary>States the score of some rows and that of the others.</summary>
-    public static string Compare(ScoredRows scored, int[] rows) =>
-        $"{scored.MainMetric} {ScoredRows.Format(scored.MainScore(rows))} on {rows.Length:N0} rows against {ScoredRows.Format(scored.MainScore(scored.All.Except(rows)))} on the others";
+    public static string Compare(ISlicedScores scored, int[] rows) =>
+        $"{scored.MainMetric} {ScoredRows.Format(scored.MainScore(rows))} on {rows.Length:N0} {scored.Items} against {ScoredRows.Format(scored.MainScore(scored.All.Except(rows)))} on the others";
 
-    private static bool IsSevere(ScoredRows scored, int[] rows)
+    /// <summary>Returns the search of a classification or a regression.</summary>
+    public static SliceSearch CreateSearch(ScoredRows scored)
+    {
+        // A column that reveals the outcome selects the errors without explaining them, and would hide the slices that do.
+        var columns = Columns(scored.Context).ToList();
+        return new SliceSearch(columns.ConvertAll(column => column.Bins))
+        {
+            Secondary =
+            [
+                .. columns
+                    .Where(column =>
+                        !column.IsInput && ExplainedFraction(scored, column.Bins) >= OutcomeFraction
+                    )
+                    .Select(column => column.Bins),
+            ],
+        };
+    }
+
+    public static bool IsSevere(ScoredRows scored, int[] rows)
     {
         var error = rows.Average(row => scored.Errors[row]);
         return error >= WarningRatio * scored.All.Except(rows).Average(row => scored.Errors[row])
@@ -139,12 +161,12 @@ internal static class WeakSlices
     private static bool DescribesTarget(ReportContext context, string column) =>
         column == context.Label || column.StartsWith($"{context.Label}_", StringComparison.Ordinal);
 
-    private static ReportCell[] Row(ScoredRows scored, WeakSlice slice) =>
+    private static ReportCell[] Row(ISlicedScores scored, WeakSlice slice) =>
         [
             slice.Condition,
             slice.Rows.Length,
             scored.MainScore(slice.Rows),
-            ScoredRows.Format(scored.MainInterval(scored.Accumulate(slice.Rows), slice.Rows)),
+            ScoredRows.Format(scored.MainInterval(slice.Rows)),
             scored.MainScore(scored.All.Except(slice.Rows)),
             Math.Max(slice.PValue, SmallestPValue),
         ];

@@ -12,6 +12,10 @@ public sealed class RobustnessSection : IReportSection
     public string Name => ReportSections.Robustness;
 
     /// <inheritdoc/>
+    public void WriteTask(ReportContext context, SectionWriter section) =>
+        section.Skip("attacks and corruptions", context.TaskObstacle);
+
+    /// <inheritdoc/>
     public void Write(ReportContext context, SectionWriter section)
     {
         ArgumentNullException.ThrowIfNull(context);

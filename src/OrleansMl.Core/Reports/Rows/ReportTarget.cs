@@ -29,11 +29,8 @@ internal sealed record ReportTarget(
         if (version.Pipeline is not null)
             return $"{version.Id} is a pipeline; request a report on each of its models instead";
 
-        if (version.Signature.Objective is { } objective)
-            return $"the model was trained with 'type: {objective}', so it predicts no single label per row. Its run and 'oml model compare' report its metrics";
-
-        if (TaskRegistry.Of(version.Signature).ReadsHistory)
-            return "a forecast is evaluated by backtests, which its run and its page in the console show";
+        if (TaskRegistry.Of(version.Signature).IsNamed)
+            return null;
 
         var outputs = ConfigOf(version)?.Outputs ?? [];
         if (outputs.Any(output => output.Type is FeatureType.Tags))

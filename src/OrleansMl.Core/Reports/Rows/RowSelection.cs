@@ -80,6 +80,7 @@ internal sealed record RowSelection(string Split, bool? IsHeldOut, string? Membe
         {
             All => "rows",
             "train" => "training rows",
+            "cross_validation" => "backtest rows",
             _ => $"{Split} rows",
         };
         return IsHeldOut switch

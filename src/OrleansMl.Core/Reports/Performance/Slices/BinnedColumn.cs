@@ -14,6 +14,21 @@ internal sealed class BinnedColumn
     /// <summary>The quantiles are estimated from about this many rows.</summary>
     private const int SampleRows = 2_000;
 
+    private static readonly double[] SliceQuantiles =
+    [
+        0.05,
+        0.1,
+        0.2,
+        0.3,
+        0.4,
+        0.5,
+        0.6,
+        0.7,
+        0.8,
+        0.9,
+        0.95,
+    ];
+
     private readonly DatasetColumn _column;
     private readonly string[] _categories = [];
 
@@ -66,6 +81,21 @@ internal sealed class BinnedColumn
     /// <summary>The number of all bins.</summary>
     public int Count => ValueBins + 2;
 
+    private bool IsExpression { get; init; }
+
+    /// <summary>Returns a column's name as an SQL identifier.</summary>
+    public static string Quote(string name) =>
+        name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_') && !char.IsAsciiDigit(name[0])
+            ? name
+            : $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+
+    /// <summary>Bins the values of an SQL expression for the search for weak slices.</summary>
+    public static BinnedColumn OfExpression(string expression, ColumnKind kind, double[] values) =>
+        new(new DatasetColumn { Name = expression, Kind = kind }, values, SliceQuantiles)
+        {
+            IsExpression = true,
+        };
+
     /// <summary>Bins a column for the search for weak slices; null if its rows are images or vectors.</summary>
     public static BinnedColumn? ForSlices(DatasetColumn column, ColumnBatch values, int rows) =>
         column.Kind switch
@@ -73,11 +103,7 @@ internal sealed class BinnedColumn
             ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector or ColumnKind.Tensor =>
                 null,
             ColumnKind.Text or ColumnKind.Boolean => new(column, Texts(column, values, rows), 60),
-            _ => new(
-                column,
-                Numbers(values, rows),
-                [0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 0.95]
-            ),
+            _ => new(column, Numbers(values, rows), SliceQuantiles),
         };
 
     /// <summary>Bins a column into groups: its values, or the quintiles of a numeric column with many. Null for images and vectors.</summary>
@@ -114,11 +140,7 @@ internal sealed class BinnedColumn
     /// <summary>Describes a range as an SQL condition, which a comparison of versions accepts as a slice.</summary>
     public string Describe(BinRange range)
     {
-        var name =
-            _column.Name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_')
-            && !char.IsAsciiDigit(_column.Name[0])
-                ? _column.Name
-                : $"\"{_column.Name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+        var name = IsExpression ? _column.Name : Quote(_column.Name);
         if (range.From == MissingBin)
             return $"{name} is null";
         if (!IsOrdered)
