@@ -74,7 +74,7 @@ def reviews(random, folder):
 
 def phrases(random, _folder):
     rows, weak = draw(random)
-    return rows.assign(y=words(random, "ab", len(rows)).mask(weak, "bad"))
+    return rows.assign(y=words(random, "ab", len(rows)).mask(weak, words(random, "ab", len(rows)) + "d"))
 
 
 def entities(random, _folder):
@@ -190,12 +190,11 @@ class Versions:
 
 def write_line(file):
     graph = """<ir_version: 8, opset_import: ["": 17]> line (float[N, 1] x, float[N, 1] y)
-        => (float loss, float[N, 1] estimate) <float[1, 1] table = {0.5}, float[1, 1] head = {-1}> {
+        => (float[N, 1] loss, float[N, 1] estimate) <float[1, 1] table = {0.5}, float[1, 1] head = {-1}> {
         hidden = MatMul(x, table)
         estimate = MatMul(hidden, head)
         error = Sub(estimate, y)
-        square = Mul(error, error)
-        loss = ReduceMean<keepdims = 0>(square)
+        loss = Mul(error, error)
     }"""
     file.parent.mkdir()
     onnx.save(onnx.parser.parse_model(graph), file)
@@ -326,7 +325,7 @@ class Trainer:
             graph = f"""<ir_version: 8, opset_import: ["": 17]> plane (float[N, 2] X) => (float[N, 1] y)
                 <float[2, 1] w = {{{slope}, 0}}> {{ y = MatMul(X, w) }}"""
             onnx.save(onnx.parser.parse_model(graph), self.folder / "plane.onnx")
-            self.silo.oml("model", "import", name, "plane.onnx", "--columns=x,z", "--dataset", name, cwd=self.folder)
+            self.silo.oml("model", "import", name, "plane.onnx", "--columns=x,z", cwd=self.folder)
 
     def _federate(self, name):
         start = self.get("regression").name

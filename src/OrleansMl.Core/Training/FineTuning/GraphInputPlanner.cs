@@ -189,6 +189,13 @@ internal sealed class GraphInputPlanner(
             Columns = isTable ? [.. planned.Select(feature => feature.Column)] : null,
             Feature = isTable ? null : planned[0].Source?.Feature,
         };
+        var stored = planned.FindAll(feature =>
+            feature is { Source.Feature: not null, Transform: NumberTransform }
+        );
+        if (stored.Count > 0 && (isTable || !served.AllowsMissing))
+            notes.Add(
+                $"Prediction requests must include {GraphText.Names(stored.Select(feature => feature.Column))}: the graph's input '{tensor.Name}' cannot be filled from a feature view."
+            );
         return new GraphInput(served, planned.Count, shape, isChannelsFirst) { Layout = layout };
     }
 

@@ -39,6 +39,10 @@ internal static class TextEmbeddingPlanner
 
         // The new version embeds any text, not only anchors.
         var input = request.Inputs[0];
+        if (input.Tensor.Feature is not null)
+            request.Notes.Add(
+                $"Prediction requests must include '{input.Tensor.Name}': an encoder's input cannot be filled from a feature view."
+            );
         request.Inputs[0] = input with
         {
             Tensor = input.Tensor with { Column = null, Feature = null },
