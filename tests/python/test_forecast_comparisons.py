@@ -144,15 +144,18 @@ def test_monitoring_and_evaluate_scale_by_the_season_of_the_data(silo, client):
     assert '"day"' not in json.dumps(monitoring())
 
 
-def test_a_version_without_a_backtest_model_is_compared_on_its_last_window(silo, client, tmp_path):
-    start(silo, client, "bundled", sales(150), **WITH_TREES)
-    silo.oml("model", "export", "bundled@1", tmp_path / "m.omlbundle")
-    silo.oml("model", "import", "bundled-copy", tmp_path / "m.omlbundle")
+@pytest.mark.parametrize(("method", "windows"), [("trees", 1), ("theta", 4)])
+def test_a_version_without_a_backtest_model_is_not_scored_in_sample(silo, client, tmp_path, method, windows):
+    name = f"bundled-{method}"
+    start(silo, client, name, sales(150), **WITH_TREES, methods=[method], backtests=4)
+    silo.oml("model", "export", f"{name}@1", tmp_path / "m.omlbundle")
+    silo.oml("model", "import", f"{name}-copy", tmp_path / "m.omlbundle")
 
-    result = evaluate(client, "bundled@1", against="bundled-copy@1")
+    result = evaluate(client, f"{name}@1", against=f"{name}-copy@1")
 
     whole = result["slices"][0]
-    assert whole["rows"] == 21
+    assert whole["rows"] == 21 * windows
+    assert "interval_coverage" not in whole["against"]
     assert whole["against"]["mase"] == pytest.approx(whole["metrics"]["mase"], rel=1e-5)
     assert "cannot be repeated in full" in " ".join(result["warnings"])
 

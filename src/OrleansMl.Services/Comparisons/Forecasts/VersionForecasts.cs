@@ -71,7 +71,10 @@ internal sealed class VersionForecasts(
                 Rejection ??= predicted.Refused is [var first, ..] ? first.Text : null;
                 var values = predicted.Rows.Length == 0 ? [] : evaluator.Decode(predicted.Outputs);
                 foreach (var (position, value) in predicted.Rows.Zip(values))
-                    forecasts[position] = value;
+                    forecasts[position] =
+                        source.Key is ForecastSource.Served
+                            ? WithoutFittedInterval(value, rows[position])
+                            : value;
                 await report(positions.Length);
             }
 
@@ -84,6 +87,10 @@ internal sealed class VersionForecasts(
     }
 
     public void Dispose() => _backtest?.Dispose();
+
+    /// <summary>A model without trees forecasts fitted values out of sample, but its interval was calibrated on them.</summary>
+    private PredictedValue WithoutFittedInterval(PredictedValue value, ForecastRow row) =>
+        row.Index <= side.FitOf(row.Key)?.End ? value with { Lower = null, Upper = null } : value;
 
     private InputRows AddHistory(InputRows batch, IReadOnlyList<ForecastRow> all, bool isBacktest)
     {
