@@ -9,6 +9,8 @@ from sklearn import metrics
 
 import orleansml
 
+pytestmark = pytest.mark.filterwarnings("ignore::orleansml.TrainingWarning", "ignore::orleansml.DeploymentWarning")
+
 METRICS = {
     "classification": "log_loss",
     "regression": "rmse",
@@ -101,12 +103,12 @@ def compute_expected(task, rows, frame):
     if task == "forecast":
         expected["bias"] = errors.mean()
         expected["mae_at_2"] = np.abs(errors[1::7]).mean()
-        expected["coverage"] = truth.between(frame.y_lower, frame.y_upper).mean()
+        expected["interval_coverage"] = truth.between(frame.y_lower, frame.y_upper).mean()
     return expected
 
 
 @pytest.mark.parametrize("task", METRICS)
-def test_monitoring_and_an_ab_test_rank_the_versions_by_the_task_metric(silo, task_versions, task):
+def test_monitoring_and_an_ab_test_rank_the_versions_by_the_task_metric(silo, task_versions, task, tmp_path):
     versions = task_versions(task)
     live = Live(silo, versions, task, "monitored")
     live.serve(traffic=SPLIT, watch={"quality": {}})
@@ -120,6 +122,15 @@ def test_monitoring_and_an_ab_test_rank_the_versions_by_the_task_metric(silo, ta
         for name, value in compute_expected(task, live.rows, frame).items():
             # Only ROC AUC comes from a histogram.
             assert quality.at[version, name] == pytest.approx(value, abs=5e-3 if name == "roc_auc" else 1e-4), name
+
+    live.rows.to_parquet(tmp_path / "rows.parquet")
+    source = [tmp_path / "rows.parquet"] if task == "forecast" else ["--dataset", versions.name]
+    evaluated = json.loads(silo.oml("model", "evaluate", f"{versions.name}@1", *source, "--json").stdout)["metrics"]
+    assert quality.at[1, METRICS[task]] == pytest.approx(
+        evaluated[METRICS[task]], abs=5e-3 if task == "anomaly" else 1e-4
+    )
+    gauge = f'metric="{METRICS[task]}",model="{live.name}"'
+    until(lambda: gauge in silo.http("GET", "/metrics")[1].decode())
 
     compared = live.send("GET", "traffic/comparison")["metrics"][-1]
     assert compared["metric"] == METRICS[task]
@@ -187,3 +198,25 @@ def test_flags_are_monitored_without_labels_and_wrong_ground_truth_is_named(silo
     total = live.send("GET", "watch")["versions"][0]["total"]
     assert total["anomalyRate"] == pytest.approx(frame.y.mean())
     assert {"y", "y_score"} <= {feature["name"] for feature in total["features"] if "psi" in feature["measures"]}
+
+
+@pytest.mark.parametrize(("task", "query"), [("ranking", "user"), ("reranking", "query")])
+def test_clicks_on_ranked_candidates_roll_back_the_canary_of_a_promotion(silo, task_versions, task, query):
+    versions = task_versions(task)
+    live = Live(silo, versions, task, "clicks")
+    live.client.set_alias(f"{live.name}@1")
+    keys = {"steps": [0.5], "max_quality_drop": 0.02, "min_feedback": 20}
+    live.client.promote(f"{live.name}@2", condition="any", dataset=versions.name, canary=keys, wait=False)
+    until(lambda: live.send("GET", "traffic").get("canary"))
+
+    clicks = []
+    for _, rows in live.rows[live.rows.region == "north"].groupby(query):
+        ranked = live.send("POST", "rank", {"candidates": [versions.instances[row] for row in rows.index]})
+        # The route can lag behind the canary's start.
+        if "predictionId" in ranked:
+            clicks.append({"prediction": ranked["predictionId"], "row": int(rows.y.argmax()), "actual": 1})
+    live.send("POST", "feedback", {"outcomes": clicks})
+
+    canary = live.wait_for_canary()
+    assert canary["phase"] == "rolledBack"
+    assert canary["reason"].startswith("ndcg_at_10")

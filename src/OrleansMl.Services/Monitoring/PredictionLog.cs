@@ -23,7 +23,7 @@ namespace OrleansMl.Services.Monitoring;
 internal sealed partial class PredictionLog(
     IQualityStore store,
     QualityReader qualities,
-    SeriesHistories histories,
+    Lazy<SeriesHistories> histories,
     IGrainFactory grains,
     IOptions<WatchOptions> options,
     TimeProvider time,
@@ -149,7 +149,7 @@ internal sealed partial class PredictionLog(
         var newest = predictions.MaxBy(waiting => waiting.Serving.Revision)!.Serving.Policy;
         if (QualityPolicies.Of(newest) is not { } policy)
             return;
-        var scales = new ServedScales(histories, predictions[^1].Model);
+        var scales = new Lazy<ServedScales>(() => new(histories.Value, predictions[^1].Model));
         var evaluators = await qualities.FindEvaluatorsAsync(
             model,
             predictions.Select(waiting => waiting.Version.Version),
@@ -170,7 +170,7 @@ internal sealed partial class PredictionLog(
             var rows = batches[^1];
             var values = evaluator.Decode(waiting.Outputs);
             if (waiting.Context is { } context)
-                values = await scales.AddToAsync(
+                values = await scales.Value.AddToAsync(
                     values,
                     context,
                     waiting.Version,

@@ -7,6 +7,7 @@ using OrleansMl.Client.Typed;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Cases.Tests.Serving;
 
@@ -156,6 +157,10 @@ public sealed class TypedApiTests(CasesSilo silo) : IAsyncLifetime
         var far = await days.PredictAsync(orders[0] with { Distance = 700 }, Cancel);
         Assert.Equal((7, null, "days"), (far.Value, far.Probability, days.Run.Spec.Name));
         Assert.True(await days.ReportOutcomeAsync(far.Id, 8, Cancel));
+        Assert.True(await days.ReportOutcomeAsync(far.Id, new OutcomeReport { Value = 1 }, Cancel));
+        Assert.False(
+            await days.ReportOutcomeAsync(far.Id, new OutcomeReport { Spans = [] }, Cancel)
+        );
         var error = await Assert.ThrowsAsync<OrleansMlException>(() =>
             grains.TrainAsync(
                 orders,

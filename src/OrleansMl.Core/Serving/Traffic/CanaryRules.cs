@@ -94,12 +94,12 @@ public static class CanaryRules
 
         var comparisons = CanaryQuality.Of(policy, evidence).ToList();
         if (
-            decisive is null
+            lacks is not null
             && comparisons.Find(each => each.Drop > policy.MaxQualityDrop) is { } worse
         )
             return new(
                 CanaryMove.RollBack,
-                $"the wait for {policy.MinFeedback} outcomes timed out, and {worse.FindBreach(policy.MaxQualityDrop)}"
+                $"the wait for {lacks} timed out, and {worse.FindBreach(policy.MaxQualityDrop)}"
             );
 
         var reason = lacks is null

@@ -205,6 +205,7 @@ public sealed class CanaryRulesTests
     public void A_timeout_uses_the_few_outcomes_or_says_that_there_are_none()
     {
         Assert.Equal(CanaryMove.RollBack, Judge(outcomes: 5, quality: 0.2, maxWait: 60).Move);
+        Assert.Equal(CanaryMove.RollBack, Judge(requests: 9, maxWait: 60, truth: Mase(2, 5)).Move);
         Assert.EndsWith(
             "quality was not tested, because the new version has no outcomes",
             Judge(outcomes: 0, maxWait: 60).Reason
