@@ -28,6 +28,25 @@ tests:
               summary: '10% of requests to churn are failing.'
               action: 'Send a test request and read the error in the response. If a new version is failing, roll the alias back: oml model alias churn champion VERSION.'
 
+  - name: A learner is named when its mean loss grows
+    interval: 1m
+    input_series:
+      - series: oml_learner_events_total{topic="sales",learner="shops"}
+        values: 0+100x200
+      - series: oml_learner_loss_total{topic="sales",learner="shops"}
+        values: 0+25x150 4000+250x49
+    alert_rule_test:
+      - eval_time: 150m
+        alertname: LearnerErrorGrows
+        exp_alerts: []
+      - eval_time: 180m
+        alertname: LearnerErrorGrows
+        exp_alerts:
+          - exp_labels: { topic: sales, learner: shops, severity: warning }
+            exp_annotations:
+              summary: 'The mean loss of learner shops of sales is more than three times its usual value.'
+              action: 'Run oml learner show sales shops. Check the recent events for wrong values; if they are right, retrain the shared model or set online.half_life.'
+
   - name: A model is slow when it takes three times as long as on the day before
     interval: 1m
     input_series:

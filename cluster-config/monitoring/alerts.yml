@@ -27,6 +27,18 @@ groups:
         annotations:
           summary: 'The p99 latency of {{ $labels.model }} is {{ $value | humanizeDuration }}, more than three times its usual value.'
           action: 'Run oml model stats {{ $labels.model }} to compare queue time with inference time. If queue time is high, add serving silos; if inference time has grown, compare model versions and request sizes.'
+      - alert: LearnerErrorGrows
+        # Compares with the same learner's previous day, and needs 100 recent events.
+        expr: >-
+          sum by (topic, learner) (rate(oml_learner_loss_total[15m]))
+          / (sum by (topic, learner) (rate(oml_learner_events_total[15m])) > 100 / 900)
+          > 3 * sum by (topic, learner) (rate(oml_learner_loss_total[1d] offset 1h))
+          / sum by (topic, learner) (rate(oml_learner_events_total[1d] offset 1h))
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The mean loss of learner {{ $labels.learner }} of {{ $labels.topic }} is more than three times its usual value.'
+          action: 'Run oml learner show {{ $labels.topic }} {{ $labels.learner }}. Check the recent events for wrong values; if they are right, retrain the shared model or set online.half_life.'
       - alert: CallsAreRefused
         expr: sum by (cause) (rate(oml_gateway_refused_total{cause=~"load|memory"}[5m])) > 0
         for: 5m

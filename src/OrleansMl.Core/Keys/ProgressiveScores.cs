@@ -21,7 +21,10 @@ internal sealed class ProgressiveScores
     public double[] PerKey { get; init; } = new double[Ages.Length];
 
     /// <summary>Combines the partitions' sums: all events first, then each age that occurred.</summary>
-    public static List<AgeScore> Combine(IReadOnlyList<ProgressiveScores> parts, bool isBinary)
+    public static List<AgeScore> Combine(
+        IReadOnlyList<ProgressiveScores> parts,
+        LearnerMetric metric
+    )
     {
         var all = Enumerable.Range(0, Ages.Length).ToArray();
         return
@@ -38,34 +41,33 @@ internal sealed class ProgressiveScores
             {
                 Age = name,
                 Events = events,
-                Shared = Mean(part => part.Shared),
-                PerKey = Mean(part => part.PerKey),
+                Shared = Compute(part => part.Shared),
+                PerKey = Compute(part => part.PerKey),
             };
 
-            double Mean(Func<ProgressiveScores, double[]> losses)
-            {
-                var mean = parts.Sum(part => ages.Sum(age => losses(part)[age])) / events;
-                return isBinary ? mean : Math.Sqrt(mean);
-            }
+            double Compute(Func<ProgressiveScores, double[]> losses) =>
+                metric.Compute(parts.Sum(part => ages.Sum(age => losses(part)[age])), events);
         }
     }
 
     /// <summary>Counts an event, and returns how much the key's correction reduced its loss.</summary>
-    public double Add(long age, double actual, double shared, double predicted, bool isBinary)
+    public double Add(
+        long age,
+        double actual,
+        double shared,
+        double predicted,
+        LearnerMetric metric
+    )
     {
         var index = Ages.Length - 1;
         while (age < Ages[index].From)
             index--;
 
-        var (before, after) = (Loss(actual, shared, isBinary), Loss(actual, predicted, isBinary));
+        var before = metric.LossOf(actual, shared);
+        var after = metric.LossOf(actual, predicted);
         Events[index]++;
         Shared[index] += before;
         PerKey[index] += after;
         return before - after;
     }
-
-    private static double Loss(double actual, double predicted, bool isBinary) =>
-        isBinary
-            ? -Math.Log(Math.Clamp(actual > 0 ? predicted : 1 - predicted, 1e-7, 1))
-            : (actual - predicted) * (actual - predicted);
 }

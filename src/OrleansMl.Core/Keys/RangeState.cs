@@ -14,6 +14,9 @@ internal sealed class RangeState
     /// <summary>The position from which the keys are rebuilt.</summary>
     public required long Start { get; init; }
 
+    /// <summary>The position up to which the keys were learned before their last rebuild. Monitoring has counted those events.</summary>
+    public long MonitoredFrom { get; init; }
+
     public long Events { get; set; }
 
     public long Anomalies { get; set; }
@@ -32,7 +35,8 @@ internal sealed class RangeState
     public string ToJson() => JsonSerializer.Serialize(this, ContractsJson.Options);
 
     /// <summary>Scores an event of a model's key, and then learns it.</summary>
-    public void Learn(
+    /// <returns>The prediction that a caller would have got before the event.</returns>
+    public double Learn(
         KeyState key,
         LoggedEvent logged,
         Span<double> terms,
@@ -47,9 +51,10 @@ internal sealed class RangeState
             actual,
             predicted,
             shared,
-            Scores.Add(key.Events, actual, shared, predicted, Effects.IsBinary)
+            Scores.Add(key.Events, actual, shared, predicted, LearnerMetric.Of(Effects.IsBinary))
         );
         Events++;
+        return predicted;
     }
 
     /// <summary>Scores an event of a detector's key, and then learns it.</summary>

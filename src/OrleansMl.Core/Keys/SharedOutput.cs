@@ -2,7 +2,9 @@ using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Updates.Values;
 
@@ -35,6 +37,11 @@ internal sealed class SharedOutput
             );
 
         Column = output.Column ?? output.Name;
+        IsFirst =
+            ModelOutputs
+                .Describe(signature)
+                .FirstOrDefault(each => each.Kind is not OutputKind.Auxiliary)
+                ?.Name == output.Name;
         var isNumber = output.Datatype.StartsWith("FP", StringComparison.Ordinal);
         if (
             isNumber
@@ -74,6 +81,11 @@ internal sealed class SharedOutput
 
     /// <summary>The column that the model predicts.</summary>
     public string Column { get; }
+
+    /// <summary>Whether this is the model's first output, which quality monitoring measures.</summary>
+    public bool IsFirst { get; }
+
+    public LearnerMetric Metric => LearnerMetric.Of(IsBinary);
 
     public bool IsBinary => _classes.Count == 2;
 
@@ -128,6 +140,15 @@ internal sealed class SharedOutput
         }
         return values;
     }
+
+    /// <summary>Scores a number or probability against an event's value, as monitoring scores a prediction against its outcome.</summary>
+    public ScoredRow? Score(double value, double actual) =>
+        IsBinary
+            ? Metric.Evaluator.Score(
+                PredictedValues.Class([1 - value, value], [Negative, Positive], LabelOf(value)),
+                new(actual > 0 ? Positive : Negative, Number: null)
+            )
+            : Metric.Evaluator.Score(new() { Number = value }, new(Label: null, actual));
 
     /// <summary>Returns the outputs with other numbers or probabilities, and with the classes that follow from them.</summary>
     public InferenceTensor[] Replace(IReadOnlyList<InferenceTensor> outputs, double[] values) =>

@@ -37,7 +37,7 @@ internal sealed class CorrectionStage(
         }
 
         // Only monitoring reads the tensors.
-        return route.Snapshot.Serving.Policy.Watch is null
+        return route.Snapshot.Serving.Policy.Watch is null && route.Prediction.IsNone
             ? response
             : response with
             {

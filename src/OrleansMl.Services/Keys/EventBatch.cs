@@ -138,6 +138,9 @@ internal sealed class EventBatch
 
         public double Shared { get; set; }
 
+        /// <summary>The key's prediction before it learned the event; null unless it did.</summary>
+        public double? Predicted { get; set; }
+
         public Memory<double> Terms { get; set; }
 
         /// <summary>Why the event cannot be learned; null if it can.</summary>

@@ -5,6 +5,7 @@ using OrleansMl.Core.Events;
 using OrleansMl.Core.Keys;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
+using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Keys;
 
@@ -106,10 +107,15 @@ internal sealed class Learners(
         var model = version is null
             ? null
             : (await entry.BindAsync(version, services.Signatures, cancellationToken)).Model;
-        var scores = ProgressiveScores.Combine(
-            states.ConvertAll(state => state.Scores),
-            model?.Output.IsBinary is true
-        );
+        var scores = model is null
+            ? []
+            : ProgressiveScores.Combine(
+                states.ConvertAll(state => state.Scores),
+                model.Output.Metric
+            );
+        var policyWarnings = model is null
+            ? []
+            : WarnOfPolicy(entry.Spec, model, await FindRouteAsync(model, cancellationToken));
         return snapshot with
         {
             Version = version,
@@ -120,10 +126,7 @@ internal sealed class Learners(
             ),
             Dead = group.Dead + reports.Sum(report => report.Dead),
             Anomalies = entry.Spec.Anomalies is null ? null : states.Sum(state => state.Anomalies),
-            Metric =
-                model is null ? null
-                : model.Output.IsBinary ? "log_loss"
-                : "rmse",
+            Metric = model?.Output.Metric.Name,
             Scores = scores,
             Terms = model?.Terms.Names.ToArray() ?? [],
             TopKeys = reports
@@ -132,8 +135,27 @@ internal sealed class Learners(
                 .Take(top)
                 .ToArray(),
             IsStalled = Array.Exists(reports, report => report.Problem is not null),
-            Warnings = Warn(entry.Spec, reports, scores).ToArray(),
+            Warnings = Warn(entry.Spec, reports, scores).Concat(policyWarnings).ToArray(),
         };
+    }
+
+    private static IEnumerable<string> WarnOfPolicy(
+        LearnerSpec spec,
+        SharedModel model,
+        RouteSnapshot? route
+    )
+    {
+        if (
+            route?.Traffic is { } plan
+            && plan.Governs(spec.Version)
+            && (
+                plan.Shadow is not null
+                || plan.Versions.Any(version => version != model.Version.Version)
+            )
+        )
+            yield return $"Calls for keys take no part in the model's canary, split or shadow, because their corrections fit only {model.Version}.";
+        if (route?.Serving.Policy.Watch?.Quality is not null && !model.Output.IsFirst)
+            yield return $"Quality monitoring ignores the events, because '{model.Output.Column}' is not the model's first output.";
     }
 
     private static IEnumerable<string> Warn(
@@ -167,5 +189,21 @@ internal sealed class Learners(
             is [_, ..] ignored
         )
             yield return LearnerKeys.DescribeIgnored(ignored);
+    }
+
+    private async Task<RouteSnapshot?> FindRouteAsync(
+        SharedModel model,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await services.Routes.GetAsync(model.Version.Name, cancellationToken);
+        }
+        catch (NotFoundException)
+        {
+            // The partitions report a deleted model as their problem.
+            return null;
+        }
     }
 }

@@ -19,12 +19,14 @@ internal sealed class RangeKeys
     private const int MinPageSize = 32;
     private const int PageBytes = 72_000;
     private static readonly TimeSpan DeadLetterDelay = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MonitoringDelay = TimeSpan.FromSeconds(5);
 
     private readonly RangeSession _session;
     private readonly LearnerSpec _spec;
     private readonly RangeServices _services;
     private readonly RangeState _state;
     private readonly KeyCache _cache;
+    private readonly LearnerMonitor? _monitor;
     private readonly TopicSpec _topic;
     private readonly long _replayEnd;
     private readonly List<FailedEvent> _dead = [];
@@ -64,6 +66,8 @@ internal sealed class RangeKeys
         };
         (OpenedAt, _sweptAt) = (_cache.Now, _cache.Now);
         Alerts = new(session.Lease, group, services);
+        if (binding.Model is { } model)
+            _monitor = new(group, model, _state.MonitoredFrom, services);
     }
 
     public LearnerBinding Binding { get; }
@@ -125,6 +129,7 @@ internal sealed class RangeKeys
             {
                 Fingerprint = fingerprint,
                 Start = before?.Start ?? checkpoint.Position,
+                MonitoredFrom = Math.Max(before?.MonitoredFrom ?? 0, checkpoint.Position),
                 Effects = model is null
                     ? null
                     : MixedEffects.Create(model.Terms.Count, model.Output.IsBinary),
@@ -177,6 +182,9 @@ internal sealed class RangeKeys
             _services,
             cancellationToken
         );
+        var route = _spec.Model is null
+            ? null
+            : await _services.Routes.GetAsync(_spec.Model, cancellationToken);
         await _cache.LoadAsync(
             batch.Items.Where(item => item.Error is null).Select(item => item.Row.Key!),
             cancellationToken
@@ -188,6 +196,10 @@ internal sealed class RangeKeys
             Advance(isRetry ? Position : last.Position + 1);
             IsDamaged = false;
         }
+
+        _monitor?.Add(batch, route?.Serving.Policy.Watch?.Quality);
+        if (_monitor is { HasUnstored: true })
+            ScheduleCheckpoint(MonitoringDelay);
 
         // A dead letter stays marked for retry until the checkpoint, so the next fetch must not come first.
         if (isRetry || _dead.Count > 0)
@@ -260,6 +272,9 @@ internal sealed class RangeKeys
             _retried.Clear();
             (_stored, _checkpointAt) = (Position, null);
         }
+
+        if (_monitor is not null)
+            await _monitor.StoreAsync(cancellationToken);
     }
 
     public async ValueTask<KeyView> ReadAsync(KeyQuery query, CancellationToken cancellationToken)
@@ -363,7 +378,14 @@ internal sealed class RangeKeys
                 )
             );
         else
-            _state.Learn(key, item.Event, item.Terms.Span, item.Shared, actual!.Value, retention);
+            item.Predicted = _state.Learn(
+                key,
+                item.Event,
+                item.Terms.Span,
+                item.Shared,
+                actual!.Value,
+                retention
+            );
         _cache.Change(name!, key);
         return null;
     }

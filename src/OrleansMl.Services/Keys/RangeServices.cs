@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Keys;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Services.Events;
@@ -23,6 +24,8 @@ internal sealed record RangeServices(
     IModelSource Versions,
     IPredictionJson Json,
     IProjects Projects,
+    IQualityStore Quality,
+    IGrainFactory Grains,
     IOptions<EventConsumerOptions> Options,
     TimeProvider Time,
     ILogger<KeyRange> Logger

@@ -138,7 +138,7 @@ public static class PredictedValues
         return values;
     }
 
-    private static PredictedValue Class(
+    internal static PredictedValue Class(
         ReadOnlySpan<double> scores,
         IReadOnlyList<string> labels,
         string? said

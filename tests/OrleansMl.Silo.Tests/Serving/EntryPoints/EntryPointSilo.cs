@@ -13,7 +13,12 @@ using OrleansMl.Services.Serving.Prediction;
 namespace OrleansMl.Silo.Tests.Serving.EntryPoints;
 
 /// <summary>A silo whose models predict 0 and 1 for the rows of <see cref="EntryPointCalls"/>, and fail on demand.</summary>
-public sealed class EntryPointSilo : IAsyncLifetime, IInferenceObserver
+/// <remarks>It runs alone, because the silos of one process share their metric streams, which end when any of them stops.</remarks>
+[CollectionDefinition(nameof(EntryPointSilo), DisableParallelization = true)]
+public sealed class EntryPointSilo
+    : ICollectionFixture<EntryPointSilo>,
+        IAsyncLifetime,
+        IInferenceObserver
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("oml-entry-");
     private readonly ConcurrentDictionary<string, bool> _broken = new();

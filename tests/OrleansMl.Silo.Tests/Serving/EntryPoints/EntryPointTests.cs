@@ -8,7 +8,8 @@ using OrleansMl.Silo.Tests.Operations;
 namespace OrleansMl.Silo.Tests.Serving.EntryPoints;
 
 /// <summary>Checks every cell of the manual's table of entry points.</summary>
-public sealed class EntryPointTests(EntryPointSilo silo) : IClassFixture<EntryPointSilo>
+[Collection(nameof(EntryPointSilo))]
+public sealed class EntryPointTests(EntryPointSilo silo)
 {
     private static readonly string[][] Table = ReadTable();
 
