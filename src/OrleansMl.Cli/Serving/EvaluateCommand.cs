@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using OrleansMl.Cli.Datasets;
 using OrleansMl.Cli.Models;
 using OrleansMl.Client;
@@ -113,18 +114,28 @@ internal static class EvaluateCommand
             if (IsScoredInCluster(version, session.Get(target), session.Get(images)))
             {
                 var evaluation = new TaskEvaluation(session, version);
-                var reported = session.Get(dataset) is { } named
-                    ? await evaluation.RunAsync(named, session.Get(split), session.Get(split))
-                    : await evaluation.RunAsync(
-                        await evaluation.ImportAsync(session.Get(file)!, table(session)),
-                        "all",
-                        session.Get(split)
+                try
+                {
+                    var reported = session.Get(dataset) is { } named
+                        ? await evaluation.RunAsync(named, session.Get(split), session.Get(split))
+                        : await evaluation.RunAsync(
+                            await evaluation.ImportAsync(session.Get(file)!, table(session)),
+                            "all",
+                            session.Get(split)
+                        );
+                    return reported.CheckRequirements(
+                        session,
+                        session.Get(check),
+                        session.Get(minimum)
                     );
-                return reported.CheckRequirements(
-                    session,
-                    session.Get(check),
-                    session.Get(minimum)
-                );
+                }
+                catch (OrleansMlException error)
+                    when (error.Status is HttpStatusCode.Forbidden && PredictsNumbers(version))
+                {
+                    session.Note(
+                        $"note: the predictions are scored as plain numbers, because this key cannot compute the task's own metrics: {error.Message}"
+                    );
+                }
             }
 
             var report = await EvaluationReport.CreateAsync(
@@ -154,15 +165,15 @@ internal static class EvaluateCommand
         var output = version.Signature.Outputs.ElementAtOrDefault(0);
         if (images is null && (target is null || target == (output?.Column ?? output?.Name)))
             return task.IsNamed;
-        if (
-            task.IsNamed
-            && (version.Signature.Objective is not null || output is { Datatype: "BYTES" })
-        )
+        if (task.IsNamed && !PredictsNumbers(version))
             throw new InvalidInputException(
                 $"{version.Id} has the task {task.Key}, which is scored on the target column of its training or import. Remove --target and --images."
             );
         return false;
     }
+
+    private static bool PredictsNumbers(ModelVersionSnapshot version) =>
+        version.Signature is { Objective: null, Outputs: [{ Datatype: not "BYTES" }, ..] };
 
     private static async Task<ModelVersionSnapshot> ResolveAsync(
         OrleansMlClient client,

@@ -1,9 +1,12 @@
 using OrleansMl.Cli.Datasets;
+using OrleansMl.Cli.Training;
 using OrleansMl.Cli.Work;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -56,6 +59,16 @@ internal sealed class TaskEvaluation(CliSession session, ModelVersionSnapshot ve
         var score = result.Slices[0];
         var metrics = WithTrainingNames(score.Metrics);
         var baseline = WithTrainingNames(score.Baseline);
+        var intervals =
+            score.Margins?.ToDictionary(
+                margin => margin.Key,
+                margin => ToInterval(margin.Key, metrics[margin.Key], margin.Value)
+            )
+            ?? [];
+        var method =
+            intervals.Count > 0
+                ? "allow for rows that share a query, series, group or period"
+                : null;
         var source = $"{result.Dataset}, split {split}";
         var reported = new ReportedMetrics(
             metrics,
@@ -75,18 +88,32 @@ internal sealed class TaskEvaluation(CliSession session, ModelVersionSnapshot ve
                 metrics,
                 reported = reported.Values,
                 baseline,
+                confidenceIntervals = intervals,
+                intervalMethod = method,
                 unanswered = result.Unanswered,
+                withoutTruth = result.WithoutTruth,
                 warnings = result.Warnings ?? [],
             },
             () =>
             {
                 session.Line($"{version.Id} on {source}");
-                reported.ShowTable(session, baseline, intervals: null);
+                reported.ShowTable(session, baseline, intervals);
+                EvaluationText.ShowMethod(session, method);
                 session.Line(Plurals.Count(score.Rows, "example"));
                 ComparisonText.ShowNotes(session, result);
             }
         );
         return reported;
+    }
+
+    private static ConfidenceInterval ToInterval(string metric, double value, double margin)
+    {
+        var range = MetricCatalog.RangeOf(metric);
+        return new()
+        {
+            Low = Math.Max(range.Min, value - margin),
+            High = Math.Min(range.Max, value + margin),
+        };
     }
 
     private static Dictionary<string, double> WithTrainingNames(

@@ -72,6 +72,10 @@ internal sealed class ComparisonText : IResultText<ModelComparison>, IResultText
             session.Line(labels);
         foreach (var warning in result.Warnings ?? [])
             session.Line($"warning: {warning}");
+        if (result.WithoutTruth > 0)
+            session.Line(
+                $"{Plurals.Count(result.WithoutTruth, "row was skipped because it has", "rows were skipped because they have")} no ground truth"
+            );
         if (result.Unanswered > 0)
             session.Line(
                 $"{Plurals.Count(result.Unanswered, "row was", "rows were")} excluded because only {result.Against} could score {(result.Unanswered == 1 ? "it" : "them")}"

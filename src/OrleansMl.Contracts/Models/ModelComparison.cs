@@ -36,6 +36,10 @@ public sealed record ModelComparison
     /// </summary>
     public long Unanswered { get; init; }
 
+    /// <summary>The number of rows that the metrics omit because their ground truth is missing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long WithoutTruth { get; init; }
+
     /// <summary>
     /// A note that says whether the ground truth for these scores came from people or from labeling functions. For forecasts,
     /// it says which windows were scored. Otherwise, it is null if no labeling functions were used to label the dataset.

@@ -23,6 +23,10 @@ public sealed record SliceScore
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
 
+    /// <summary>The half-width of the 95% confidence interval of a named task's primary metric, by its name. Null if there is a reference model.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, double>? Margins { get; init; }
+
     /// <summary>The class that precision, recall, F1 and PR AUC refer to. Set only if these metrics were computed for a binary classifier.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PositiveClass { get; init; }

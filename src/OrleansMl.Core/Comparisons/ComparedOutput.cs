@@ -162,6 +162,12 @@ internal sealed record ComparedOutput(
         return Score(Regression, prediction, truth);
     }
 
+    /// <summary>Returns whether a row's ground truth is present.</summary>
+    public bool HasTruth(ColumnBatch truths, int row) =>
+        IsVector
+            ? TensorColumns.CellOf(Truth, truths, row) is not null
+            : TextOf(Truth, truths, row) is not null;
+
     /// <summary>Returns a row's true class as the model spells it; null if it is missing.</summary>
     public string? ReadLabel(PredictedValue prediction, ColumnBatch truths, int row)
     {

@@ -21,6 +21,8 @@ internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1
     {
         _model ??= new(model.Evaluator, maxScores);
         _model.Add(model);
+        if (_model.Scores is not null)
+            _keys.Add(model.Key);
         if (other is not { } compared)
             return;
         if (model.Evaluator.GetType() != compared.Evaluator.GetType())
@@ -32,10 +34,7 @@ internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1
         _other ??= new(compared.Evaluator, maxScores);
         _other.Add(compared with { Row = compared.Row with { Unit = model.Row.Unit } });
         if (model.Evaluator is not IRowLosses losses)
-        {
-            _keys.Add(model.Key);
             return;
-        }
 
         var (gain, loss) = losses.Compare(model.Row, compared.Row);
         _rowGains.Add(gain, model.Key);
@@ -51,6 +50,7 @@ internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1
             Slice = name,
             Rows = _model?.Rows ?? 0,
             Metrics = _model?.Metrics() ?? [],
+            Margins = _other is null ? EstimateMargins() : null,
             PositiveClass = _model?.PositiveClass,
             Against = _other?.Metrics() ?? [],
             Baseline = _model?.BaselineMetrics() ?? [],
@@ -71,14 +71,31 @@ internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1
         )
             return null;
 
-        var gains = new PairedLossDifferences();
-        foreach (var (gain, rows) in own.GainsOver(other, metric).Zip(own.Units()))
+        var words = MetricCatalog.WordsOf(metric.Name);
+        return (
+            WithKeys(own.GainsOver(other, metric), own),
+            metric.IsLowerBetter ? words : $"1 − {words}"
+        );
+    }
+
+    // A version's losses are its differences from a perfect one.
+    private Dictionary<string, double>? EstimateMargins() =>
+        _model?.Scores is { } scores
+        && scores.Evaluator.ChooseMetric(scores.Sums) is { } metric
+        && WithKeys(scores.Losses(metric), scores).Test().Noise is { } margin
+            ? new() { [metric.Name] = margin }
+            : null;
+
+    /// <summary>Gives each unit's value the group and the time of its first row.</summary>
+    private PairedLossDifferences WithKeys(double[] values, UnitScores scores)
+    {
+        var differences = new PairedLossDifferences();
+        foreach (var (value, rows) in values.Zip(scores.Units()))
         {
-            if (double.IsFinite(gain))
-                gains.Add(gain, _keys[rows[0]]);
+            if (double.IsFinite(value))
+                differences.Add(value, _keys[rows[0]]);
         }
 
-        var words = MetricCatalog.WordsOf(metric.Name);
-        return (gains, metric.IsLowerBetter ? words : $"1 − {words}");
+        return differences;
     }
 }

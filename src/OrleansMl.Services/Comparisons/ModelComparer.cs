@@ -76,7 +76,9 @@ public sealed class ModelComparer(
             dataset,
             outputs.Select(output => output.Truth.Name)
         );
-        var (done, unanswered) = (0L, 0L);
+        var done = 0L;
+        var unanswered = 0L;
+        var withoutTruth = 0L;
         using var images = await DatasetImages.OpenAsync(artifacts, dataset, cancellationToken);
         await foreach (
             var (batch, columns, parts) in ReadAsync(dataset, program, cancellationToken)
@@ -85,6 +87,10 @@ public sealed class ModelComparer(
             var wanted = batch.RowsOf(document.Split == "all" ? null : document.Split);
             foreach (var labels in document.Split == "test" ? weakLabels : [])
                 wanted = [.. wanted.Where(row => labels.IsScored(columns[labels.Source], row))];
+            withoutTruth += wanted.Count(row =>
+                !outputs.Any(output => output.HasTruth(columns[output.Truth.Name], row))
+            );
+
             List<InputBatch> joined = [];
             foreach (var side in sides)
                 joined.Add(
@@ -161,6 +167,7 @@ public sealed class ModelComparer(
             AgainstImputed = second?.Imputed,
             Dataset = dataset.Id,
             Unanswered = unanswered,
+            WithoutTruth = withoutTruth,
             Warnings = warnings.Count > 0 ? warnings : null,
             Slices = scores,
             HasFunctionLabels = weakLabels.Any(labels =>
