@@ -38,14 +38,16 @@ internal sealed class ForecastSide(
     /// <inheritdoc cref="StoredBacktests.FitOf"/>
     public SeriesFit? FitOf(string key)
     {
-        if (!_fits.ContainsKey(key))
-            _fits[key] = stored.FitOf(key) is { } fit
-                ? fit with
-                {
-                    End = fit.End - _offset,
-                    BacktestStart = fit.BacktestStart - _offset,
-                }
-                : null;
+        if (_fits.TryGetValue(key, out var known))
+            return known;
+
+        _fits[key] = stored.FitOf(key) is { } fit
+            ? fit with
+            {
+                End = fit.End - _offset,
+                BacktestStart = fit.BacktestStart - _offset,
+            }
+            : null;
         return _fits[key];
     }
 

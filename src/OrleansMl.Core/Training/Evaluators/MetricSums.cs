@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 
 namespace OrleansMl.Core.Training.Evaluators;
@@ -6,6 +7,11 @@ namespace OrleansMl.Core.Training.Evaluators;
 /// The statistics from which a <see cref="TaskEvaluator"/> computes its metrics. Merging the sums of any split of the units gives those of
 /// one pass. They are stored as JSON, so the names of the ratios must not change. Not thread-safe.
 /// </summary>
+[SuppressMessage(
+    "Design",
+    "MA0016",
+    Justification = "Entries are updated by reference, which only Dictionary allows."
+)]
 public sealed class MetricSums
 {
     private const int HistogramDigits = 3;

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Training.Metrics;
@@ -51,6 +52,11 @@ public abstract class TaskEvaluator
     }
 
     /// <summary>Computes the metrics that the sums define, the most informative first.</summary>
+    [SuppressMessage(
+        "Design",
+        "MA0016",
+        Justification = "The caller owns the result, and may add metrics."
+    )]
     public Dictionary<string, double> Compute(MetricSums sums)
     {
         Dictionary<string, double> metrics = [];

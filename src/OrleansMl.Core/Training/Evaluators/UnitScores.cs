@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Metrics.Intervals;
@@ -29,6 +30,11 @@ public sealed class UnitScores(TaskEvaluator evaluator)
     }
 
     /// <summary>Computes the metrics that the rows define.</summary>
+    [SuppressMessage(
+        "Design",
+        "MA0016",
+        Justification = "The caller owns the result, and may add metrics."
+    )]
     public Dictionary<string, double> Compute() => evaluator.Compute(Sums);
 
     /// <summary>Returns the same rows with a constant score; empty if the task has another baseline.</summary>
