@@ -220,3 +220,13 @@ def test_clicks_on_ranked_candidates_roll_back_the_canary_of_a_promotion(silo, t
     canary = live.wait_for_canary()
     assert canary["phase"] == "rolledBack"
     assert canary["reason"].startswith("ndcg_at_10")
+
+
+def test_an_encoder_rejects_a_quality_policy_with_the_reason(silo, task_versions):
+    encoder = task_versions("token_classification").config["start_from"]
+    policy = {"traffic": {}, "watch": {"quality": {}}}
+
+    status, response = silo.http("PUT", f"/api/v1/models/{encoder}/serving", {"policy": policy})
+
+    assert status == 400
+    assert "neither a class nor one number per row" in response["error"]

@@ -24,10 +24,9 @@ public sealed class LiveTask(ModelVersionSnapshot version)
             { ExpectedTruth: null } => Explain(
                 $"served predictions of the task '{TaskRegistry.Of(version.Signature).Key}' cannot be scored against a label, a number or spans"
             ),
-            RegressionEvaluator
-                when version.Signature.Outputs.All(output =>
-                    output.Shape.Skip(1).Any(length => length > 1)
-                ) => Explain("it predicts neither a class nor one number per row"),
+            RegressionEvaluator or ClassificationEvaluator when PredictsOnlyVectors() => Explain(
+                "it predicts neither a class nor one number per row"
+            ),
             _ => null,
         };
 
@@ -63,6 +62,12 @@ public sealed class LiveTask(ModelVersionSnapshot version)
 
     private string Explain(string reason) =>
         $"{version.Id} has no live quality, because {reason}. Report a reward in 'value', or run 'oml model evaluate' on a dataset.";
+
+    private bool PredictsOnlyVectors() =>
+        version.Signature is { ClassLabels.Count: 0, Outputs.Count: > 0 }
+        && version.Signature.Outputs.All(output =>
+            output.Auxiliary || output.Shape.Skip(1).Any(length => length > 1)
+        );
 
     private bool MayBeClass(double number)
     {
