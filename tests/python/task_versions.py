@@ -322,8 +322,8 @@ class Trainer:
 
     def _import(self, name):
         for slope in (2, -2):
-            graph = f"""<ir_version: 8, opset_import: ["": 17]> plane (float[N, 2] X) => (float[N, 1] y)
-                <float[2, 1] w = {{{slope}, 0}}> {{ y = MatMul(X, w) }}"""
+            graph = f"""<ir_version: 8, opset_import: ["": 17]> plane (float[N, 2] both) => (float[N, 1] y)
+                <float[2, 1] w = {{{slope}, 0}}> {{ y = MatMul(both, w) }}"""
             onnx.save(onnx.parser.parse_model(graph), self.folder / "plane.onnx")
             self.silo.oml("model", "import", name, "plane.onnx", "--columns=x,z", cwd=self.folder)
 

@@ -83,8 +83,8 @@ public sealed class TaskContractTests
     private static async Task<object?> InferAsync(IInferenceClient client, Model model)
     {
         var described = await client.DescribeAsync(model.Name, GoodVersion, Cancel);
-        InferenceTensor[] inputs = described.Inputs is [{ Name: "X" }]
-            ? [TensorData.Float32("X", [(float)model.Row["x"]!, (float)model.Row["z"]!], [1, 2])]
+        InferenceTensor[] inputs = described.Inputs is [{ Name: "both" }]
+            ? [TensorData.Float32("both", [(float)model.Row["x"]!, (float)model.Row["z"]!], [1, 2])]
             :
             [
                 .. described
