@@ -80,10 +80,10 @@ def test_a_cell_works_or_is_rejected_with_its_reason(probes, kind, capability):
 @pytest.mark.parametrize("task", TASKS)
 def test_the_command_line_and_the_console_show_a_tasks_metric(silo, probes, task):
     model = probes(task)
-    (model.folder / "run.yaml").write_text(json.dumps(model.versions.config))
+    (model.folder / "run.yaml").write_text(json.dumps(model.brief_config()))
     assert re.search(r"\b(y|loss)\b", model.oml("train", "run.yaml", "--check"))
 
-    watched = silo.oml("run", "watch", model.version.raw["lineage"]["run"])
+    watched = silo.oml("train", "run.yaml", "--follow", cwd=model.folder)
     assert re.search(rf"^[^:\n]+: .*\b{model.metric} \d", watched.stdout + watched.stderr, re.MULTILINE)
 
     test = next(each for each in model.version.raw["evaluations"] if each["split"] == "test")
