@@ -56,13 +56,15 @@ public static class PredictedValues
 
         InferenceTensor[] outputs =
         [
-            .. signature.Outputs.Select(output => new InferenceTensor
-            {
-                Name = output.Name,
-                Datatype = output.Datatype,
-                Shape = [.. output.Shape.Select(Math.Abs).DefaultIfEmpty(1)],
-                Data = ReadOnlyMemory<byte>.Empty,
-            }),
+            .. signature
+                .Outputs.Where(output => !output.Auxiliary)
+                .Select(output => new InferenceTensor
+                {
+                    Name = output.Name,
+                    Datatype = output.Datatype,
+                    Shape = [.. output.Shape.Select(Math.Abs).DefaultIfEmpty(1)],
+                    Data = ReadOnlyMemory<byte>.Empty,
+                }),
         ];
         return signature.ClassLabels.Count > 0
             || ModelOutputs.FindClasses(signature, outputs) is not null
