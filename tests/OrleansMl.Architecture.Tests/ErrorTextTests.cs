@@ -19,6 +19,7 @@ public sealed partial class ErrorTextTests
         ["Engines.Torch/Estimators/Trees/LightGbm.cs"] = 1, // LightGBM
         ["Engines.Torch/Graphs/NodeCall.cs"] = 1, // LibTorch
         ["Gateway/Datasets/MultipartParts.cs"] = 1, // ASP.NET Core
+        ["Gateway/Operations/ErrorResult.cs"] = 1, // System.Text.Json
         ["Gateway/Serving/Grpc/GrpcErrors.cs"] = 1, // gRPC
         ["Services/Operations/SiloFailures.cs"] = 2, // Orleans
         ["Silo/Doctor/DoctorCheck.cs"] = 1, // CUDA

@@ -222,11 +222,38 @@ def test_clicks_on_ranked_candidates_roll_back_the_canary_of_a_promotion(silo, t
     assert canary["reason"].startswith("ndcg_at_10")
 
 
-def test_an_encoder_rejects_a_quality_policy_with_the_reason(silo, task_versions):
+def test_an_encoder_rejects_ground_truth_with_the_reason(silo, task_versions):
     encoder = task_versions("token_classification").config["start_from"]
     policy = {"traffic": {}, "watch": {"quality": {}}}
 
-    status, response = silo.http("PUT", f"/api/v1/models/{encoder}/serving", {"policy": policy})
+    route = f"/api/v1/models/{encoder}"
+    silo.http("PUT", f"{route}/serving", {"policy": policy})
+    prediction = silo.http("POST", f"{route}/predict", {"instances": [{"text": "abc"}]})[1]["predictionId"]
+
+    status, response = silo.http("POST", f"{route}/feedback", {"outcomes": [{"prediction": prediction, "label": "a"}]})
 
     assert status == 400
     assert "neither a class nor one number per row" in response["error"]
+
+
+def test_the_grades_of_a_table_must_name_their_queries(silo, task_versions):
+    live = Live(silo, task_versions("ranking"), "ranking", "table")
+    live.serve(traffic={}, watch={"quality": {}})
+    rows = live.rows.sample(2_000, replace=True, random_state=0, ignore_index=True)
+    frame = live.client.predict(live.name, rows[["x", "z"]], ids=True)[::10]
+
+    with pytest.warns(orleansml.DataWarning, match="expected its query"):
+        assert live.client.report_outcomes(live.name, frame, actual=rows.y)["joined"] == 0
+    with pytest.warns(orleansml.DataWarning, match="Sort the table"):
+        assert live.client.report_outcomes(live.name, frame, actual=rows.y, query=rows.user)["joined"] == len(frame)
+
+
+def test_an_impossible_step_or_outcome_is_named(silo, task_versions):
+    live = Live(silo, task_versions("forecast"), "forecast", "steps")
+    rule = {"name": "late", "metric": "mase_at_8", "above": 1}
+    assert "from 1 to 7" in str(live.serve(400, traffic={}, watch={"quality": {}, "alerts": [rule]}))
+    live.serve(traffic={}, watch={"quality": {}, "alerts": [rule | {"metric": "mase_at_7"}]})
+    outcome = {"prediction": live.client.predict(live.name, live.inputs, ids=True).prediction_id.iloc[0]}
+
+    assert live.send("POST", "feedback", {"outcomes": [outcome | {"actual": 1e308}]})["quality"]["unknown"] == 1
+    assert "Unicode" not in str(live.send("POST", "feedback", {"outcomes": [outcome | {"label": True}]}, 400))

@@ -24,7 +24,7 @@ def evaluate_file(oml, versions, rows, folder, check=True):
 def test_a_shuffled_file_gives_the_ndcg_of_its_queries(task_versions, oml, tmp_path):
     versions = task_versions("ranking")
     rows = versions.rows
-    scores = predict(versions, rows[["x", "z"]]).y.to_numpy()
+    scores = predict(versions, rows[["x", "z"]]).prediction.to_numpy()
 
     result = json.loads(evaluate_file(oml, versions, rows, tmp_path).stdout)
 

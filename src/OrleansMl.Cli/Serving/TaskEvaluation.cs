@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -69,7 +70,16 @@ internal sealed class TaskEvaluation(CliSession session, ModelVersionSnapshot ve
             intervals.Count > 0
                 ? "allow for rows that share a query, series, group or period"
                 : null;
-        var source = $"{result.Dataset}, split {split}";
+
+        // Without test rows, a forecast is scored on its backtest or on later values, which the notes name.
+        var lacksSplit =
+            TaskRegistry.Of(version.Signature).ReadsHistory
+            && split == "test"
+            && version.Evaluations.All(each => each.Split != split);
+        if (lacksSplit && result.Dataset == version.Lineage.Dataset)
+            reportedSplit = "cross_validation";
+
+        var source = lacksSplit ? $"{result.Dataset}" : $"{result.Dataset}, split {split}";
         var reported = new ReportedMetrics(
             metrics,
             score.Rows,

@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Updates.Tasks;
@@ -74,16 +73,6 @@ public sealed record ObjectiveScoring(OnnxModel Model, ModelSignature Signature)
                 RowByRow = plan.IsRowByRow,
             }
         );
-    }
-
-    /// <summary>Loads the graph from a file in a folder, which must outlive the session.</summary>
-    public IInferenceSession Load(IInferenceEngine engine, DirectoryInfo folder)
-    {
-        var path = Path.Combine(folder.FullName, "objective.onnx");
-        using (var file = File.Create(path))
-            Model.Write(file);
-
-        return engine.Load(path, Signature);
     }
 
     /// <summary>Returns the tensors of encoded examples, padded to the longest unless the graph fixes their length.</summary>

@@ -30,6 +30,9 @@ internal sealed record ErrorResult(
     // System.Text.Json's marker on exceptions for invalid text. The serializer wraps them in JsonException; the readers do not.
     private const string BrokenText = "System.Text.Json.Rethrowable";
 
+    // A value of the wrong type has the same marker, and differs only in its message.
+    private const string WrongType = "Cannot get the value of a token type";
+
     private const string BrokenTextError =
         "The JSON body contains a string that is not valid Unicode (an unpaired surrogate or invalid UTF-8 bytes).";
 
@@ -115,12 +118,14 @@ internal sealed record ErrorResult(
                 ErrorCodes.InvalidRequest,
                 $"The request body could not be read: {exception.Message}"
             ),
-            JsonException { InnerException: InvalidOperationException { Source: BrokenText } } e =>
-                Make(
-                    400,
-                    ErrorCodes.InvalidRequest,
-                    $"{BrokenTextError} The string is at {e.Path}."
-                ),
+            JsonException
+            {
+                InnerException: InvalidOperationException { Source: BrokenText } inner
+            } e when !inner.Message.StartsWith(WrongType, StringComparison.Ordinal) => Make(
+                400,
+                ErrorCodes.InvalidRequest,
+                $"{BrokenTextError} The string is at {e.Path}."
+            ),
             JsonException e => Make(
                 400,
                 ErrorCodes.InvalidRequest,

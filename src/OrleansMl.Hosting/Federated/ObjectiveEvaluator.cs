@@ -7,6 +7,7 @@ using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Hosting.Federated;
 

@@ -80,7 +80,8 @@ internal sealed partial class QualityJoin(
         return result with
         {
             Unknown = result.Unknown + outcomes.Count - usable.Count,
-            Warning = problems.Find(problem => problem is not null),
+            Warning =
+                problems.Find(problem => problem is not null) ?? TableQueries.FindScattered(usable),
         };
 
         string? FindProblem(GroundTruthOutcome outcome)

@@ -15,6 +15,9 @@ public sealed class LiveTask(ModelVersionSnapshot version)
 {
     private const int MaxQuoted = 60;
 
+    /// <summary>The variance of larger squared errors would overflow.</summary>
+    private const double MaxNumber = 1e70;
+
     public TaskEvaluator Evaluator { get; } = CreateEvaluator(version);
 
     /// <summary>Why the version has no live quality; null if it has.</summary>
@@ -34,11 +37,17 @@ public sealed class LiveTask(ModelVersionSnapshot version)
     public string? Check(GroundTruthOutcome outcome)
     {
         var truth = new GroundTruth(outcome.Label, outcome.Actual);
+        if (
+            Evaluator is not ClassificationEvaluator
+            && truth.AsNumber() is > MaxNumber or < -MaxNumber
+        )
+            return $"Row {outcome.Row} of prediction {outcome.Id}: expected a number between {-MaxNumber} and {MaxNumber}, got {truth.AsNumber()}.";
+
         var isNoClass =
             Evaluator is ClassificationEvaluator
             && (outcome.HasSpans || (outcome.Actual is { } number && !MayBeClass(number)));
         if (Evaluator.Accepts(truth) && !isNoClass && Unsupported is null)
-            return null;
+            return Evaluator.Unit is EvaluationUnit.Query ? TableQueries.Check(outcome) : null;
 
         var text = truth.AsText() ?? "";
         return Unsupported
@@ -48,13 +57,17 @@ public sealed class LiveTask(ModelVersionSnapshot version)
     /// <summary>Returns why the version has no such live metric, or null.</summary>
     public string? CheckMetric(string name)
     {
+        var steps = TaskRegistry.Of(version.Signature).CountSteps(version.Signature);
+        if (steps > 0 && QualityText.ParseStep(name) is { Step: var step })
+            return step >= 1 && step <= steps
+                ? null
+                : $"expected a step from 1 to {steps} for {version.Id}, got '{name}'.";
+
         var names = QualityMeasures.NamesOf(Evaluator).ToList();
-        var isKnown =
-            names.Contains(name)
-            || (Evaluator.Unit is EvaluationUnit.Series && QualityText.IsOfStep(name));
+
         return Unsupported
             ?? (
-                isKnown
+                names.Contains(name)
                     ? null
                     : $"expected a live metric of {version.Id} ({string.Join(", ", names)}), got '{name}'."
             );

@@ -33,10 +33,15 @@ public static class QualityPolicies
         IReadOnlyList<LiveTask> versions
     )
     {
+        // Released policies set watch.quality on models with plain tensors, so for those, only the ground truth is rejected.
         if (
             next.Watch?.Quality is not null
             && current.Watch?.Quality is null
-            && FindCommon(versions, task => task.Unsupported) is { } reason
+            && FindCommon(
+                versions,
+                task => task.Evaluator.ExpectedTruth is null ? task.Unsupported : null
+            )
+                is { } reason
         )
             yield return $"watch.quality: {reason}";
 

@@ -102,6 +102,17 @@ public static class CanaryRules
                 $"the wait for {lacks} timed out, and {worse.FindBreach(policy.MaxQualityDrop)}"
             );
 
+        // A version that flags nothing has no precision, and must not pass for that reason.
+        if (
+            comparisons.Count == 0
+            && policy is { MaxQualityDrop: not null, QualityMetric: not null }
+            && evidence is { StableQuality.Outcomes: > 0, CandidateQuality.Outcomes: > 0 }
+        )
+            return new(
+                CanaryMove.RollBack,
+                $"the wait for {lacks} timed out, and {CanaryQuality.ExplainNone(policy, evidence)} (qualityMetric: {policy.QualityMetric})"
+            );
+
         var reason = lacks is null
             ? $"{seen}, and no threshold was exceeded"
             : $"{seen}, and the wait for {lacks} timed out";

@@ -65,6 +65,9 @@ public abstract class TaskDescriptor
         OutputFeatureConfig? output
     ) => output?.Query;
 
+    /// <summary>Returns how many future steps have metrics of their own.</summary>
+    internal virtual int CountSteps(ModelSignature signature) => 0;
+
     /// <summary>Describes a target that is not a column of the dataset; null if it is one.</summary>
     internal virtual string? DescribeMissingTarget(string column, DatasetManifest dataset) => null;
 

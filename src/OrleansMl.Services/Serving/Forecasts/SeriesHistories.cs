@@ -113,7 +113,9 @@ public sealed class SeriesHistories(
             return new(plan, weights: null);
 
         using var file = await artifacts.AcquireAsync(weights, cancellationToken);
-        return await OffPoolAsync(() => new StoredBacktests(plan, SafetensorsFile.Read(file.Path)));
+        return await OffPoolAsync(() =>
+            new StoredBacktests(plan, SafetensorsFile.Read(file.Path).Tensors)
+        );
     }
 
     /// <summary>Reads the series of a dataset to evaluate, with their rows. A hold-out dataset continues the version's own history.</summary>

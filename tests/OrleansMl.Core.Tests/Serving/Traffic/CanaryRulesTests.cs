@@ -212,6 +212,13 @@ public sealed class CanaryRulesTests
         );
     }
 
+    [Fact]
+    public void A_timeout_rolls_back_if_the_ground_truth_does_not_define_the_chosen_metric() =>
+        Assert.Equal(
+            CanaryMove.RollBack,
+            Judge(maxWait: 60, truth: Mase(1, 50) with { Metric = null }, metric: "mase").Move
+        );
+
     private static ArmQuality Mase(double value, int count) =>
         new(
             count,
@@ -232,11 +239,13 @@ public sealed class CanaryRulesTests
         int? aliased = null,
         double maxErrorRate = 0.05,
         double? maxWait = null,
-        ArmQuality? truth = null
+        ArmQuality? truth = null,
+        string? metric = null
     ) =>
         CanaryRules.Evaluate(
             Policy with
             {
+                QualityMetric = metric,
                 MaxErrorRate = maxErrorRate,
                 MaxWaitSeconds = maxWait,
             },

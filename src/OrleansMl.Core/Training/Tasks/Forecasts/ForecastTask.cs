@@ -46,6 +46,8 @@ internal sealed class ForecastTask : TableTask
     internal override TaskEvaluator CreateEvaluator(ModelSignature signature) =>
         new ForecastEvaluator(signature.Outputs[0].Name);
 
+    internal override int CountSteps(ModelSignature signature) => signature.Horizon ?? 0;
+
     internal override bool Recognizes(ModelSignature signature) => signature.Horizon is not null;
 
     // The baseline has the same scores only on the same windows and scale. A champion without steps is not a forecast.

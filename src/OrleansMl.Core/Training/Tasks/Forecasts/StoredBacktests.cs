@@ -22,14 +22,12 @@ public sealed class StoredBacktests
 
     /// <summary>Reads a version's weights.</summary>
     /// <param name="weights">Null if the version has none.</param>
-    public StoredBacktests(ForecastPlan plan, SafetensorsFile? weights)
+    public StoredBacktests(ForecastPlan plan, IReadOnlyList<SafetensorsTensor>? weights)
     {
         HasTrees =
-            weights?.Tensors.Any(tensor =>
-                !tensor.Name.StartsWith(Prefix, StringComparison.Ordinal)
-            )
+            weights?.Any(tensor => !tensor.Name.StartsWith(Prefix, StringComparison.Ordinal))
             ?? true;
-        Model = weights?.Find(Graph)?.Data ?? default;
+        Model = weights?.FirstOrDefault(tensor => tensor.Name == Graph)?.Data ?? default;
 
         var keys = Read<ulong>(weights, Keys);
         var ends = Read<int>(weights, Ends);
@@ -94,9 +92,11 @@ public sealed class StoredBacktests
     public SeriesFit? FitOf(string key) =>
         _fits.TryGetValue(SeriesTable.HashOf(key), out var fit) ? fit : _unlisted;
 
-    private static ReadOnlySpan<T> Read<T>(SafetensorsFile? weights, string name)
+    private static ReadOnlySpan<T> Read<T>(IReadOnlyList<SafetensorsTensor>? weights, string name)
         where T : struct =>
-        weights?.Find(name) is { } tensor ? MemoryMarshal.Cast<byte, T>(tensor.Data.Span) : [];
+        weights?.FirstOrDefault(each => each.Name == name) is { } tensor
+            ? MemoryMarshal.Cast<byte, T>(tensor.Data.Span)
+            : [];
 
     private static SafetensorsTensor ToArray<T>(string name, List<T> values)
         where T : struct
