@@ -86,7 +86,7 @@ public static class WatchPolicyChecks
                     $"{where}.measure: expected a measure name such as psi, or one of the task's metrics in 'metric'."
                 ),
             .. rule.Metric is not null
-            && rule.Measure != new AlertRule { Name = rule.Name, Metric = rule.Metric }.Measure
+            && rule.Measure != new AlertRule(rule.Name, rule.Metric).Measure
                 ? One($"{where}: expected either 'measure' or 'metric', not both.")
                 : [],
             .. (rule.Above is null) != (rule.Below is null)

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
+using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.OpenApi;
@@ -60,6 +61,9 @@ internal static class OpenApiDescription
                 // Tools expect an explicit statement that any value is allowed.
                 if (type == typeof(JsonElement))
                     schema.Description ??= "Any JSON value.";
+                // Generated clients rely on the measure, which every response has. Only a request with a metric can omit it.
+                if (type == typeof(AlertRule))
+                    schema.Required?.Add("measure");
                 return Task.CompletedTask;
             }
         );

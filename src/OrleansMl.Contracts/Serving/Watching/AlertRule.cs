@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Serving.Watching;
@@ -9,16 +11,28 @@ public sealed record AlertRule
 {
     private const WatchMeasure Unset = (WatchMeasure)(-1);
 
+    /// <summary>Creates a rule on a <see cref="Measure"/>.</summary>
+    public AlertRule() { }
+
+    /// <summary>Creates a rule on a <see cref="Metric"/> of the model's task.</summary>
+    [JsonConstructor, SetsRequiredMembers]
+    public AlertRule(string name, string? metric = null)
+    {
+        Name = name;
+        Metric = metric;
+    }
+
     /// <summary>The rule's name, which must be a valid resource name and unique within the monitoring policy.</summary>
     [Id(0)]
+    [JsonRequired]
     public required string Name { get; init; }
 
     /// <summary>
-    /// What to measure; required unless <see cref="Metric"/> is set. Such a rule shows <c>accuracy</c> here, or <c>outlierShare</c> for
+    /// What to measure; a request that sets <see cref="Metric"/> can omit it. Such a rule shows <c>accuracy</c> here, or <c>outlierShare</c> for
     /// <c>anomaly_rate</c>, so that earlier clients can read it.
     /// </summary>
     [Id(1)]
-    public WatchMeasure Measure
+    public required WatchMeasure Measure
     {
         get =>
             field != Unset || Metric is null ? field
