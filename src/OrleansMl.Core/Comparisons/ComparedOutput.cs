@@ -103,7 +103,9 @@ internal sealed record ComparedOutput(
                         : signature
                 )
                 {
-                    Evaluator = task is { IsNamed: true, ReadsHistory: false } ? task.CreateEvaluator(signature) : null,
+                    Evaluator = task is { IsNamed: true, ReadsHistory: false }
+                        ? task.CreateEvaluator(signature)
+                        : null,
                     QueryColumn = task.FindQueryColumn(signature, requested.ElementAtOrDefault(0)),
                     PositiveClass = PositiveClasses.FindRecorded(version, pair.Output.Name),
                 }.WithBaseline(TrainedOutputs.Find(version, pair.Output.Name))
