@@ -79,6 +79,7 @@ public sealed partial class LayoutTests
             "OrleansMl.Install.Tests",
             "OrleansMl.Architecture.Tests",
             "OrleansMl.Benchmarks",
+            "OrleansMl.LifecycleApp",
             "OrleansMl.TestSupport",
             "OrleansMl.WarmCli",
         ];

@@ -1,0 +1,1 @@
+"""`scripts/soak lifecycle`: checks model quality through a simulated year. Needs only the standard library."""

@@ -1,0 +1,122 @@
+"""Silo processes with API keys: one on SQLite, or several on PostgreSQL."""
+
+import hashlib
+import secrets
+import shutil
+import signal
+import socket
+import subprocess
+import tempfile
+from contextlib import ExitStack
+from pathlib import Path
+
+from .api import OPENER, TIMEOUT_SECONDS, require, wait_for
+
+SETTINGS = {
+    # The online run holds one slot.
+    "Silo:Slots": "cpu:0,cpu:1",
+    "OrleansMl:Reports:Automatic": "false",
+    # Weeks last seconds here, and events expire only after a checkpoint.
+    "OrleansMl:Events:CheckpointPeriod": "00:00:05",
+    "Membership:ProbeTimeoutSeconds": "4",
+}
+
+
+def find_port() -> int:
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return listener.getsockname()[1]
+
+
+class Cluster:
+    def __init__(self, checkout: Path, logs: Path, silos: int, cleanup: ExitStack) -> None:
+        self.key = secrets.token_hex(16)
+        self.urls = [f"http://127.0.0.1:{find_port()}" for _ in range(silos)]
+        self._checkout = checkout
+        self._logs = logs
+        self._processes: dict[int, subprocess.Popen[bytes]] = {}
+        self._settings = SETTINGS | {"Security:ApiKeys": f"root:{hashlib.sha256(self.key.encode()).hexdigest()}"}
+        self._data = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="oml-lifecycle-")))
+        self._backup = self._data / "backup"
+        self._database = self._start_database(cleanup) if silos > 1 else None
+        cleanup.callback(self._stop_all, signal.SIGKILL)
+        self._start_missing()
+
+    def restart(self, silo: int, stop: signal.Signals) -> None:
+        self._stop(silo, stop)
+        self._start_missing()
+
+    def back_up(self) -> None:
+        self._backup.unlink(missing_ok=True)
+        if self._database:
+            self._run("with-database", self._database, "pg_dump", "-Fc", "-f", self._backup)
+        else:
+            self._run("backup", self._data / "silo-0", "--to", self._backup)
+
+    def restore(self) -> None:
+        self._stop_all(signal.SIGKILL)
+        for folder in list(self._data.glob("silo-*")):
+            shutil.rmtree(folder, ignore_errors=True)
+
+        if self._database:
+            name = f"restored_{secrets.token_hex(4)}"
+            self._run("with-database", self._database, "createdb", name)
+            self._run("with-database", self._database, "pg_restore", "--exit-on-error", "-d", name, self._backup)
+            others = [part for part in self._database.split(";") if not part.startswith("Database=")]
+            self._database = ";".join([*others, f"Database={name}"])
+        else:
+            self._run("restore", self._backup, "--to", self._data / "silo-0")
+        self._start_missing()
+
+    def _start_database(self, cleanup: ExitStack) -> str:
+        # PostgreSQL may run as another user.
+        self._data.chmod(0o755)
+        cleanup.callback(self._run, "postgres", "stop", self._data / "postgres")
+        self._settings |= {
+            "Silo:ClusterId": "lifecycle",
+            "Silo:AdvertisedAddress": "127.0.0.1",
+            "Silo:SiloPort": "0",
+            "Storage:Database:Provider": "PostgreSql",
+            "Storage:Artifacts:Kind": "PostgreSql",
+        }
+        return self._run("postgres", "start", self._data / "postgres", str(find_port()))
+
+    def _start_missing(self) -> None:
+        for silo in range(len(self.urls)):
+            if silo not in self._processes:
+                self._launch(silo)
+        wait_for("the silos to be ready", lambda: all(map(self._is_ready, self._processes)))
+
+    def _launch(self, silo: int) -> None:
+        name = f"silo-{silo}"
+        settings = self._settings | {"name": name, "data": str(self._data / name), "url": self.urls[silo]}
+        if self._database:
+            settings["Storage:Database:ConnectionString"] = self._database
+
+        command = ["dotnet", str(self._checkout / "src/OrleansMl.Silo/bin/Release/net10.0/OrleansMl.Silo.dll")]
+        command += [text for key, value in settings.items() for text in (f"--{key}", value)]
+        with (self._logs / f"{name}.log").open("a") as log:
+            self._processes[silo] = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+
+    def _is_ready(self, silo: int) -> bool:
+        code = self._processes[silo].poll()
+        require(code is None, f"silo-{silo} exited with {code}")
+        try:
+            with OPENER.open(f"{self.urls[silo]}/health/ready", timeout=TIMEOUT_SECONDS):
+                return True
+        except OSError:
+            return False
+
+    def _stop(self, silo: int, stop: signal.Signals) -> None:
+        self._processes[silo].send_signal(stop)
+        wait_for(f"silo-{silo} to exit", lambda: self._processes[silo].poll() is not None)
+        del self._processes[silo]
+
+    def _stop_all(self, stop: signal.Signals) -> None:
+        for silo in list(self._processes):
+            self._stop(silo, stop)
+
+    def _run(self, script: str, *arguments: str | Path) -> str:
+        command = [self._checkout / "scripts" / script, *arguments]
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
+        require(done.returncode == 0, f"scripts/{script} exited with {done.returncode}: {done.stderr}")
+        return done.stdout.strip()
