@@ -112,6 +112,7 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<TrainingEncoders>();
         services.AddSingleton<TrainabilityReader>();
         services.TryAddSingleton<DataResolver>();
+        services.TryAddSingleton<SubmissionDefaults>();
         services.TryAddSingleton<RunSubmission>();
         services.AddSingleton<RunEvents>();
         services.AddStorageMaintenance().AddSingleton<StorageUsageReader>();

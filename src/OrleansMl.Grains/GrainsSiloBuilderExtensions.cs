@@ -107,6 +107,7 @@ public static class GrainsSiloBuilderExtensions
         services.TryAddSingleton<TrainingSlots>();
         services.TryAddSingleton<TrainingEncoders>();
         services.TryAddSingleton<DataResolver>();
+        services.TryAddSingleton<SubmissionDefaults>();
         services.TryAddSingleton<RunSubmission>();
         services.TryAddSingleton<ScoringSubmission>();
         services.TryAddSingleton<SiloSupport>();

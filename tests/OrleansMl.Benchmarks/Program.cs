@@ -11,6 +11,7 @@ using OrleansMl.Benchmarks.Overhead;
 using OrleansMl.Benchmarks.Pretrained;
 using OrleansMl.Benchmarks.Projects;
 using OrleansMl.Benchmarks.Reports;
+using OrleansMl.Benchmarks.Samples;
 using OrleansMl.Benchmarks.Serving;
 using OrleansMl.Benchmarks.Tracking;
 using OrleansMl.Benchmarks.Training;
@@ -50,6 +51,7 @@ return await BenchCommand.RunAsync(
         ["pipelines"] = PipelinesBench.RunAsync,
         ["serving"] = ServingBench.RunAsync,
         ["typed"] = TypedBench.RunAsync,
+        ["samples"] = SamplesBench.RunAsync,
         ["latency"] = LatencyBench.RunAsync,
         ["aggregation"] = AggregationBench.RunAsync,
         ["check-ins"] = CheckInBench.RunAsync,

@@ -57,6 +57,11 @@ public sealed record ModelLineage
     [Id(96)]
     public bool UsesTextVocabulary { get; init; }
 
+    /// <summary>The revision of the defaults for settings that the configuration omits. It is fixed at submission, so that an upgrade does not change them.</summary>
+    [Id(190)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int DefaultsRevision { get; init; }
+
     /// <summary>
     /// The dataset columns and features that the model needs as inputs. Null if the model was imported, or was trained by release 0.2.0 or
     /// earlier.

@@ -72,6 +72,10 @@ public sealed record SearchState
     /// </summary>
     public bool UsesTextVocabulary { get; init; }
 
+    /// <summary>The revision of the defaults for settings that the configuration omits. It is fixed at submission, so that an upgrade does not change them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int DefaultsRevision { get; init; }
+
     /// <summary>
     /// The model families, such as <c>network</c>, that an automatic search did not manage to score in any trial. The list is filled in
     /// when the trials end.

@@ -82,6 +82,11 @@ public sealed record TrainingRunSpec
     [Id(96)]
     public bool UsesTextVocabulary { get; init; }
 
+    /// <summary>The revision of the defaults for settings that the configuration omits. It is fixed at submission, so that an upgrade does not change them.</summary>
+    [Id(190)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int DefaultsRevision { get; init; }
+
     /// <summary>
     /// The caller who submitted the run. Among runs of equal priority, the scheduler favors the submitter who is using the fewest compute slots.
     /// </summary>

@@ -193,6 +193,9 @@ public sealed record SearchDocument : IUsesResources
     /// <summary>See <see cref="Contracts.Search.SearchState.UsesTextVocabulary"/>.</summary>
     internal bool UsesTextVocabulary { get; init; } = true;
 
+    /// <summary>One of the <see cref="DefaultsRevisions"/>.</summary>
+    internal int DefaultsRevision { get; init; } = DefaultsRevisions.Current;
+
     /// <summary>Returns the distinct references to encoders, including those among a space's choices.</summary>
     internal IEnumerable<string> ListEncoders() =>
         (

@@ -91,6 +91,7 @@ public static class SearchSubject
             Model = model,
             IsAnytime = true,
             UsesTextVocabulary = document.UsesTextVocabulary,
+            DefaultsRevision = document.DefaultsRevision,
             Encoders =
                 document.EncoderFiles.Count == 0
                     ? null

@@ -48,7 +48,8 @@ internal sealed class SharedKeys
                     [],
                     takesRemarks: true,
                     findsMostlyUniqueText: isAnytime,
-                    findsLongText: document.UsesTextVocabulary
+                    findsLongText: document.UsesTextVocabulary,
+                    revision: document.DefaultsRevision
                 )
                 .Where(choice => choice.Type is not null),
         ];

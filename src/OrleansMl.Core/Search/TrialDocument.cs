@@ -26,6 +26,10 @@ public sealed record TrialDocument(string Config, DatasetVersionId Dataset, int 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool UsesTextVocabulary { get; init; }
 
+    /// <summary>One of the <see cref="DefaultsRevisions"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int DefaultsRevision { get; init; }
+
     /// <summary>The version that every fold fine-tunes; null if it trains from scratch.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelVersionId? Start { get; init; }

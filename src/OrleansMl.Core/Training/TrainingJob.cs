@@ -50,6 +50,9 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
     /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.UsesTextVocabulary"/>.</summary>
     public bool UsesTextVocabulary { get; init; } = true;
 
+    /// <summary>One of the <see cref="DefaultsRevisions"/>.</summary>
+    public int DefaultsRevision { get; init; } = DefaultsRevisions.Current;
+
     /// <summary>Parses <see cref="Config"/>, with the defaults that the run was submitted with.</summary>
     /// <param name="open">Opens the files of <see cref="DatasetJob.Encoders"/>.</param>
     public TrainingConfig ParseConfig(Func<string, Stream>? open = null) =>
@@ -57,6 +60,7 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
         {
             UsesRevisedDefaults = UsesRevisedDefaults,
             UsesTextVocabulary = UsesTextVocabulary,
+            DefaultsRevision = DefaultsRevision,
             Encoders = [.. Encoders.Select(file => file with { Open = open })],
         };
 

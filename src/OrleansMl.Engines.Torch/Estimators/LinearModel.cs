@@ -17,6 +17,9 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
     /// <summary>Newton's method converges quadratically, so the step after one with this gain would change next to nothing.</summary>
     private const double FinalGain = 0.01;
 
+    /// <summary>Rough solutions are enough to compare penalties.</summary>
+    private const double RoughGain = 0.1;
+
     /// <summary>The L2 penalty that it was fitted with.</summary>
     public double Penalty { get; private init; }
 
@@ -50,7 +53,7 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
             table,
             PenaltyTuning.Choose(plan, table, pulse),
             Zeros(plan.Model),
-            FinalGain,
+            isRough: false,
             pulse
         );
 
@@ -58,21 +61,25 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
     public static List<double[]> Zeros(ModelPlan model) =>
         [.. ParameterNames.Of(model).Select(spec => new double[spec.Elements])];
 
-    /// <summary>Fits a model, beginning at <paramref name="arrays"/> and leaving the solution there. With a vocabulary, a step whose relative gain is below <paramref name="lastGain"/> is the last.</summary>
+    /// <summary>Fits a model, beginning at <paramref name="arrays"/> and leaving the solution there. With a vocabulary, <paramref name="isRough"/> stops earlier.</summary>
     public static LinearModel Fit(
         ModelPlan model,
         SplitTable table,
         double penalty,
         List<double[]> arrays,
-        double lastGain,
+        bool isRough,
         Action pulse
     )
     {
         var rows = new DesignRows(table, model);
+        var lastGain = isRough ? RoughGain : FinalGain;
         var haveAllConverged = true;
         foreach (var (i, head) in model.Heads.Index())
         {
-            var solver = new SolvedHead(head, table.Targets[i], rows, penalty, pulse);
+            var solver = new SolvedHead(head, table.Targets[i], rows, penalty, pulse)
+            {
+                IsRough = isRough,
+            };
             var hasConverged = false;
             for (var step = 0; step < NewtonTrainer.MaxSteps && !hasConverged; step++)
             {

@@ -17,14 +17,16 @@ internal static class PenaltyTuning
     private const double Factor = 4;
     private const double MinPenalty = 1.0 / 64;
 
-    /// <summary>Rough solutions are enough to compare penalties.</summary>
-    private const double LastGain = 0.1;
-
     /// <summary>The penalty applies to the sum of the rows' losses, so its best value changes little with more rows.</summary>
     private const int MaxRows = 8_000;
 
     /// <summary>Further folds are skipped once this many rows are held out.</summary>
     private const int EnoughHeldOutRows = 1_000;
+
+    /// <summary>The same for a model with many terms and classes, whose folds would take most of the run's time.</summary>
+    private const int EnoughHeldOutRowsIfLarge = 300;
+
+    private const int MinLargeWeights = 1 << 19;
 
     /// <summary>Returns the plan's penalty, or the best one if the plan leaves it open. The seed has no effect.</summary>
     public static double Choose(TrainingPlan plan, SplitTable table, Action pulse)
@@ -48,7 +50,7 @@ internal static class PenaltyTuning
                             fold.Training,
                             penalty,
                             fold.Arrays,
-                            LastGain,
+                            isRough: true,
                             pulse
                         ),
                         fold.HeldOut
@@ -97,7 +99,9 @@ internal static class PenaltyTuning
             model,
             seed: 0
         );
-        var count = Math.Min(Folds, Math.Ceiling((double)EnoughHeldOutRows * Folds / table.Rows));
+        var weights = ParameterNames.Of(model).Sum(spec => spec.Elements);
+        var enough = weights < MinLargeWeights ? EnoughHeldOutRows : EnoughHeldOutRowsIfLarge;
+        var count = Math.Min(Folds, Math.Ceiling((double)enough * Folds / table.Rows));
         return
         [
             .. Enumerable

@@ -135,16 +135,18 @@ internal sealed class DesignRows
     /// <param name="bias">One per output.</param>
     /// <param name="first">The first row.</param>
     /// <param name="rows">The number of rows.</param>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public double[] Score(float[] weight, float[] bias, int first, int rows)
     {
         var scores = new double[rows * bias.Length];
         var width = weight.Length / bias.Length;
+        int[] places = [.. Places];
         var weights = new double[bias.Length][];
         for (var k = 0; k < bias.Length; k++)
         {
-            weights[k] = new double[Places.Count];
-            for (var i = 0; i < Places.Count; i++)
-                weights[k][i] = Places[i] < 0 ? 0 : weight[(k * width) + Places[i]];
+            weights[k] = new double[places.Length];
+            for (var i = 0; i < places.Length; i++)
+                weights[k][i] = places[i] < 0 ? 0 : weight[(k * width) + places[i]];
         }
         for (var row = 0; row < rows; row++)
         {
@@ -152,8 +154,14 @@ internal sealed class DesignRows
             if (i == 0)
                 Load(first + row);
             for (var k = 0; k < bias.Length; k++)
-                scores[(row * bias.Length) + k] =
-                    bias[k] + Dot(i, weights[k]) + SparseDot(first + row, weights[k]);
+                scores[(row * bias.Length) + k] = bias[k] + Dot(i, weights[k]);
+        }
+
+        // The weights of a vocabulary fit in the cache only one output at a time.
+        for (var k = 0; k < bias.Length; k++)
+        {
+            for (var row = 0; row < rows; row++)
+                scores[(row * bias.Length) + k] += SparseDot(first + row, weights[k]);
         }
         return scores;
     }

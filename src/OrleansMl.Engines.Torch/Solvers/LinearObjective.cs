@@ -12,6 +12,9 @@ internal sealed class LinearObjective
     /// <summary>The rows that use an output's weights while those are in the CPU's first-level cache.</summary>
     private const int BlockRows = 8;
 
+    /// <summary>About the mean square of the most frequent term. That of a standardized number is 1.</summary>
+    private const double MaxTermSquare = 1.0 / 16;
+
     private readonly DesignRows _rows;
     private readonly RowLoss _loss;
     private readonly double _penalty;
@@ -94,9 +97,16 @@ internal sealed class LinearObjective
         return _blocks;
     }
 
-    /// <summary>Approximates the Hessian's diagonal at the last point passed to <see cref="Evaluate"/>.</summary>
+    /// <summary>Returns a diagonal preconditioner for the Hessian at the last point passed to <see cref="Evaluate"/>.</summary>
     public double[] Diagonal()
     {
+        // Equal scales keep the steps centered and among the combinations of rows, which are far fewer than the terms.
+        if (HasVocabulary && _loss.Outputs > 1)
+        {
+            var scales = Array.ConvertAll(_squares, sum => Math.Max(sum, MaxTermSquare * Rows));
+            return [.. Enumerable.Repeat(scales, _loss.Outputs).SelectMany(output => output)];
+        }
+
         var curvature = MeanCurvature();
         var diagonal = new double[Length];
         for (var k = 0; k < curvature.Length; k++)
@@ -116,7 +126,7 @@ internal sealed class LinearObjective
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Center(double[] weights)
     {
-        // A vocabulary is solved only roughly, and has so many weights that centering them would cost as much as a pass.
+        // The preconditioner of a vocabulary adds no mean.
         if (_loss.Outputs == 1 || HasVocabulary)
             return;
 

@@ -187,8 +187,15 @@ internal sealed class NewtonTrainer : TrainingAttempt
         Clock.Count(Tables.Train.Rows);
     }
 
-    private double[] Join(int array) =>
-        [.. _weights[array].Zip(_remainders[array], (high, low) => (double)high + low)];
+    private double[] Join(int array)
+    {
+        var high = _weights[array];
+        var low = _remainders[array];
+        var values = new double[high.Length];
+        for (var i = 0; i < values.Length; i++)
+            values[i] = (double)high[i] + low[i];
+        return values;
+    }
 
     private void Part(double[] values, int array)
     {

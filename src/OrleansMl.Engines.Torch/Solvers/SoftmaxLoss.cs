@@ -12,6 +12,12 @@ internal sealed class SoftmaxLoss(int classes, Func<int, double[]> shares, Func<
 {
     public override int Outputs => classes;
 
+    /// <summary>Returns the weight that a row gives to each class. It is valid until the next call of any method.</summary>
+    public ReadOnlySpan<double> TargetOf(int row) => shares(row);
+
+    /// <summary>Returns the sum of <see cref="TargetOf"/>.</summary>
+    public double WeightOf(int row) => totals(row);
+
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public override double LossAndGradient(int row, Span<double> scores, Span<double> state)
     {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
@@ -11,13 +12,22 @@ internal sealed class SolvedHead
     /// <summary>The logit of a class absent from the training rows, making it practically impossible.</summary>
     private const double AbsentClassLogit = -30;
 
+    /// <summary>The weights of a vocabulary are so uncertain that a smaller duality gap would only cost passes.</summary>
+    private const double FinalGap = 1e-3;
+
+    /// <summary>The gap is measured during a pass, so it is several times smaller afterwards.</summary>
+    private const double RoughGap = 0.05;
+
     private readonly DesignRows _rows;
     private readonly int _width;
     private readonly int _outputs;
     private readonly int[] _present;
     private readonly bool _paired;
-    private readonly LinearObjective _objective;
-    private readonly NewtonStep _newton;
+    private readonly RowLoss _loss;
+    private readonly double _penalty;
+    private readonly Action _pulse;
+    private NewtonStep? _newton;
+    private bool _isSolved;
 
     public SolvedHead(
         HeadPlan head,
@@ -42,45 +52,78 @@ internal sealed class SolvedHead
             : [0];
         // Two classes share one score s, with logits ±s/2.
         _paired = _outputs == 2 && _present.Length == 2;
-        _objective = new LinearObjective(rows, LossOf(head, target), penalty);
-        _newton = new NewtonStep(_objective, pulse);
+        _loss = LossOf(head, target);
+        _penalty = penalty;
+        _pulse = pulse;
     }
 
+    /// <summary>Whether the solution only serves to compare penalties.</summary>
+    public bool IsRough { get; init; }
+
     /// <summary>The mean loss before the last step.</summary>
-    public double Loss => _newton.Loss;
+    public double Loss { get; private set; }
 
     /// <inheritdoc cref="NewtonStep.RelativeGain"/>
-    public double RelativeGain => _newton.RelativeGain;
+    public double RelativeGain => _newton?.RelativeGain ?? 0;
+
+    private int Stride => _rows.Places.Count + 1;
 
     /// <summary>Takes a step. Returns false, leaving the arrays unchanged, if they have converged.</summary>
     /// <param name="weight">Outputs × joined features.</param>
     /// <param name="bias">One value per output.</param>
     public bool Step(double[] weight, double[] bias)
     {
-        var weights = new double[_objective.Length];
-        Copy(weights, weight, bias, read: true);
-        if (!_newton.Take(weights))
+        if (_isSolved)
             return false;
-        Copy(weights, weight, bias, read: false);
-        return true;
+
+        if (_newton is null && TrySolveDual() is { } solution)
+        {
+            _isSolved = true;
+            Copy(solution, weight, bias, read: false);
+            return true;
+        }
+
+        _newton ??= new NewtonStep(new LinearObjective(_rows, _loss, _penalty), _pulse);
+        var weights = new double[Stride * _loss.Outputs];
+        Copy(weights, weight, bias, read: true);
+        var hasMoved = _newton.Take(weights);
+        Loss = _newton.Loss;
+        if (hasMoved)
+            Copy(weights, weight, bias, read: false);
+        return hasMoved;
     }
 
+    // It ignores the current weights, so a resumed run gets the same result.
+    private double[]? TrySolveDual()
+    {
+        if (_loss is not SoftmaxLoss { Outputs: > 1 } softmax || !DualAscent.Suits(_rows, _penalty))
+            return null;
+
+        var dual = new DualAscent(_rows, softmax, _penalty);
+        var solution = dual.TrySolve(IsRough ? RoughGap : FinalGap, _pulse);
+        Loss = dual.Loss;
+        return solution;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Copy(double[] weights, double[] weight, double[] bias, bool read)
     {
         if (!read)
             Array.Fill(bias, AbsentClassLogit);
-        for (var k = 0; k < weights.Length / _objective.Stride; k++)
+        int[] places = [.. _rows.Places];
+        for (var k = 0; k < _loss.Outputs; k++)
         {
-            var own = weights.AsSpan(k * _objective.Stride, _objective.Stride);
+            var own = weights.AsSpan(k * Stride, Stride);
             var output = _paired ? 1 : _present[k];
-            for (var i = 0; i < _rows.Places.Count; i++)
+            for (var i = 0; i < places.Length; i++)
             {
-                if (_rows.Places[i] is >= 0 and var place)
+                if (places[i] is >= 0 and var place)
                     Copy(ref own[i], weight, place, output, _width);
             }
             Copy(ref own[^1], bias, 0, output, 1);
         }
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         void Copy(ref double own, double[] array, int place, int output, int width)
         {
             if (read)

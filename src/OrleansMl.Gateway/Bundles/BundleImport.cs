@@ -210,6 +210,7 @@ internal sealed class BundleImport(
             DataDecides = lineage.DataDecides,
             UsesRevisedDefaults = lineage.UsesRevisedDefaults,
             UsesTextVocabulary = lineage.UsesTextVocabulary,
+            DefaultsRevision = lineage.DefaultsRevision,
             Original = lineage.Original,
             Privacy = lineage.Privacy,
             Encoders = lineage.Encoders?.Select(encoder => _imported[encoder]).ToArray(),

@@ -63,6 +63,7 @@ internal static class RunViews
                 DataDecides = spec.DataDecides,
                 UsesRevisedDefaults = spec.UsesRevisedDefaults,
                 UsesTextVocabulary = spec.UsesTextVocabulary,
+                DefaultsRevision = spec.DefaultsRevision,
                 Parent = spec.Start?.Version,
                 Encoders = spec.Encoders?.Select(encoder => encoder.Version).Distinct().ToArray(),
                 Privacy = spec.Privacy,

@@ -54,6 +54,7 @@ internal sealed class AnalysisWork(SupervisorServices services, IGrainFactory gr
             DataDecides = version.Lineage.DataDecides,
             UsesRevisedDefaults = version.Lineage.UsesRevisedDefaults,
             UsesTextVocabulary = version.Lineage.UsesTextVocabulary,
+            DefaultsRevision = version.Lineage.DefaultsRevision,
             Dataset = JoinedRows.AsSource(dataset, version.Lineage.Data?.Source),
             ShardPaths = [],
         };

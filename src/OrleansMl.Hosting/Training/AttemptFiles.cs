@@ -94,6 +94,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
             DataDecides = spec.DataDecides,
             UsesRevisedDefaults = spec.UsesRevisedDefaults,
             UsesTextVocabulary = spec.UsesTextVocabulary,
+            DefaultsRevision = spec.DefaultsRevision,
             ChecksSanity = spec.ChecksSanity,
             Dataset = spec.DatasetPolicy is { } policy
                 ? PrivacyPolicies.ToPublicView(dataset, policy)

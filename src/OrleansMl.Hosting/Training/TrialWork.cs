@@ -96,6 +96,7 @@ internal sealed class TrialWork(
                     DataDecides = true,
                     UsesRevisedDefaults = true,
                     UsesTextVocabulary = document.UsesTextVocabulary,
+                    DefaultsRevision = document.DefaultsRevision,
                     Encoders = await encoders.PinAsync(document.ListEncoders(), stop),
                     Start = document.Start is { } start
                         ? await starts.FindAsync($"{start}", stop)

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
+using OrleansMl.Services.Training;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Search;
@@ -15,6 +16,7 @@ public static class SearchServiceCollectionExtensions
     ) =>
         services
             .AddSingleton<PastSearches>()
+            .AddSingleton<BlockingRowReader>()
             .AddSingleton<TimeDetection>()
             .AddSingleton<SearchSetup>()
             .AddSingleton<SearchFinalizer>()

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Services.Features.Inputs;
@@ -58,6 +59,7 @@ public sealed class SearchSetup(
         {
             UsesTextVocabulary =
                 upgrade is null || !await upgrade.IsOpenToRelease040Async(cancellationToken),
+            DefaultsRevision = await DefaultsRevisions.ChooseAsync(upgrade, cancellationToken),
         };
         var config = SearchSubject.ConfigOf(document, source);
         var data = await resolver.ResolveTrainingAsync(config, cancellationToken);
@@ -201,6 +203,7 @@ public sealed class SearchSetup(
             document.WithEncoders(state.Encoders) with
             {
                 UsesTextVocabulary = state.UsesTextVocabulary,
+                DefaultsRevision = state.DefaultsRevision,
                 Time = state.DetectedTime ?? document.Time,
                 Training = state.StartVersion is { } start
                     ? document.Training!.WithStart(start)

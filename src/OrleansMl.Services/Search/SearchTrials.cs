@@ -54,6 +54,7 @@ internal sealed class SearchTrials(
                 {
                     FoldsVersion = FoldsVersion,
                     UsesTextVocabulary = state.UsesTextVocabulary,
+                    DefaultsRevision = state.DefaultsRevision,
                     Start = state.StartVersion,
                     Checkpoint = trial.Checkpoint,
                     Rival = document.Halving is null && !_halves ? rival : null,

@@ -1,14 +1,13 @@
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training.Validation;
 using OrleansMl.Services.Scoring;
+using OrleansMl.Services.Training;
 
 namespace OrleansMl.Services.Search;
 
 /// <summary>Finds the date column by which an automatic search should validate when none was named.</summary>
-public sealed class TimeDetection(ILocalArtifacts artifacts, IDatasetReader reader)
+public sealed class TimeDetection(BlockingRowReader rows)
 {
     /// <summary>Two folds by time need three distinct times.</summary>
     private const int MinTimes = 3;
@@ -26,28 +25,11 @@ public sealed class TimeDetection(ILocalArtifacts artifacts, IDatasetReader read
         var check = new RowDependenceCheck(
             SearchSubject.PlanOf(document, dataset).Model,
             dataset,
-            Read
+            columns => rows.Read(dataset, columns, cancellationToken)
         );
         var found = await ScoringCalls.OffPoolAsync(check.FindTime, cancellationToken);
         return found is null || SearchFolds.CountValues(dataset, found.Column) < MinTimes
             ? null
             : found;
-
-        // Runs on a thread of its own, which may block.
-        IEnumerable<DatasetBatch> Read(IReadOnlyList<string> columns)
-        {
-            foreach (var shard in dataset.Shards)
-            {
-                using var file = artifacts
-                    .AcquireAsync(shard.Artifact, cancellationToken)
-                    .GetAwaiter()
-                    .GetResult();
-                foreach (var batch in reader.ReadShard(file.Path, dataset.Schema, columns))
-                {
-                    cancellationToken.ThrowIfCancellationRequested();
-                    yield return batch;
-                }
-            }
-        }
     }
 }

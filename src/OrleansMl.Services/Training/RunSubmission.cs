@@ -7,8 +7,8 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Privacy;
+using OrleansMl.Core.Search.ModelTypes;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
@@ -35,9 +35,9 @@ namespace OrleansMl.Services.Training;
 /// <param name="resolver">Resolves the training data.</param>
 /// <param name="projects">Determines which resources a run may use.</param>
 /// <param name="storage">Enforces the storage quota.</param>
+/// <param name="defaults">Completes the configuration before it is planned.</param>
 /// <param name="events">The event log for online training, or null if there is none.</param>
 /// <param name="availability">Present in an application's silo, which may be built without the worker.</param>
-/// <param name="upgrade">Tells whether a silo of the previous release might get the run.</param>
 public sealed class RunSubmission(
     IGrainFactory grains,
     Derivations derivations,
@@ -47,9 +47,9 @@ public sealed class RunSubmission(
     DataResolver resolver,
     IProjects projects,
     ProjectStorage storage,
+    SubmissionDefaults defaults,
     IEventLog? events = null,
-    ITrainingAvailability? availability = null,
-    IClusterUpgrade? upgrade = null
+    ITrainingAvailability? availability = null
 )
 {
     /// <summary>Submits a run. Repeating the call with the same id and configuration returns the same run.</summary>
@@ -101,7 +101,11 @@ public sealed class RunSubmission(
         var existing = runId is null ? null : await grain.GetAsync(cancellationToken);
         if (
             existing is not null
-            && (existing.Spec.Config == yaml || existing.Spec.Config == FirstTraining.Of(config))
+            && (
+                existing.Spec.Config == yaml
+                || existing.Spec.Config == FirstTraining.Of(config)
+                || AutoModelType.CanResolveTo(config, existing.Spec.Config)
+            )
         )
             return await grain.SubmitAsync(existing.Spec, cancellationToken);
 
@@ -256,7 +260,7 @@ public sealed class RunSubmission(
             requireModel,
             cancellationToken
         );
-        config = await WithClusterDefaultsAsync(config, cancellationToken);
+        config = await defaults.ApplyAsync(config, cancellationToken);
         var (data, plan, _, _) = await PlanAsync(config, cancellationToken);
         if (data.Rows.Policy is not null)
         {
@@ -304,17 +308,6 @@ public sealed class RunSubmission(
         return version is null ? Parse(FirstTraining.Of(config), requireModel) : config;
     }
 
-    /// <summary>Keeps the previous release's defaults while one of its silos might train or resume the run.</summary>
-    private async Task<TrainingConfig> WithClusterDefaultsAsync(
-        TrainingConfig config,
-        CancellationToken cancellationToken
-    ) =>
-        config with
-        {
-            UsesTextVocabulary =
-                upgrade is null || !await upgrade.IsOpenToRelease040Async(cancellationToken),
-        };
-
     private TrainingConfig Parse(string yaml, Action<string> requireModel)
     {
         if (!TrainingConfigParser.TryParse(yaml, out var config, out var errors))
@@ -334,7 +327,7 @@ public sealed class RunSubmission(
         CancellationToken cancellationToken
     )
     {
-        config = await WithClusterDefaultsAsync(config, cancellationToken);
+        config = await defaults.ApplyAsync(config, cancellationToken);
         var (data, plan, start, pinned) = await PlanAsync(config, cancellationToken);
         var (accelerator, notes) = await RunAccelerators.ChooseAsync(
             config,

@@ -19,10 +19,12 @@ public static class RowFeaturizer
     /// <param name="schema">The input columns.</param>
     /// <param name="columns">Their values, in the same order.</param>
     /// <param name="rows">The number of rows.</param>
+    /// <param name="keepsDigits">Whether words that differ only in their digits are distinct.</param>
     public static RowFeatures Build(
         IReadOnlyList<DatasetColumn> schema,
         IReadOnlyList<ColumnBatch> columns,
-        int rows
+        int rows,
+        bool keepsDigits = false
     )
     {
         var features = new List<float[]>();
@@ -45,7 +47,7 @@ public static class RowFeaturizer
                 dense[(row * width) + feature] = values[row];
         }
 
-        var (vocabulary, words) = TextFeaturizer.Build(texts, rows);
+        var (vocabulary, words) = TextFeaturizer.Build(texts, rows, keepsDigits);
         return new RowFeatures(width, dense, vocabulary, words);
     }
 

@@ -13,7 +13,8 @@ internal static class TextFeaturizer
 
     public static (int Vocabulary, WordVector[] Rows) Build(
         IReadOnlyList<string?[]> columns,
-        int rows
+        int rows,
+        bool keepsDigits
     )
     {
         var ids = new Dictionary<string, int>(StringComparer.Ordinal);
@@ -22,7 +23,9 @@ internal static class TextFeaturizer
         for (var row = 0; row < rows; row++)
         {
             var distinct = new HashSet<int>();
-            foreach (var word in columns.SelectMany(column => Split(column[row] ?? "")))
+            foreach (
+                var word in columns.SelectMany(column => Split(column[row] ?? "", keepsDigits))
+            )
             {
                 if (ids.TryAdd(word, ids.Count))
                     frequencies.Add(0);
@@ -56,14 +59,16 @@ internal static class TextFeaturizer
     }
 
     // Digits become zeros, so that all telephone numbers or prices of one shape are one word.
-    private static IEnumerable<string> Split(string text)
+    private static IEnumerable<string> Split(string text, bool keepsDigits)
     {
         var word = new StringBuilder();
         foreach (var character in text.Take(MaxCharacters).Append(' '))
         {
             if (character < FirstIdeograph && char.IsLetterOrDigit(character))
             {
-                word.Append(char.IsDigit(character) ? '0' : char.ToLowerInvariant(character));
+                word.Append(
+                    char.IsDigit(character) && !keepsDigits ? '0' : char.ToLowerInvariant(character)
+                );
                 continue;
             }
 

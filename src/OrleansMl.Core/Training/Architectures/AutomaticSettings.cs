@@ -52,6 +52,8 @@ internal static class AutomaticSettings
         ModelStart? start = null
     )
     {
+        if (config.ModelType is ModelKind.Trees && start is null)
+            return RareClassDefaults.Apply(config, dataset);
         if (config.ModelType is not ModelKind.Network)
             return
                 config is { ModelType: ModelKind.Trees, Rows: TrainingRowScope.New }

@@ -68,6 +68,12 @@ public static class TrainingPlanner
         dataset = DeclaredStatistics.Apply(config, dataset, reading);
         config.Task?.Check(config, dataset, start, reading);
         start = start is null ? null : ObjectivePlanner.Prepare(start, config.HasObjective);
+        if (config.ChoosesModelType)
+            reading.ReportKey(
+                "",
+                "model_type",
+                "only a single training run supports 'auto'; expected network, trees or ensemble."
+            );
 
         if (reading.Failed)
         {

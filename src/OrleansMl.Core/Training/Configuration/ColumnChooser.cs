@@ -26,6 +26,12 @@ public static class ColumnChooser
 
     private const int FewValues = 12;
 
+    /// <summary>Fewer distinct sentences than this may be fixed choices, such as those of a survey.</summary>
+    private const int FewSentences = 100;
+
+    /// <summary>Sentences with more rows than this can be learned as categories.</summary>
+    private const int MaxRowsPerSentence = 10;
+
     private static readonly HashSet<string> NamesOfIds =
     [
         "id",
@@ -46,6 +52,7 @@ public static class ColumnChooser
     /// <param name="inherited">Input names by column from the version that a warm start continues.</param>
     /// <param name="findsMostlyUniqueText">False for a run of release 0.3.0 or earlier, which treats more text columns as categories.</param>
     /// <param name="findsLongText">False for a run of release 0.4.0 or earlier, which overlooks text that the statistics do not list.</param>
+    /// <param name="revision">One of the <see cref="DefaultsRevisions"/>.</param>
     public static IReadOnlyList<ColumnChoice> Choose(
         DatasetManifest dataset,
         IReadOnlyCollection<string> without,
@@ -53,7 +60,8 @@ public static class ColumnChooser
         bool takesRemarks = false,
         IReadOnlyDictionary<string, string>? inherited = null,
         bool findsMostlyUniqueText = true,
-        bool findsLongText = true
+        bool findsLongText = true,
+        int revision = DefaultsRevisions.Current
     )
     {
         ArgumentNullException.ThrowIfNull(dataset);
@@ -83,7 +91,9 @@ public static class ColumnChooser
                         statistics?.GetValueOrDefault(column.Name),
                         takesRemarks,
                         findsMostlyUniqueText,
-                        findsLongText
+                        findsLongText,
+                        revision >= DefaultsRevisions.TextAndRareClasses,
+                        inherited?.ContainsKey(column.Name) is true
                     )
                 ),
         ];
@@ -141,7 +151,9 @@ public static class ColumnChooser
         ColumnStatistics? train,
         bool takesRemarks,
         bool findsMostlyUniqueText,
-        bool findsLongText
+        bool findsLongText,
+        bool isRevised,
+        bool isInherited
     )
     {
         if (train is null || train.Count == 0)
@@ -152,6 +164,9 @@ public static class ColumnChooser
                     ? "has the same value in every training row"
                     : "has only one value besides missing values; if being missing is informative, add a boolean column for it"
             );
+
+        // A warm start must not lose the text that its version reads.
+        takesRemarks |= isRevised && isInherited;
         switch (column.Kind)
         {
             case ColumnKind.Text when takesRemarks && TagTexts.IsIn(train):
@@ -160,8 +175,10 @@ public static class ColumnChooser
             case ColumnKind.Text
                 when takesRemarks && findsMostlyUniqueText && IsMostlyUniqueText(train):
             case ColumnKind.Text when takesRemarks && findsLongText && IsUnlistedText(train):
+            case ColumnKind.Text when takesRemarks && isRevised && IsRepeatedText(train):
                 return With(FeatureType.Text, "free text");
             case ColumnKind.Text when HasOwnValues(train):
+            case ColumnKind.Text when isRevised && !isInherited && HasOwnUnlistedValues(train):
                 return Without("has a unique value in nearly every row, like a name or free text");
             case ColumnKind.Integer when IsIdentifier(column.Name, train):
                 return Without("has a unique number in every row, like an ID");
@@ -216,6 +233,20 @@ public static class ColumnChooser
             // Only the most frequent are known.
             ? train.Values.Sum(v => v.Count) < (1 - OwnShare) * train.Count
             : train.Values.Count > OwnShare * train.Count;
+
+    /// <summary>One long value truncates the list of even a small table. If that list ends with unique values, the omitted ones are no more frequent.</summary>
+    private static bool HasOwnUnlistedValues(ColumnStatistics train) =>
+        train is { ValuesTruncated: true, Values: [.., { Count: 1 }] }
+        && train.Values.Sum(value => value.Count - 1) < (1 - OwnShare) * train.Count;
+
+    /// <summary>Returns whether there are many rare sentences, although rows are duplicated or most hold a placeholder such as "none".</summary>
+    private static bool IsRepeatedText(ColumnStatistics train) =>
+        train.Values.Count >= FewSentences
+        && 2
+            * train.Values.Count(value =>
+                value.Count <= MaxRowsPerSentence && IsSentence(value.Value)
+            )
+            > train.Values.Count;
 
     /// <summary>Returns whether most rows have a sentence of their own. A truncated list shows this only if it reaches the rare values.</summary>
     private static bool IsMostlyUniqueText(ColumnStatistics train) =>

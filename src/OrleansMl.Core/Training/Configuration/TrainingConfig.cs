@@ -69,9 +69,12 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>The model type.</summary>
     [Key(
-        "The model type: a neural network (linear if it has no hidden layers), boosted trees, or an ensemble that averages several models."
+        "The model type: a neural network (linear if it has no hidden layers), boosted trees, or an ensemble that averages several models. With 'auto', a run gets trees, or a linear model if that predicts a sample of the rows better by using their free text."
     )]
     public ModelKind ModelType { get; init; }
+
+    /// <summary>Whether the submission has yet to replace <c>model_type: auto</c>. Until then, the configuration counts as one of trees.</summary>
+    public bool ChoosesModelType { get; init; }
 
     /// <summary>Gradient boosting settings.</summary>
     [Key("Hyperparameters of boosted trees, for model_type: trees.")]
@@ -199,6 +202,9 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>See <see cref="TrainingRunSpec.UsesTextVocabulary"/>.</summary>
     public bool UsesTextVocabulary { get; init; } = true;
 
+    /// <summary>One of the <see cref="DefaultsRevisions"/>.</summary>
+    public int DefaultsRevision { get; init; } = DefaultsRevisions.Current;
+
     /// <summary>Fits a TF-IDF input to the training rows. Null where the rows are not at hand.</summary>
     public Func<
         InputFeatureConfig,
@@ -306,6 +312,7 @@ public sealed record TrainingConfig : IUsesResources
             DataDecides = true,
             UsesRevisedDefaults = UsesRevisedDefaults,
             UsesTextVocabulary = UsesTextVocabulary,
+            DefaultsRevision = DefaultsRevision,
             Workers = Workers?.Count ?? 1,
             Topic = Online?.Topic,
         };

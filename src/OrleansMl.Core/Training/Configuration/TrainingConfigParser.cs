@@ -30,6 +30,8 @@ public static class TrainingConfigParser
             {
                 if (read.Task is TableTask && !reading.Places.ContainsKey("model_type"))
                     read = read with { ModelType = ModelKind.Trees };
+                if (read.ModelType is ModelKind.Auto)
+                    read = read with { ModelType = ModelKind.Trees, ChoosesModelType = true };
 
                 TrainingConfigRules.Check(read, reading);
                 return read with { Source = yaml, Places = reading.Places };

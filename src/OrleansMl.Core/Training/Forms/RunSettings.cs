@@ -52,6 +52,7 @@ public sealed record RunSettings(
             UsesRevisedDefaults = spec.UsesRevisedDefaults,
             CalibratedNoise = spec.Privacy?.NoiseMultiplier,
             UsesTextVocabulary = spec.UsesTextVocabulary,
+            DefaultsRevision = spec.DefaultsRevision,
             Encoders = [.. (spec.Encoders ?? []).Select(encoder => new EncoderFile(encoder, ""))],
         };
         var completed = dataset is null ? null : Complete(written, dataset, spec.DataDecides);

@@ -77,6 +77,7 @@ internal static class RoundVersions
                             DataDecides = origin.DataDecides,
                             UsesRevisedDefaults = origin.UsesRevisedDefaults,
                             UsesTextVocabulary = origin.UsesTextVocabulary,
+                            DefaultsRevision = origin.DefaultsRevision,
                             Dataset = origin.Dataset,
                             Data = origin.Data,
                             Encoders = origin.Encoders,

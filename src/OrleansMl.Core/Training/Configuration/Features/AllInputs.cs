@@ -44,7 +44,8 @@ internal static class AllInputs
                 || config.Encoders.Any(encoder => encoder.InputType() is FeatureType.Text),
             inherited,
             config.UsesRevisedDefaults,
-            config.UsesTextVocabulary
+            config.UsesTextVocabulary,
+            config.DefaultsRevision
         );
         if (inheritedTypes is not null)
             choices = [.. choices.Select(choice => Inherit(choice, dataset, inheritedTypes))];
@@ -146,7 +147,16 @@ internal static class AllInputs
                 .ToList()
                 is [_, ..] dropped
         )
-            yield return $"Warning: the model ignores the free text in {Quoted(dropped)}. To use it, set input_features: {{ text: true }}, or list it with type: text.";
+            yield return $"Warning: the model ignores the free text in {Quoted(dropped)}. To use it, set input_features: {{ text: true }}, or list it with type: text. In C#, set UseText.";
+
+        if (
+            choices
+                .Where(choice => choice.Type is FeatureType.Category)
+                .IntersectBy(texts.Select(text => text.Column), choice => choice.Column)
+                .ToList()
+            is [_, ..] categories
+        )
+            yield return $"Warning: the model reads the free text in {Quoted(categories)} as categories, so it ignores any new text. To use it, set input_features: {{ text: true }}, or list it with type: text. In C#, set UseText.";
 
         if (
             choices
@@ -157,7 +167,7 @@ internal static class AllInputs
                 .ToList()
             is [_, ..] keys
         )
-            yield return $"Warning: {Quoted(keys)} {(keys.Count == 1 ? "looks like an ID, but is" : "look like IDs, but are")} read as a number, so the model learns from their order. Exclude such a column with input_features: {{ except: [{keys[0].Column}] }}, or list it with type: category.";
+            yield return $"Warning: {Quoted(keys)} {(keys.Count == 1 ? "looks like an ID, but is" : "look like IDs, but are")} read as a number, so the model learns from their order. Exclude such a column with input_features: {{ except: [{keys[0].Column}] }}, or list it with type: category. In C#, use Ignore or a string.";
 
         static string Quoted(List<ColumnChoice> columns) =>
             string.Join(", ", columns.Take(MaxListed).Select(choice => $"'{choice.Column}'"));

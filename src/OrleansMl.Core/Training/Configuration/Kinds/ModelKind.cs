@@ -10,4 +10,7 @@ public enum ModelKind
 
     /// <summary>Several models whose predictions are averaged.</summary>
     Ensemble,
+
+    /// <summary>Trees or a linear model. The parser turns it into <see cref="TrainingConfig.ChoosesModelType"/>.</summary>
+    Auto,
 }

@@ -21,6 +21,13 @@ internal static class ModelKindRules
 
     public static void Check(TrainingConfig config, DocumentParseContext reading)
     {
+        if (config.ChoosesModelType)
+            Reject(
+                config,
+                ["trees", "start_from"],
+                "this setting cannot be combined with model_type: auto; set model_type to trees or network",
+                reading
+            );
         if (config.ModelType is not ModelKind.Trees && config.HasKey("trees"))
             reading.ReportKey(
                 "",
@@ -236,5 +243,5 @@ internal static class ModelKindRules
     }
 
     private static string Word(TrainingConfig config) =>
-        config.ModelType.ToString().ToLowerInvariant();
+        config.ChoosesModelType ? "auto" : config.ModelType.ToString().ToLowerInvariant();
 }

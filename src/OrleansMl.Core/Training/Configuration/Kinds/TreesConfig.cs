@@ -59,7 +59,9 @@ public sealed record TreesConfig
     public double LambdaL1 { get; init; }
 
     /// <summary>The L2 penalty on leaf values.</summary>
-    [Key("L2 regularization of the leaf values.")]
+    [Key(
+        "L2 regularization of the leaf values. If a class has less than 2% of the training rows, the default is 1."
+    )]
     [Range(0, 1e9)]
     public double LambdaL2 { get; init; }
 

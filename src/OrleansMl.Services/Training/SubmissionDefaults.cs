@@ -1,0 +1,44 @@
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Search.ModelTypes;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Services.Features.Inputs;
+using OrleansMl.Services.Operations;
+
+namespace OrleansMl.Services.Training;
+
+/// <summary>Decides the parts of a configuration that depend on the cluster or on the rows, which the planner does not see.</summary>
+/// <param name="rows">Null in a host that cannot read datasets, which rejects <c>model_type: auto</c>.</param>
+/// <param name="upgrade">Reports whether a silo of the previous release might get the run.</param>
+public sealed class SubmissionDefaults(
+    DataResolver resolver,
+    BlockingRowReader? rows = null,
+    IClusterUpgrade? upgrade = null
+)
+{
+    /// <summary>Replaces <c>model_type: auto</c>, and keeps the previous release's defaults while one of its silos might train the run.</summary>
+    internal async Task<TrainingConfig> ApplyAsync(
+        TrainingConfig config,
+        CancellationToken cancellationToken
+    )
+    {
+        config = config with
+        {
+            UsesTextVocabulary =
+                upgrade is null || !await upgrade.IsOpenToRelease040Async(cancellationToken),
+            DefaultsRevision = await DefaultsRevisions.ChooseAsync(upgrade, cancellationToken),
+        };
+        if (!config.ChoosesModelType || rows is null)
+            return config;
+
+        var data = await resolver.ResolveTrainingAsync(config, cancellationToken);
+        return await DedicatedThread.RunAsync(
+            () =>
+                AutoModelType.Resolve(
+                    config,
+                    data.AsSource(),
+                    columns => rows.Read(data.Rows, columns, cancellationToken)
+                ),
+            cancellationToken
+        );
+    }
+}

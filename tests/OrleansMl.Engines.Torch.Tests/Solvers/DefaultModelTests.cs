@@ -1,0 +1,111 @@
+using OrleansMl.Contracts;
+using OrleansMl.Core.Search.ModelTypes;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Engines.Torch.Tests.Datasets;
+using OrleansMl.Engines.Torch.Tests.Training;
+
+namespace OrleansMl.Engines.Torch.Tests.Solvers;
+
+public sealed class DefaultModelTests
+{
+    [Theory]
+    [InlineData("text", "binary", ModelKind.Network)]
+    [InlineData("text", "number", ModelKind.Network)]
+    [InlineData("band", "binary", ModelKind.Trees)]
+    [InlineData("band", "number", ModelKind.Trees)]
+    [InlineData("band, with a hint in the text", "binary", ModelKind.Trees)]
+    [InlineData("nothing", "binary", ModelKind.Trees)]
+    public void Auto_gives_up_trees_only_if_the_text_predicts_better(
+        string cause,
+        string type,
+        ModelKind expected
+    )
+    {
+        var random = new Random(1);
+        var data = new MemoryDataset(400)
+            .Text("text", row => string.Join(' ', Enumerable.Range(0, 6).Select(i => Word(row, i))))
+            .Number(
+                "x",
+                row => cause.StartsWith("band", StringComparison.Ordinal) ? row : random.Next(400)
+            )
+            .Integer("label", Label);
+        var config = TrainingConfigParser.Parse(Config("auto", type));
+
+        var resolved = AutoModelType.Resolve(
+            config,
+            data.Manifest,
+            columns => data.ReadShard("0", data.Manifest.Schema, columns)
+        );
+
+        Assert.Equal(expected, TrainingConfigParser.Parse(resolved.Source).ModelType);
+        Assert.True(AutoModelType.CanResolveTo(config, resolved.Source));
+        Assert.Throws<InvalidInputException>(() => TrainingPlanner.Plan(config, data.Manifest));
+
+        static long Label(int row) => row is > 100 and < 300 ? 1 : 0;
+
+        string Word(int row, int i) =>
+            i == 0
+            && (
+                cause == "text"
+                || (cause.Contains("hint", StringComparison.Ordinal) && row % 2 == 0)
+            )
+                ? $"e{Label(row)}{random.Next(10)}"
+                : $"w{random.Next(200)}";
+    }
+
+    [Fact]
+    public void Sentences_that_repeat_are_free_text_unless_an_earlier_release_submitted_the_run()
+    {
+        var data = new MemoryDataset(600)
+            .Text("text", row => $"please call me about order {row / 3}")
+            .Boolean("label", row => row < 300);
+        var config = TrainingConfigParser.Parse(Config("network"));
+
+        Assert.IsType<TextTransform>(TransformOf(config));
+        Assert.IsType<CategoryTransform>(TransformOf(config with { DefaultsRevision = 0 }));
+
+        InputTransform TransformOf(TrainingConfig each) =>
+            TrainingPlanner.Plan(each, data.Manifest).Model.Inputs[0].Transform;
+    }
+
+    [Fact]
+    public void Trees_do_not_diverge_on_a_rare_class()
+    {
+        using var bench = new TrainingBench();
+        using var observer = new RecordingObserver();
+        var random = new Random(1);
+        var data = new MemoryDataset(30_000, test: 30_000)
+            .Vector(
+                "x",
+                4,
+                row =>
+                    [
+                        .. Enumerable
+                            .Range(0, 4)
+                            .Select(_ => Noise() + (row % 500 == 0 && row % 2_500 != 0 ? 6 : 0)),
+                    ]
+            )
+            .Boolean("label", row => row % 500 == 0);
+
+        Assert.InRange(LossOf("") / LossOf(", lambda_l2: 0"), 0, 0.5);
+
+        double LossOf(string keys) =>
+            bench
+                .Train(data, $"{Config("trees")}\ntrees: {{ num_iterations: 40{keys} }}", observer)
+                .Evaluations.Single(e => e.Split == "test")
+                .Metrics["loss"];
+
+        float Noise() => MathF.Log(random.NextSingle() / random.NextSingle());
+    }
+
+    private static string Config(string model, string type = "binary") =>
+        $$"""
+            model: m
+            dataset: memory
+            model_type: {{model}}
+            input_features: { text: true }
+            output_features: [{ name: label, type: {{type}} }]
+            """;
+}
