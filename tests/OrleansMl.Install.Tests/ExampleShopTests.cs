@@ -5,7 +5,8 @@ using System.Text.Json;
 namespace OrleansMl.Install.Tests;
 
 /// <summary>The application in examples/shop, built from the small hosting package outside the checkout.</summary>
-public sealed class ExampleShopTests(Packages packages, ITestOutputHelper output) : IAsyncLifetime
+public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelper output)
+    : IAsyncLifetime
 {
     private const string Ready = "GET /ml/health/ready";
     private const int Orders = 20;
@@ -233,6 +234,7 @@ public sealed class ExampleShopTests(Packages packages, ITestOutputHelper output
             AppFolder,
             primary,
             $"--ConnectionStrings:ml=Host=127.0.0.1;Port={databasePort};Database=oml;Username=oml",
+            "--TrainAtStart=false",
             "--Logging:LogLevel:OrleansMl=Information",
             $"{Connections}:mysql:Type=MySql",
             $"{Connections}:mysql:Secret=file:{secret}",
@@ -274,8 +276,16 @@ public sealed class ExampleShopTests(Packages packages, ITestOutputHelper output
         Assert.Empty(Directory.GetFileSystemEntries(Path.Combine(_folder, "temp"), "oml-*"));
     }
 
-    // Third-party packages come from the checkout's restore if possible, and ours must not end up in its cache.
     private Task BuildAndRunUnitTestsAsync() =>
+        RunInCopyAsync(
+            """
+            eval "$(sed -n '/^```sh/,/^```$/{/```/!p}' README.md | sed 's:^dotnet:TMPDIR=$PWD/temp &:')"
+            ln -s bin/Debug/net10.0/linux-x64 Shop/out
+            """
+        );
+
+    // Third-party packages come from the checkout's restore if possible, and ours must not end up in its cache.
+    private Task RunInCopyAsync(string script) =>
         Shell.CheckAsync(
             "env",
             $"--chdir={_folder}",
@@ -289,8 +299,6 @@ public sealed class ExampleShopTests(Packages packages, ITestOutputHelper output
             """
             export NUGET_FALLBACK_PACKAGES=${NUGET_PACKAGES:-$HOME/.nuget/packages} NUGET_PACKAGES=$PWD/packages
             cp -r "$ROOT/examples/shop/." . && mkdir temp
-            eval "$(sed -n '/^```sh/,/^```$/{/```/!p}' README.md | sed 's:^dotnet:TMPDIR=$PWD/temp &:')"
-            ln -s bin/Debug/net10.0/linux-x64 Shop/out
-            """
+            """ + $"\n{script}"
         );
 }

@@ -140,6 +140,13 @@ internal sealed partial class ShopSilo : IDisposable
         return string.Join('\n', _log);
     }
 
+    /// <summary>Shuts the process down, as a deployment does.</summary>
+    public async Task StopAsync()
+    {
+        await Shell.CheckAsync("bash", "-c", $"kill -TERM {_process.Id}");
+        await WaitForExitAsync();
+    }
+
     public void Kill()
     {
         _process.Kill(entireProcessTree: true);

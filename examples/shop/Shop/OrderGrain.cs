@@ -1,3 +1,4 @@
+using Orleans.Placement;
 using Orleans.Streams;
 using OrleansMl.Client.Typed;
 
@@ -14,7 +15,8 @@ public interface IOrderGrain : IGrainWithIntegerKey
     Task<string> LocateAsync();
 }
 
-/// <summary>Keeps its order in memory, where a real shop would persist it.</summary>
+/// <summary>Keeps its order in memory, where a real shop would persist it. Local placement keeps it off silos that are not ready.</summary>
+[PreferLocalPlacement]
 public sealed class OrderGrain(IPredictor<Order, bool> lateOrders) : Grain, IOrderGrain
 {
     private Order? _order;

@@ -12,11 +12,24 @@ var settings = builder.Configuration;
 
 builder.UseOrleans(silo =>
 {
-    silo.UseLocalhostClustering(
-        settings.GetValue("Silo:Port", 11_111),
-        settings.GetValue("Silo:Gateway", 30_000),
-        new IPEndPoint(IPAddress.Loopback, settings.GetValue("Silo:Primary", 11_111))
-    );
+    var port = settings.GetValue("Silo:Port", 11_111);
+    var gateway = settings.GetValue("Silo:Gateway", 30_000);
+
+    // Without a membership table, the cluster ends with its primary silo.
+    if (settings.GetConnectionString("orleans") is { } membership)
+        silo.ConfigureEndpoints(IPAddress.Loopback, port, gateway)
+            .UseAdoNetClustering(options =>
+            {
+                options.Invariant = "Npgsql";
+                options.ConnectionString = membership;
+            });
+    else
+        silo.UseLocalhostClustering(
+            port,
+            gateway,
+            new IPEndPoint(IPAddress.Loopback, settings.GetValue("Silo:Primary", 11_111))
+        );
+
     silo.AddMemoryStreams(Names.Streams).AddMemoryGrainStorage("PubSubStore");
     silo.AddOrleansMl(ml =>
     {
@@ -27,6 +40,7 @@ builder.UseOrleans(silo =>
 });
 builder.Services.AddPredictor(Names.Model, (Order order) => order.Late);
 builder.Services.AddTopic<Order>(Names.Deliveries);
+builder.Services.AddScoped<ShopTraining>();
 
 builder.Services.AddSqlite<ShopDb>("Data Source=shop.db");
 builder.Services.AddAuthentication().AddCookie();
@@ -34,7 +48,7 @@ builder
     .Services.AddAuthorizationBuilder()
     .SetFallbackPolicy(new AuthorizationPolicyBuilder().RequireAuthenticatedUser().Build());
 
-var app = builder.Build();
+await using var app = builder.Build();
 app.MapOrleansMl("/ml");
 app.MapOrleansMlConsole();
 app.MapOrleansMlHealth();
@@ -55,26 +69,7 @@ if (app.Environment.IsDevelopment())
         )
         .AllowAnonymous();
 
-app.MapPost(
-        "/train",
-        async (OrleansMlContext ml, ShopDb db, ITopic<Order> deliveries) =>
-        {
-            await db.SeedAsync();
-            var late = await ml.TrainAsync(
-                db.Orders.AsNoTracking(),
-                order => order.Late,
-                Names.Model,
-                new() { Kind = ModelKind.Linear }
-            );
-            await ml.LearnOnlineAsync(
-                deliveries,
-                order => order.Late,
-                Names.Model,
-                new() { VersionEvery = 20 }
-            );
-            return late.Notes;
-        }
-    )
+app.MapPost("/train", async (ShopTraining training) => (await training.RunAsync()).Notes)
     .RequireAuthorization(policy => policy.RequireRole(Names.Staff));
 
 app.MapPut(
@@ -90,4 +85,18 @@ app.MapGet(
     "/orders/{id}/activation",
     (int id, IGrainFactory grains) => grains.GetGrain<IOrderGrain>(id).LocateAsync()
 );
-app.Run();
+
+// The load balancer sends orders only to silos whose Order class has a model.
+var isReady = false;
+app.MapGet("/ready", () => Results.StatusCode(isReady ? 200 : 503)).AllowAnonymous();
+
+await app.StartAsync();
+if (settings.GetValue("TrainAtStart", true))
+{
+    await using var scope = app.Services.CreateAsyncScope();
+    var late = await scope.ServiceProvider.GetRequiredService<ShopTraining>().RunAsync();
+    await late.CheckAsync();
+}
+
+isReady = true;
+await app.WaitForShutdownAsync();

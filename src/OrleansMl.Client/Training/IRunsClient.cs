@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Client.Training;
@@ -97,4 +98,20 @@ public interface IRunsClient
         string split = "test",
         CancellationToken cancellationToken = default
     );
+
+    /// <summary>Promotes the version of a finished run with a <c>row_class</c>, unless it is clearly worse. Repeat the call while its state is <c>running</c>.</summary>
+    /// <param name="run">The run.</param>
+    /// <param name="checkOnly">Whether to stop before the alias moves.</param>
+    /// <param name="always">Whether to skip the comparison.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">The run has not succeeded (<c>conflict</c>), it or its version does not exist (<c>not_found</c>), or the cluster did not respond.</exception>
+    Task<RunPromotion> PromoteAsync(
+        TrainingRunId run,
+        bool checkOnly = false,
+        bool always = false,
+        CancellationToken cancellationToken = default
+    ) =>
+        throw new NotSupportedException(
+            $"{GetType().Name} does not implement {nameof(PromoteAsync)}."
+        );
 }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Client.Training;
@@ -241,6 +242,19 @@ public sealed partial class RunsClient : IRunsClient
         TrainingRunId run,
         CancellationToken cancellationToken = default
     ) => PostAsync(run, "resume", cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<RunPromotion> PromoteAsync(
+        TrainingRunId run,
+        bool checkOnly = false,
+        bool always = false,
+        CancellationToken cancellationToken = default
+    ) =>
+        Path(run)
+            .Add("promote")
+            .With("checkOnly", checkOnly ? true : null)
+            .With("always", always ? true : null)
+            .PostAsync<RunPromotion>(cancellationToken);
 
     /// <summary>Compares runs that were scored on the same rows.</summary>
     /// <param name="runs">The IDs of the runs to compare, 2 to 50.</param>

@@ -4,6 +4,7 @@ using OrleansMl.Client.Serving;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Learners;
@@ -27,7 +28,7 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
 
     public async Task<DatasetManifest> ImportAsync(
         string dataset,
-        IAsyncEnumerable<ReadOnlyMemory<byte>> rows,
+        Stream rows,
         DatasetImportOptions options,
         CancellationToken token
     )
@@ -36,13 +37,9 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
         {
             return await grains
                 .GetGrain<IDatasetImportGrain>(dataset)
-                .ImportLinesAsync(rows, options, token);
+                .ImportStreamAsync(DatasetImportGrainExtensions.RowsFile, rows, options, token);
         }
-        // An error of the application's own query keeps its type.
-        catch (Exception error)
-            when (error.GetType().Assembly == typeof(NotFoundException).Assembly
-                || error is Orleans.Runtime.OrleansException
-            )
+        catch (Exception error) when (error is not OperationCanceledException)
         {
             throw GrainErrors.Describe(error);
         }
@@ -56,6 +53,23 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
 
     public Task<TrainingRunSnapshot> WaitAsync(string run, CancellationToken token) =>
         CallAsync(() => grains.GetGrain<ITrainingRunGrain>(run).WaitForEndAsync(token), token);
+
+    public Task<TrainingRunSnapshot?> FindRunAsync(string run, CancellationToken token) =>
+        CallAsync(() => grains.GetGrain<ITrainingRunGrain>(run).GetAsync(token), token);
+
+    public Task<TrainingRunSnapshot> ResumeAsync(string run, CancellationToken token) =>
+        CallAsync(() => grains.GetGrain<ITrainingRunGrain>(run).ResumeAsync(token), token);
+
+    public Task<RunPromotion> PromoteAsync(
+        string run,
+        bool checkOnly,
+        bool always,
+        CancellationToken token
+    ) =>
+        CallAsync(
+            () => grains.GetGrain<ITrainingGrain>(run).PromoteAsync(checkOnly, always, token),
+            token
+        );
 
     public Task<ServingPolicySnapshot> GetPolicyAsync(string model, CancellationToken token) =>
         CallAsync(() => grains.GetGrain<IModelServingGrain>(model).GetAsync(token), token);

@@ -3,6 +3,7 @@ using OrleansMl.Client.Grains;
 using OrleansMl.Client.Serving;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Traffic;
@@ -24,24 +25,17 @@ internal sealed class HttpCalls(IOrleansMlClient client) : IClusterCalls
 
     public async Task<DatasetManifest> ImportAsync(
         string dataset,
-        IAsyncEnumerable<ReadOnlyMemory<byte>> rows,
+        Stream rows,
         DatasetImportOptions options,
         CancellationToken token
     )
     {
-        // A retry must send the same rows, and a query may return others the second time.
         var folder = Directory.CreateTempSubdirectory("oml-rows-");
         try
         {
             var path = Path.Combine(folder.FullName, DatasetImportGrainExtensions.RowsFile);
             await using (var file = File.Create(path))
-            {
-                await foreach (var row in rows.WithCancellation(token))
-                {
-                    await file.WriteAsync(row, token);
-                    await file.WriteAsync(DatasetImportGrainExtensions.LineEnd, token);
-                }
-            }
+                await rows.CopyToAsync(file, token);
             return await client.Datasets.ImportAsync(
                 dataset,
                 [path],
@@ -63,6 +57,28 @@ internal sealed class HttpCalls(IOrleansMlClient client) : IClusterCalls
 
     public Task<TrainingRunSnapshot> WaitAsync(string run, CancellationToken token) =>
         client.Runs.WaitAsync(TrainingRunId.Parse(run, null), token);
+
+    public async Task<TrainingRunSnapshot?> FindRunAsync(string run, CancellationToken token)
+    {
+        try
+        {
+            return await client.Runs.GetAsync(TrainingRunId.Parse(run, null), token);
+        }
+        catch (OrleansMlException error) when (error.Code == OrleansMlErrorCodes.NotFound)
+        {
+            return null;
+        }
+    }
+
+    public Task<TrainingRunSnapshot> ResumeAsync(string run, CancellationToken token) =>
+        client.Runs.ResumeAsync(TrainingRunId.Parse(run, null), token);
+
+    public Task<RunPromotion> PromoteAsync(
+        string run,
+        bool checkOnly,
+        bool always,
+        CancellationToken token
+    ) => client.Runs.PromoteAsync(TrainingRunId.Parse(run, null), checkOnly, always, token);
 
     public Task<ServingPolicySnapshot> GetPolicyAsync(string model, CancellationToken token) =>
         client.Models.GetServingAsync(model, token);

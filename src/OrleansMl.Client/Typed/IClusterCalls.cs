@@ -1,6 +1,7 @@
 using OrleansMl.Client.Serving;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Traffic;
@@ -20,10 +21,10 @@ internal interface IClusterCalls
         CancellationToken token
     );
 
-    /// <summary>Imports JSON objects as rows.</summary>
+    /// <summary>Imports JSON Lines.</summary>
     Task<DatasetManifest> ImportAsync(
         string dataset,
-        IAsyncEnumerable<ReadOnlyMemory<byte>> rows,
+        Stream rows,
         DatasetImportOptions options,
         CancellationToken token
     );
@@ -31,6 +32,18 @@ internal interface IClusterCalls
     Task<TrainingRunSnapshot> SubmitAsync(string run, string yaml, CancellationToken token);
 
     Task<TrainingRunSnapshot> WaitAsync(string run, CancellationToken token);
+
+    /// <returns>Null if the run does not exist.</returns>
+    Task<TrainingRunSnapshot?> FindRunAsync(string run, CancellationToken token);
+
+    Task<TrainingRunSnapshot> ResumeAsync(string run, CancellationToken token);
+
+    Task<RunPromotion> PromoteAsync(
+        string run,
+        bool checkOnly,
+        bool always,
+        CancellationToken token
+    );
 
     Task<ServingPolicySnapshot> GetPolicyAsync(string model, CancellationToken token);
 

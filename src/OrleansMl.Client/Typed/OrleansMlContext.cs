@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using System.Runtime.CompilerServices;
@@ -6,7 +7,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orleans;
 using OrleansMl.Client.Rows;
 using OrleansMl.Client.Serving;
+using OrleansMl.Client.Typed.Lifecycle;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Client.Typed;
@@ -26,6 +29,9 @@ namespace OrleansMl.Client.Typed;
 [RequiresUnreferencedCode("Reads row types by reflection.")]
 public sealed partial class OrleansMlContext
 {
+    private const int MaxPolicyAttempts = 3;
+
+    private readonly ConcurrentDictionary<string, Task> _trainings = new();
     private readonly IClusterCalls _cluster;
     private readonly ILogger _logger;
 
@@ -49,12 +55,15 @@ public sealed partial class OrleansMlContext
         return new(new HttpCalls(client), loggers);
     }
 
-    /// <summary>Imports rows, trains a model that predicts one property from the others, and returns once its version is served.</summary>
-    /// <param name="rows">A collection or an Entity Framework query. It is enumerated once, and not held in memory.</param>
+    /// <summary>
+    /// Trains a model that predicts one property from the others, and returns once its version is served, unless that is clearly worse
+    /// than the served one. Unchanged rows and options train nothing, so every silo can call this at every start.
+    /// </summary>
+    /// <param name="rows">A collection or an Entity Framework query. It is enumerated once. Beyond 16 MB, the rows are held in a temporary file.</param>
     /// <param name="label">The property to predict, which is never an input.</param>
     /// <param name="model">The name of a new or existing model.</param>
     /// <param name="options">The kind of model, the properties to ignore and other options.</param>
-    /// <param name="cancellationToken">Cancels the upload or the wait. A run that was submitted continues.</param>
+    /// <param name="cancellationToken">Cancels the call. A submitted run continues, but replaces no version until the call is repeated.</param>
     /// <exception cref="InvalidInputException">The name, the label or an option is invalid.</exception>
     /// <exception cref="OrleansMlException">The cluster rejected the rows or the configuration, or the run failed.</exception>
     [OverloadResolutionPriority(1)]
@@ -88,33 +97,33 @@ public sealed partial class OrleansMlContext
         options ??= new();
         var member = RowType.Select(label);
         var predictor = CreatePredictor<TRow, TLabel>(model, member, options: null);
-        var training = new ModelTraining<TRow>(_cluster, model, member, options);
-        var run = await training.RunAsync(rows, cancellationToken);
-
-        if (options.TrackOutcomes && !await TryTrackOutcomesAsync(model, cancellationToken))
-            Warn(
-                "Outcomes cannot be reported yet, because TrackOutcomesAsync needs the role operator."
-            );
-        var served = await predictor.FindVersionAsync(cancellationToken);
-        if (served != run.Version?.Version)
-            Warn(
-                $"The run registered {run.Version?.ToString() ?? "no version"}, but version {served} serves the predictions until you promote another one."
-            );
-
-        foreach (var note in training.Notes)
-            LogNote(
-                _logger,
-                training.Warnings.Contains(note) ? LogLevel.Warning : LogLevel.Information,
-                model,
-                note
-            );
-        return new TrainedModel<TRow, TLabel>(predictor, run, training.Notes);
-
-        void Warn(string warning)
+        List<string> notes = [];
+        var columns = ChooseColumns(member, options, notes);
+        var request = new TrainingRequest
         {
-            training.Notes.Add(warning);
-            training.Warnings.Add(warning);
-        }
+            Model = model,
+            Dataset = options.Dataset ?? model,
+            RowClass = Fingerprints.OfClass(typeof(TRow)),
+            Import = new()
+            {
+                Splits = options.Splits,
+                ColumnKinds = columns
+                    .Where(column => column.Kind is not ColumnKind.Vector)
+                    .ToDictionary(column => column.Column, column => column.Kind!.Value),
+            },
+            Document = dataset => TrainingDocument.ForTraining(model, dataset, member, options),
+            Check = predictor.Check,
+            AlwaysPromote = options.AlwaysPromote,
+        };
+        var result = await TrainCoreAsync(
+            request,
+            rows.Select(row => RowType.Write(row, columns)),
+            notes,
+            [],
+            options.TrackOutcomes,
+            cancellationToken
+        );
+        return new(predictor, result);
     }
 
     /// <summary>Returns a predictor for an existing model, without contacting the cluster.</summary>
@@ -153,6 +162,222 @@ public sealed partial class OrleansMlContext
         CancellationToken cancellationToken = default
     )
     {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                await AddTrackingAsync(model, cancellationToken);
+                return;
+            }
+            catch (OrleansMlException error)
+                when (error.Code == OrleansMlErrorCodes.Conflict && attempt < MaxPolicyAttempts)
+            {
+                // Another silo changed the policy first.
+            }
+        }
+    }
+
+    /// <summary>
+    /// Starts a run that keeps training a linear model or a network on a topic's events, and creates the topic if necessary. Every silo can
+    /// call this at every start: it returns the existing run, and resumes it if it failed. A run that was cancelled stays so, with a warning.
+    /// </summary>
+    /// <exception cref="InvalidInputException">The class does not match the model.</exception>
+    /// <exception cref="OrleansMlException">The model does not exist or cannot learn online, or the run belongs to another model or topic.</exception>
+    public async Task<TrainingRunSnapshot> LearnOnlineAsync<TRow, TLabel>(
+        ITopic<TRow> topic,
+        Expression<Func<TRow, TLabel>> label,
+        string model,
+        OnlineLearningOptions? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(topic);
+        options ??= new();
+        var member = RowType.Select(label);
+        var id = RequireName(options.RunId ?? $"{model}-online", "run");
+        var run =
+            await _cluster.FindRunAsync(id, cancellationToken)
+            ?? await _cluster.StartOrJoinAsync(id, SubmitAsync, cancellationToken);
+        if (run.Spec.Model != model || (options.Yaml is null && run.Spec.Topic != topic.Name))
+            throw new OrleansMlException(
+                System.Net.HttpStatusCode.Conflict,
+                OrleansMlErrorCodes.Conflict,
+                $"The run '{id}' already trains '{run.Spec.Model}' on '{run.Spec.Topic ?? run.Spec.Dataset.Name}'. Set {nameof(options.RunId)} to train '{model}' on '{topic.Name}'."
+            );
+        if (run.Phase is TrainingRunPhase.Failed)
+        {
+            LogNote(
+                _logger,
+                LogLevel.Warning,
+                model,
+                $"The run '{id}' had failed, and is resumed. {run.Error}"
+            );
+            run = await _cluster.StartOrJoinAsync(
+                id,
+                () => _cluster.ResumeAsync(id, cancellationToken),
+                cancellationToken
+            );
+        }
+        if (run.EndedAt is not null)
+            return Warn(
+                $"Nothing is learned online, because the run '{id}' has ended as {run.Phase}. Resume it, or set {nameof(options.RunId)} to start another."
+            );
+
+        // Only the cluster knows whether these are the options that the run was submitted with.
+        try
+        {
+            return await SubmitAsync();
+        }
+        catch (Exception error)
+            when (error
+                    is InvalidInputException
+                        or OrleansMlException { Code: OrleansMlErrorCodes.Conflict }
+            )
+        {
+            return Warn(
+                $"The run '{id}' continues with its earlier options. To replace it, cancel it and set {nameof(options.RunId)}. {error.Message}"
+            );
+        }
+
+        async Task<TrainingRunSnapshot> SubmitAsync()
+        {
+            var selected = await CreateSelector<TRow>(model, InferenceCallOptions.Default)
+                .SelectAsync(
+                    version => new LabelReader<TLabel>(version, member),
+                    cancellationToken
+                );
+            var document = TrainingDocument.ForOnlineLearning(
+                model,
+                topic.Name,
+                member,
+                selected.Binding.IsRegression,
+                options
+            );
+            await topic.CreateAsync(settings: null, cancellationToken);
+            return await _cluster.SubmitAsync(id, document, cancellationToken);
+        }
+
+        TrainingRunSnapshot Warn(string warning)
+        {
+            LogNote(_logger, LogLevel.Warning, model, warning);
+            return run with { Notes = [.. run.Notes, warning] };
+        }
+    }
+
+    private static List<RowMember> ChooseColumns<TRow>(
+        RowMember label,
+        TrainingOptions<TRow> options,
+        List<string> notes
+    )
+    {
+        var ignored = options
+            .Ignore.Select(selector => RowType.Select(selector).Column)
+            .ToHashSet();
+        if (ignored.Contains(label.Column))
+            throw new InvalidInputException(
+                $"{label.Place} is the label, so it cannot be ignored."
+            );
+
+        List<RowMember> columns = [];
+        foreach (
+            var member in RowType
+                .MembersOf(typeof(TRow))
+                .Where(member => !ignored.Contains(member.Column))
+        )
+        {
+            if (member.Kind is null)
+                notes.Add(
+                    $"{member.Place} is left out, because its type {member.Type.Name} cannot be a column."
+                );
+            else if (member.IsKey && member.Column != label.Column)
+                notes.Add($"{member.Place} is left out, because it is the key.");
+            else
+                columns.Add(member);
+        }
+        return columns;
+    }
+
+    private static string RequireName(string name, string kind) =>
+        ResourceName.IsValid(name)
+            ? name
+            : throw new InvalidInputException(
+                $"'{name}' is not a valid {kind} name: expected 1 to {ResourceName.MaxLength} lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+            );
+
+    private Predictor<TRow, TLabel> CreatePredictor<TRow, TLabel>(
+        string model,
+        RowMember? label,
+        InferenceCallOptions? options
+    ) =>
+        new(
+            _cluster,
+            RequireName(model, nameof(model)),
+            label,
+            options ?? InferenceCallOptions.Default,
+            CreateSelector<TRow>(model, options ?? InferenceCallOptions.Default),
+            _logger
+        );
+
+    private VersionSelector CreateSelector<TRow>(string model, InferenceCallOptions options) =>
+        new(_cluster, model, Fingerprints.OfClass(typeof(TRow)), options, _logger)
+        {
+            FindTraining = () => _trainings.GetValueOrDefault(model),
+        };
+
+    /// <summary>Trains, and logs the result. The notes and warnings are read after the rows.</summary>
+    private async Task<TrainingResult> TrainCoreAsync(
+        TrainingRequest request,
+        IAsyncEnumerable<ReadOnlyMemory<byte>> rows,
+        IReadOnlyCollection<string> notes,
+        IReadOnlyCollection<string> warnings,
+        bool trackOutcomes,
+        CancellationToken cancellationToken
+    )
+    {
+        var model = request.Model;
+        List<string> tracking = [];
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _trainings[model] = ended.Task;
+        TrainingResult result;
+        try
+        {
+            result = await new ModelTraining(_cluster, request).RunAsync(
+                rows,
+                TrackAsync,
+                cancellationToken
+            );
+        }
+        finally
+        {
+            _trainings.TryRemove(new(model, ended.Task));
+            ended.SetResult();
+        }
+
+        result = result with
+        {
+            Notes = [.. notes.Union(warnings).Union(result.Notes).Union(tracking)],
+            Warnings = [.. warnings, .. result.Warnings, .. tracking],
+        };
+        foreach (var note in result.Notes.Union([result.Reason]))
+            LogNote(
+                _logger,
+                result.Warnings.Contains(note) ? LogLevel.Warning : LogLevel.Information,
+                model,
+                note
+            );
+        return result;
+
+        async Task TrackAsync()
+        {
+            if (trackOutcomes && !await TryTrackOutcomesAsync(model, cancellationToken))
+                tracking.Add(
+                    "Outcomes cannot be reported yet, because TrackOutcomesAsync needs the role operator."
+                );
+        }
+    }
+
+    private async Task AddTrackingAsync(string model, CancellationToken cancellationToken)
+    {
         var current = await _cluster.GetPolicyAsync(
             RequireName(model, nameof(model)),
             cancellationToken
@@ -173,66 +398,6 @@ public sealed partial class OrleansMlContext
             cancellationToken
         );
     }
-
-    /// <summary>
-    /// Starts a run that keeps training a linear model or a network on a topic's events, and creates the topic if necessary. Calling it
-    /// again with the same arguments returns the same run.
-    /// </summary>
-    /// <exception cref="InvalidInputException">The class does not match the model.</exception>
-    /// <exception cref="OrleansMlException">The model does not exist or cannot learn online, or the run has ended.</exception>
-    public async Task<TrainingRunSnapshot> LearnOnlineAsync<TRow, TLabel>(
-        ITopic<TRow> topic,
-        Expression<Func<TRow, TLabel>> label,
-        string model,
-        OnlineLearningOptions? options = null,
-        CancellationToken cancellationToken = default
-    )
-    {
-        ArgumentNullException.ThrowIfNull(topic);
-        options ??= new();
-        var member = RowType.Select(label);
-        var id = RequireName(options.RunId ?? $"{model}-online", "run");
-        var latest = await _cluster.Inference.DescribeAsync(
-            model,
-            new() { Reference = "latest" },
-            cancellationToken
-        );
-        var isRegression = new LabelReader<TLabel>(latest, member).IsRegression;
-
-        await topic.CreateAsync(settings: null, cancellationToken);
-        var run = await _cluster.SubmitAsync(
-            id,
-            TrainingDocument.ForOnlineLearning(model, topic.Name, member, isRegression, options),
-            cancellationToken
-        );
-        return run.EndedAt is null
-            ? run
-            : throw new OrleansMlException(
-                System.Net.HttpStatusCode.Conflict,
-                OrleansMlErrorCodes.Conflict,
-                $"The run '{id}' has ended as {run.Phase}. Resume it, or set {nameof(options.RunId)} to start another. {run.Error}".TrimEnd()
-            );
-    }
-
-    private static string RequireName(string name, string kind) =>
-        ResourceName.IsValid(name)
-            ? name
-            : throw new InvalidInputException(
-                $"'{name}' is not a valid {kind} name: expected 1 to {ResourceName.MaxLength} lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
-            );
-
-    private Predictor<TRow, TLabel> CreatePredictor<TRow, TLabel>(
-        string model,
-        RowMember? label,
-        InferenceCallOptions? options
-    ) =>
-        new(
-            _cluster,
-            RequireName(model, nameof(model)),
-            label,
-            options ?? InferenceCallOptions.Default,
-            _logger
-        );
 
     // A trainer's key may not change serving policies, which must not cost it the model.
     private async Task<bool> TryTrackOutcomesAsync(

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Client.Rows;
 using OrleansMl.Client.Serving;
 using OrleansMl.Client.Serving.Typed;
+using OrleansMl.Client.Typed.Lifecycle;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
@@ -16,6 +17,7 @@ internal sealed partial class Predictor<TRow, TLabel>(
     string name,
     RowMember? label,
     InferenceCallOptions options,
+    VersionSelector selector,
     ILogger logger
 ) : IPredictor<TRow, TLabel>
 {
@@ -23,16 +25,18 @@ internal sealed partial class Predictor<TRow, TLabel>(
     private const int MaxAttempts = 8;
 
     private readonly ConcurrentDictionary<int, Binding> _versions = new();
-    private volatile Binding? _current;
+
+    // The versions that requests were routed to, and that were then found to serve this class.
+    private readonly ConcurrentDictionary<int, bool> _confirmed = new();
+    private volatile SelectedVersion<Binding>? _current;
 
     public string Name => name;
 
-    public Task CheckAsync(CancellationToken cancellationToken = default) =>
-        BindCurrentAsync(cancellationToken);
+    public async Task CheckAsync(CancellationToken cancellationToken = default) =>
+        _current = await selector.SelectAsync(Bind, cancellationToken);
 
-    /// <summary>Binds the class to the version that is being served, and returns its number.</summary>
-    public async Task<int> FindVersionAsync(CancellationToken cancellationToken) =>
-        (await BindCurrentAsync(cancellationToken)).Version;
+    /// <exception cref="InvalidInputException">The class does not fit the version.</exception>
+    public void Check(ModelDescription model) => Bind(model);
 
     public async Task<Prediction<TLabel>> PredictAsync(
         TRow row,
@@ -56,7 +60,9 @@ internal sealed partial class Predictor<TRow, TLabel>(
     {
         ArgumentNullException.ThrowIfNull(actual);
         var id = Parse(predictionId).Id;
-        var isNumber = (await BindAsync(id.Version, cancellationToken)).Labels.IsRegression;
+        var isNumber = (await BindForOutcomeAsync(id.Version, cancellationToken))
+            .Labels
+            .IsRegression;
         var outcome = new OutcomeReport
         {
             Label = isNumber ? null : Cells.ToText(actual),
@@ -123,41 +129,49 @@ internal sealed partial class Predictor<TRow, TLabel>(
         CancellationToken cancellationToken
     )
     {
-        var binding = _current ?? await BindCurrentAsync(cancellationToken);
+        var selected = _current ?? await SelectAsync(cancellationToken);
+        InferenceCallOptions? pinned = null;
         for (var attempt = 1; attempt <= MaxAttempts; attempt++)
         {
+            var binding = selected.Binding;
             InferenceResponse response;
             try
             {
                 response = await cluster.InferAsync(
                     name,
                     new() { Inputs = binding.Inputs.Make(rows) },
-                    options,
+                    pinned ?? selected.Options,
                     cancellationToken
                 );
             }
-            catch (Exception error)
-                when (error
-                        is InvalidInputException
-                            or OrleansMlException { Code: OrleansMlErrorCodes.InvalidInput }
-                )
+            catch (Exception error) when (pinned is null && MayBeOutdated(selected, error))
             {
-                // Requests may now be routed to a version with other inputs.
-                var before = binding;
-                if ((binding = await BindCurrentAsync(cancellationToken)).Version == before.Version)
+                var before = selected;
+                selected = await SelectAsync(cancellationToken);
+                if (
+                    selected.Binding.Version != binding.Version
+                    || selected.Options != before.Options
+                )
+                    continue;
+                if (selected.Classes is null || error is InvalidInputException)
                     throw;
+
+                // Silos learn of a promotion one by one, so the request and the description may have met different champions.
+                pinned = selected.Pin(binding.Version);
                 continue;
             }
 
             try
             {
-                var served =
-                    response.Version == binding.Version
-                        ? binding
-                        : _current = await BindAsync(response.Version, cancellationToken);
-                if (ReferenceEquals(served, binding) || served.Inputs.Fits(binding.Inputs))
+                if (response.Version != binding.Version)
+                    selected = await FollowAsync(selected, response.Version, cancellationToken);
+
+                var served = selected.Binding;
+                if (
+                    served.Version == response.Version
+                    && (ReferenceEquals(served, binding) || served.Inputs.Fits(binding.Inputs))
+                )
                     return served.Labels.Read(response, rows.Count);
-                binding = served;
             }
             finally
             {
@@ -170,8 +184,63 @@ internal sealed partial class Predictor<TRow, TLabel>(
         );
     }
 
-    private async Task<Binding> BindCurrentAsync(CancellationToken cancellationToken) =>
-        _current = Bind(await cluster.Inference.DescribeAsync(name, options, cancellationToken));
+    // Requests may now be routed to a version with other inputs, and the reference to a former champion expires.
+    private static bool MayBeOutdated(SelectedVersion<Binding> selected, Exception error) =>
+        error
+            is InvalidInputException
+                or OrleansMlException { Code: OrleansMlErrorCodes.InvalidInput }
+        || (
+            selected.IsEarlier && error is OrleansMlException { Code: OrleansMlErrorCodes.NotFound }
+        );
+
+    private async Task<SelectedVersion<Binding>> SelectAsync(CancellationToken cancellationToken) =>
+        _current = await selector.SelectOrWaitAsync(Bind, cancellationToken);
+
+    /// <summary>Binds the class to the version that responded, unless that version is meant for another class.</summary>
+    private async Task<SelectedVersion<Binding>> FollowAsync(
+        SelectedVersion<Binding> selected,
+        int version,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!_confirmed.ContainsKey(version))
+        {
+            selected = await SelectAsync(cancellationToken);
+            if (selected.IsEarlier)
+                return selected;
+        }
+
+        try
+        {
+            selected = selected with { Binding = await BindAsync(version, cancellationToken) };
+        }
+        catch (InvalidInputException) when (selected.Classes is not null)
+        {
+            // The description came from a silo that has not seen the promotion yet.
+            return selected with { Options = selected.Pin(selected.Binding.Version) };
+        }
+
+        if (_confirmed.Count >= MaxVersions)
+            _confirmed.Clear();
+        _confirmed[version] = true;
+        return _current = selected;
+    }
+
+    private async ValueTask<Binding> BindForOutcomeAsync(
+        int version,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await BindAsync(version, cancellationToken);
+        }
+        catch (InvalidInputException)
+        {
+            // A silo with another class made the prediction.
+            return (_current ?? await SelectAsync(cancellationToken)).Binding;
+        }
+    }
 
     private async ValueTask<Binding> BindAsync(int version, CancellationToken cancellationToken) =>
         _versions.GetValueOrDefault(version)

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using OrleansMl.Contracts;
 
 namespace OrleansMl.Client.Typed;
 
@@ -20,8 +21,9 @@ internal sealed partial class PredictorCheck(
             await check(cancellationToken)
                 .WaitAsync(Timeout, TimeProvider.System, cancellationToken);
         }
-        // The application may train the model later, and must be able to start during an outage.
-        catch (Exception error) when (error is OrleansMlException or TimeoutException)
+        // The application may train a model for its class later, and must be able to start during an outage.
+        catch (Exception error)
+            when (error is OrleansMlException or TimeoutException or InvalidInputException)
         {
             LogUnchecked(logger ?? NullLogger.Instance, model, error.Message);
         }

@@ -14,7 +14,8 @@ public static class PredictorServiceCollectionExtensions
 {
     /// <summary>
     /// Registers an <see cref="IPredictor{TRow, TLabel}"/> with the model's name as its key. The first one of its types also needs no key.
-    /// If the class does not match the model, the application fails to start. A missing model or cluster causes only a warning.
+    /// If no approved version fits the class at startup, it logs a warning, because the application may be about to train one. To fail
+    /// instead, call <see cref="IPredictor{TRow, TLabel}.CheckAsync"/>.
     /// </summary>
     /// <param name="services">The application's services.</param>
     /// <param name="model">The model's name.</param>

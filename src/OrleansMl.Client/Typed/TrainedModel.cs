@@ -1,31 +1,45 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Client.Typed;
 
-/// <summary>The result of training: the finished run, and a predictor that calls the model's default version.</summary>
+/// <summary>The result of training: what happened, and a predictor that calls the newest approved version for the class.</summary>
 /// <typeparam name="TRow">The class that the model was trained on.</typeparam>
 /// <typeparam name="TLabel">The type of the predicted property.</typeparam>
 public sealed class TrainedModel<TRow, TLabel> : IPredictor<TRow, TLabel>
 {
     private readonly IPredictor<TRow, TLabel> _predictor;
+    private readonly TrainingResult _result;
 
-    internal TrainedModel(
-        IPredictor<TRow, TLabel> predictor,
-        TrainingRunSnapshot run,
-        IReadOnlyList<string> notes
-    ) => (_predictor, Run, Notes) = (predictor, run, notes);
+    internal TrainedModel(IPredictor<TRow, TLabel> predictor, TrainingResult result)
+    {
+        _predictor = predictor;
+        _result = result;
+    }
 
     /// <inheritdoc/>
     public string Name => _predictor.Name;
 
-    /// <summary>The run, with its version and its metrics.</summary>
-    public TrainingRunSnapshot Run { get; }
+    /// <inheritdoc cref="TrainingResult.Run"/>
+    public TrainingRunSnapshot Run => _result.Run;
 
-    /// <summary>The warnings and notes of the import and the run, such as the properties that were left out. They are also logged.</summary>
-    public IReadOnlyList<string> Notes { get; }
+    /// <inheritdoc cref="TrainingResult.Outcome"/>
+    public TrainingOutcome Outcome => _result.Outcome;
+
+    /// <inheritdoc cref="TrainingResult.Reason"/>
+    public string Reason => _result.Reason;
+
+    /// <inheritdoc cref="TrainingResult.ServedVersion"/>
+    public int? ServedVersion => _result.ServedVersion;
+
+    /// <inheritdoc cref="TrainingResult.Effects"/>
+    public IReadOnlyList<ChangeEffect> Effects => _result.Effects;
+
+    /// <inheritdoc cref="TrainingResult.Notes"/>
+    public IReadOnlyList<string> Notes => _result.Notes;
 
     /// <inheritdoc/>
     public Task CheckAsync(CancellationToken cancellationToken = default) =>

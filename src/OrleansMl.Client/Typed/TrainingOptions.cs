@@ -40,6 +40,9 @@ public sealed record TrainingOptions<TRow>
     /// <summary>Whether to call <see cref="OrleansMlContext.TrackOutcomesAsync"/> after training. Default true.</summary>
     public bool TrackOutcomes { get; init; } = true;
 
+    /// <summary>Whether a new version goes live even if it is worse than the served one. Default false.</summary>
+    public bool AlwaysPromote { get; init; }
+
     /// <summary>Further top-level keys of the training configuration. Each one replaces the key that these options would generate.</summary>
     public string? Yaml { get; init; }
 }

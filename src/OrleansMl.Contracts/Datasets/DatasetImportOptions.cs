@@ -8,6 +8,9 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.DatasetImportOptions")]
 public sealed record DatasetImportOptions
 {
+    /// <summary>Begins a <see cref="CommandId"/> that is a hash of the rows. A repeated import may then have them in another order.</summary>
+    public const string RowHashPrefix = "row-hash-";
+
     /// <summary>
     /// The file format: <c>idx</c>, <c>csv</c>, <c>xlsx</c>, <c>json</c> or <c>parquet</c>. If the format is null, the import detects it
     /// from the files' names and first bytes.

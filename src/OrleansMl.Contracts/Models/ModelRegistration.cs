@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Models;
 
 /// <summary>A request to register a version whose files are already in the artifact store.</summary>
@@ -24,6 +26,11 @@ public sealed record ModelRegistration
     /// <summary>The version's origin.</summary>
     [Id(4)]
     public required ModelLineage Lineage { get; init; }
+
+    /// <summary>The fingerprint of the application's class that the version is trained on; null if there is none.</summary>
+    [Id(210)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RowClass { get; init; }
 
     /// <summary>The evaluation results.</summary>
     [Id(5)]

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Models;
 
 /// <summary>The current state of a model.</summary>
@@ -39,6 +41,11 @@ public sealed record ModelSnapshot
     /// </summary>
     [Id(6)]
     public int? Shared { get; init; }
+
+    /// <summary>The classes that an application has trained the model with; null if there are none.</summary>
+    [Id(210)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RowClasses? RowClasses { get; init; }
 
     /// <summary>The rules for approving the model's versions.</summary>
     [Id(7)]

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Models;
 
 /// <summary>The record of a model version.</summary>
@@ -25,11 +27,16 @@ public sealed record ModelVersionSnapshot
     [Id(4)]
     public required ModelLineage Lineage { get; init; }
 
+    /// <summary>The fingerprint of the application's class that the version is trained on; null if there is none.</summary>
+    [Id(210)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RowClass { get; init; }
+
     /// <summary>The evaluation results.</summary>
     [Id(5)]
     public IReadOnlyList<Training.Evaluation> Evaluations { get; init; } = [];
 
-    /// <summary>The promotion decision made when the version was registered.</summary>
+    /// <summary>The promotion decision made when the version was registered, or afterwards for a version with a <see cref="RowClass"/>.</summary>
     [Id(6)]
     public Training.PromotionDecision? Promotion { get; init; }
 

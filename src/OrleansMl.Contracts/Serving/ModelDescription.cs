@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Serving;
@@ -26,4 +27,9 @@ public sealed record ModelDescription
     /// <summary>The whole signature, with the task and the classes. Null over gRPC, and from a silo older than 0.6.0.</summary>
     [Id(4)]
     public ModelSignature? Signature { get; init; }
+
+    /// <summary>The classes that an application has trained the model with; null if there are none.</summary>
+    [Id(210)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RowClasses? RowClasses { get; init; }
 }

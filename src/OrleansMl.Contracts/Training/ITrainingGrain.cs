@@ -35,4 +35,21 @@ public interface ITrainingGrain : IGrainWithStringKey
     [ResponseTimeout(JoinTimeout)]
     [ClientAccess(Permission.Read, ClientScope.Checked)]
     Task<RunCheck> CheckAsync(string yaml, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Promotes the version of a finished run with a <c>row_class</c>, unless it is clearly worse than the served one. Waits for a few
+    /// seconds at most, and is safe to repeat.
+    /// </summary>
+    /// <param name="checkOnly">Whether to stop before the alias moves.</param>
+    /// <param name="always">Whether to skip the comparison.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="NotFoundException">The run or its version does not exist.</exception>
+    /// <exception cref="ConflictException">The run has not succeeded.</exception>
+    [Alias("Promote")]
+    [ClientAccess(Permission.Train, ClientScope.Checked, Action = "run.promote", Kind = "run")]
+    Task<Models.RunPromotion> PromoteAsync(
+        bool checkOnly,
+        bool always,
+        CancellationToken cancellationToken
+    );
 }

@@ -22,6 +22,11 @@ public sealed record TrainingRunSpec
     [Id(2)]
     public required string Model { get; init; }
 
+    /// <summary>The fingerprint of the application's class that the version is trained on; null if there is none.</summary>
+    [Id(210)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RowClass { get; init; }
+
     /// <summary>The exact dataset version.</summary>
     [Id(3)]
     public required Datasets.DatasetVersionId Dataset { get; init; }

@@ -114,7 +114,7 @@ public static class Promotions
         ];
     }
 
-    private static string Describe(IReadOnlyList<SliceScore> slices) =>
+    internal static string Describe(IReadOnlyList<SliceScore> slices) =>
         string.Join("; ", slices.Take(MaxReported).Select(Describe))
         + (
             slices.Count > MaxReported

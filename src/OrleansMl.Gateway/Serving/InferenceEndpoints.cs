@@ -142,7 +142,8 @@ internal static class InferenceEndpoints
         HttpContext context
     )
     {
-        var (id, signature) = await service.DescribeAsync(model, version, context);
+        var (id, signature, classes) = await service.DescribeAsync(model, version, context);
+        var isDetailed = context.Request.Headers["Prefer"] == "signature";
         return new ModelMetadata
         {
             Name = id.Name,
@@ -150,7 +151,8 @@ internal static class InferenceEndpoints
             Platform = ModelConfiguration.Platform,
             Inputs = [.. signature.Inputs.Select(Describe)],
             Outputs = [.. signature.Outputs.Select(Describe)],
-            Signature = context.Request.Headers["Prefer"] == "signature" ? signature : null,
+            Signature = isDetailed ? signature : null,
+            RowClasses = isDetailed ? classes : null,
         };
     }
 

@@ -273,16 +273,17 @@ internal sealed class InferenceService(
         return response;
     }
 
-    public async Task<(ModelVersionId Id, ModelSignature Signature)> DescribeAsync(
-        string model,
-        string reference,
-        HttpContext context
-    )
+    public async Task<(
+        ModelVersionId Id,
+        ModelSignature Signature,
+        RowClasses? Classes
+    )> DescribeAsync(string model, string reference, HttpContext context)
     {
         var route = await RouteAsync(model, reference, context);
         return (
             route.Version,
-            await signatures.OfCallsAsync(route.Version, context.RequestAborted)
+            await signatures.OfCallsAsync(route.Version, context.RequestAborted),
+            route.Snapshot.Model.RowClasses
         );
     }
 

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Net.Http.Headers;
 using Microsoft.OpenApi;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
@@ -112,6 +113,24 @@ internal static class RunEndpoints
             .Needs(OperationAccess.ControlRun)
             .Audited("run.cancel", "run", "id")
             .WithSummary("Cancel a run")
+            .TakesNoBody();
+        runs.MapPost("/{id}/promote", PromoteAsync)
+            .Needs(OperationAccess.ControlRun)
+            .Audited("run.promote", "run", "id")
+            .WithSummary(
+                "Promote the version of a run with a row_class, unless it is clearly worse. Repeat the request while its state is 'running'"
+            )
+            .WithName("promoteRun")
+            .TakesQuery(
+                "checkOnly",
+                "Whether to stop before the alias moves; default false.",
+                JsonSchemaType.Boolean
+            )
+            .TakesQuery(
+                "always",
+                "Whether to skip the comparison; default false.",
+                JsonSchemaType.Boolean
+            )
             .TakesNoBody();
         runs.MapPost("/{id}/resume", ResumeAsync)
             .Needs(OperationAccess.ControlRun)
@@ -274,6 +293,18 @@ internal static class RunEndpoints
         return await context
             .Grain<ITrainingRunGrain>(run.Id.Value)
             .ResumeAsync(context.RequestAborted);
+    }
+
+    private static async Task<RunPromotion> PromoteAsync(string id, HttpContext context)
+    {
+        var run = await FindAsync(id, context);
+        return await context
+            .Grain<ITrainingGrain>(run.Id.Value)
+            .PromoteAsync(
+                QueryReading.Flag(context.Request, "checkOnly"),
+                QueryReading.Flag(context.Request, "always"),
+                context.RequestAborted
+            );
     }
 
     private static async Task<RunComparison> CompareAsync(HttpContext context)

@@ -171,7 +171,13 @@ internal sealed class DatasetCommits(string name, DatasetOptions options, TimePr
             .Shards.Where(shard => shard.SinceVersion == previous.Version)
             .Select(shard => shard.Artifact)
             .SequenceEqual(commit.NewShards.Select(shard => shard.Artifact));
-        return hasSameShards
+        var hasSameRows =
+            commit.CommandId.StartsWith(
+                DatasetImportOptions.RowHashPrefix,
+                StringComparison.Ordinal
+            )
+            && manifest.Rows == commit.NewShards.Sum(shard => shard.Rows);
+        return hasSameShards || hasSameRows
             ? manifest
             : throw new ConflictException(
                 $"Command id '{previous.CommandId}' was already used for a different command on dataset '{name}'; choose a new id for a new command."

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Operations;
@@ -20,7 +21,8 @@ internal sealed partial class ModelGrain
         if (_state.Current.FindCommand(move.CommandId) is { } command)
             return Aliases.Replay(_state.Current, command, move);
 
-        await _state.CommitAsync(Aliases.Apply(_state.Current, move));
+        var next = Aliases.Apply(_state.Current, move);
+        await _state.CommitAsync(await WithRowClassesAsync(next, cancellationToken));
         await PublishAsync();
         return Snapshot();
     }
@@ -90,6 +92,32 @@ internal sealed partial class ModelGrain
             next,
             $"version {version} {(isApproved ? "approved" : "declined")}{(reason.Length > 0 ? $": {reason}" : "")}"
         );
+    }
+
+    private async Task<ModelState> WithRowClassesAsync(
+        ModelState next,
+        CancellationToken cancellationToken
+    )
+    {
+        var model = Snapshot();
+        var from = ModelViews.Resolve(model, "") ?? 0;
+        var to = ModelViews.Resolve(next.ToSnapshot(Name), "") ?? 0;
+        if (
+            model.RowClasses is null
+            || from == to
+            || !model.IsServable(from)
+            || !model.IsServable(to)
+        )
+            return next;
+
+        return next with
+        {
+            RowClasses = ClassSuccession.Move(
+                model,
+                await ReadVersionAsync(from, cancellationToken),
+                await ReadVersionAsync(to, cancellationToken)
+            ),
+        };
     }
 
     private async Task<ModelState> GetExistingStateAsync()

@@ -114,6 +114,7 @@ internal sealed partial class ModelGrain
             IsPipeline = version.Pipeline is not null,
             ChampionFollows = pending.Follows,
             Shared = pending.Shared,
+            RowClasses = ClassSuccession.Register(Snapshot(), version),
         };
 
         if (pending.Held is { } held)
@@ -121,8 +122,8 @@ internal sealed partial class ModelGrain
                 next,
                 PromotionPolicy.ChampionAlias,
                 held,
-                version.Lineage.QuantizedFrom is not null
-                    ? $"the quantized version {version.Id.Version} is served only once it is promoted"
+                version is not { Lineage.QuantizedFrom: null, RowClass: null }
+                    ? $"the {(version.RowClass is null ? "quantized" : "retrained")} version {version.Id.Version} is served only once it is promoted"
                     : $"version {version.Id.Version} is incompatible with existing callers",
                 version.RegisteredBy
             );

@@ -51,6 +51,11 @@ internal sealed record ModelState
     [Id(10)]
     public int? Shared { get; init; }
 
+    /// <summary>The classes that an application has trained the model with; null if there are none.</summary>
+    [Id(210)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RowClasses? RowClasses { get; init; }
+
     [Id(11)]
     public ReviewRules Review { get; init; } = new();
 

@@ -1,9 +1,11 @@
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Grains.Training;
+using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Lineage;
 
@@ -18,7 +20,7 @@ internal sealed class ModelVersionGrain(
     Derivations derivations,
     IGrainContext context,
     ILogger<ModelVersionGrain> logger
-) : Grain, IModelVersionGrain, ITrashableGrain, IMovableGrain
+) : Grain, IModelVersionGrain, IHeldVersion, ITrashableGrain, IMovableGrain
 {
     private const int MaxSourceLength = 500;
     private readonly DurableState<ModelVersionState> _state = new(storage, context, logger);
@@ -52,6 +54,16 @@ internal sealed class ModelVersionGrain(
         await derivations.RecordAsync(LineageNodeIds.Describe(version), cancellationToken);
         await _state.CommitAsync(new ModelVersionState { Version = version });
         await _catalog.PublishAsync(() => BuildCatalogChange(version));
+    }
+
+    public async Task RecordAsync(PromotionDecision decision, CancellationToken cancellationToken)
+    {
+        if (_state.Current is not { Version: { Promotion.Promoted: false } held, IsTrashed: false })
+            return;
+
+        var decided = held with { Promotion = decision };
+        await _state.CommitAsync(_state.Current with { Version = decided });
+        await _catalog.PublishAsync(() => BuildCatalogChange(decided));
     }
 
     public async Task DeleteAsync(CancellationToken cancellationToken)

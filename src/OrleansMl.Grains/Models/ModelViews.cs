@@ -22,6 +22,14 @@ internal static class ModelViews
             CreatedAt = state.CreatedAt,
             IsPipeline = state.IsPipeline,
             Shared = state.Shared,
+            RowClasses = state.RowClasses is { } classes
+                ? classes with
+                {
+                    Earlier = classes
+                        .Earlier.Where(each => state.Deleted?.Contains(each.Version) != true)
+                        .ToArray(),
+                }
+                : null,
             Review = state.Review,
             Proposals = state.Proposals,
             StoredVersions = state.Stored,

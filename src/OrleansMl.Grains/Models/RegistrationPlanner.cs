@@ -29,13 +29,16 @@ internal sealed class RegistrationPlanner(
 
         var now = time.GetUtcNow();
         var id = new ModelVersionId(name, state.ToSnapshot(name).NextVersion());
+        var isHeld = registration.RowClass is not null && state.LastVersion > 0;
         var (decision, deferred) = await DecidePromotionAsync(
             id,
             registration,
-            rules,
+            isHeld ? [] : rules,
             cancellationToken
         );
-        var succession = await DecideSuccessionAsync(registration, decision, cancellationToken);
+        var succession = isHeld
+            ? Hold(registration)
+            : await DecideSuccessionAsync(registration, decision, cancellationToken);
         decision = succession.Promotion;
 
         string? proposal = null;
@@ -60,6 +63,7 @@ internal sealed class RegistrationPlanner(
             Weights = registration.Weights,
             Signature = registration.Signature,
             Lineage = registration.Lineage,
+            RowClass = registration.RowClass,
             Evaluations = registration.Evaluations,
             Promotion = decision,
             CreatedAt = now,
@@ -144,6 +148,30 @@ internal sealed class RegistrationPlanner(
                 Initiators = Initiators.Current,
             }
         );
+    }
+
+    /// <summary>Keeps the served version until the application that trained the new one asks for its promotion.</summary>
+    private ModelSuccession Hold(ModelRegistration registration)
+    {
+        var champion = ModelAliases.Find(state.Aliases, PromotionPolicy.ChampionAlias);
+        var served = champion ?? state.LastVersion;
+        var decision = new PromotionDecision
+        {
+            Alias = registration.PromotionAlias,
+            Promoted = false,
+            Previous = served,
+            Reason =
+                $"the application decides after training, by a comparison with version {served}",
+        };
+        return new(
+            decision,
+            champion is null ? served : null,
+            state.ChampionFollows || champion is null,
+            []
+        )
+        {
+            Fits = false,
+        };
     }
 
     private async Task<PromotionChampion?> FindChampionAsync(

@@ -73,6 +73,7 @@ internal static class RunViews
             Warnings = result.Warnings,
             PromotionRules = spec.PromotionRules,
             PromotionAlias = spec.PromotionAlias,
+            RowClass = spec.RowClass,
             RegisteredBy = owner,
         };
 }

@@ -1,7 +1,10 @@
 using Orleans.Concurrency;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
+using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Training;
 
@@ -11,9 +14,11 @@ namespace OrleansMl.Grains.Training;
 [GrainType("training")]
 [StatelessWorker]
 [Reentrant]
-internal sealed class TrainingGrain(RunSubmission runs, ModelScopeGuard scope)
-    : Grain,
-        ITrainingGrain
+internal sealed class TrainingGrain(
+    RunSubmission runs,
+    RunPromotions promotions,
+    ModelScopeGuard scope
+) : Grain, ITrainingGrain
 {
     public async Task<TrainingRunSnapshot> SubmitAsync(
         string yaml,
@@ -42,5 +47,22 @@ internal sealed class TrainingGrain(RunSubmission runs, ModelScopeGuard scope)
         await scope.RequireAsync(ChangeNotes.Grant, uses, cancellationToken);
 
         return await runs.CheckAsync(yaml, ChangeNotes.RequireModel, cancellationToken);
+    }
+
+    public async Task<RunPromotion> PromoteAsync(
+        bool checkOnly,
+        bool always,
+        CancellationToken cancellationToken
+    )
+    {
+        var id = this.GetPrimaryKeyString();
+        var run =
+            await GrainFactory.GetGrain<ITrainingRunGrain>(id).GetAsync(cancellationToken)
+            ?? throw new NotFoundException($"Training run '{id}' was not found.");
+        ChangeNotes.RequireModel(run.Spec.Model);
+
+        var promotion = await promotions.AdvanceAsync(run, checkOnly, always, cancellationToken);
+        ChangeNotes.Add($"{run.Version}: {promotion.State}");
+        return promotion;
     }
 }

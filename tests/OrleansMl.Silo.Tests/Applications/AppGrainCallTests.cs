@@ -124,8 +124,9 @@ public sealed class AppGrainCallTests
         var check = (Microsoft.Extensions.Hosting.IHostedLifecycleService)
             services.GetRequiredService<Microsoft.Extensions.Hosting.IHostedService>();
 
+        await check.StartedAsync(Cancel);
         var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
-            check.StartedAsync(Cancel)
+            services.GetRequiredService<IPredictor<Uri, bool>>().CheckAsync(Cancel)
         );
 
         Assert.Contains("The type Uri has no property for the input Weight", error.Message);

@@ -286,6 +286,9 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
                 ),
                 Inputs = Tensors(root.GetProperty("inputs")),
                 Outputs = Tensors(root.GetProperty("outputs")),
+                RowClasses = root.TryGetProperty("row_classes", out var classes)
+                    ? classes.Deserialize<RowClasses>(ResponseJson.Options)
+                    : null,
                 Signature = root.TryGetProperty("signature", out var signature)
                     ? signature.Deserialize<ModelSignature>(ResponseJson.Options)
                     : null,

@@ -19,9 +19,7 @@ public static class FirstTraining
     public static string Of(TrainingConfig config)
     {
         ArgumentNullException.ThrowIfNull(config);
-        var limits = TrainingConfigLimits.Default;
-        var root = (MappingNode)
-            DocumentReader.Read(config.Source, limits, new DocumentParseContext(limits))!;
+        var root = Read(config.Source);
         var first = Without(root, Continuing);
         if (config.StartFrom?.Fallback is null)
             return DocumentWriter.Write(first);
@@ -35,6 +33,16 @@ public static class FirstTraining
         return DocumentWriter.Write(
             (MappingNode)DocumentWriter.Put(first, "start_from", fromFallback)
         );
+    }
+
+    /// <summary>Returns a valid configuration without one of its top-level keys.</summary>
+    internal static string Without(string source, string key) =>
+        DocumentWriter.Write(Without(Read(source), [key]));
+
+    private static MappingNode Read(string source)
+    {
+        var limits = TrainingConfigLimits.Default;
+        return (MappingNode)DocumentReader.Read(source, limits, new DocumentParseContext(limits))!;
     }
 
     private static MappingNode Without(MappingNode mapping, string[] keys) =>

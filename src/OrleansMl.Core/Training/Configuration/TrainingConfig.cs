@@ -171,6 +171,14 @@ public sealed record TrainingConfig : IUsesResources
     )]
     public PromotionConfig? Promotion { get; init; }
 
+    /// <summary>The fingerprint of the application's class; null if the rows have none.</summary>
+    [Key(
+        "Set by TrainAsync to a fingerprint of the application's class. The version then replaces the served one only through POST /api/v1/runs/{id}/promote.",
+        Unset = "none"
+    )]
+    [Text(DocumentTexts.Resource, ResourceName.MaxLength, DocumentTexts.ResourcePattern)]
+    public string? RowClass { get; init; }
+
     /// <summary>The source YAML.</summary>
     public string Source { get; init; } = "";
 
@@ -299,7 +307,9 @@ public sealed record TrainingConfig : IUsesResources
             );
         return new TrainingRunSpec
         {
-            Config = Source,
+            // Nobody would promote a later run of the stored configuration, and the previous release cannot read the key.
+            Config = RowClass is null ? Source : FirstTraining.Without(Source, "row_class"),
+            RowClass = RowClass,
             Name = Name,
             Model = Model,
             Dataset = dataset,

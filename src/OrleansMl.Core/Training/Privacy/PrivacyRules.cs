@@ -26,6 +26,7 @@ internal static class PrivacyRules
         "compute",
         "start_from",
         "promotion",
+        "row_class",
         "privacy",
     ];
 

@@ -73,7 +73,11 @@ internal sealed class InferenceGrpcService(
     )
     {
         var http = Permit(context, request.Name);
-        var (version, signature) = await service.DescribeAsync(request.Name, request.Version, http);
+        var (version, signature, _) = await service.DescribeAsync(
+            request.Name,
+            request.Version,
+            http
+        );
         var response = new ModelMetadataResponse
         {
             Name = version.Name,

@@ -24,4 +24,9 @@ internal sealed record ModelMetadata
     /// <summary>The whole signature, with the task and the classes. Present only if the request has the header <c>Prefer: signature</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelSignature? Signature { get; init; }
+
+    /// <summary>The classes that an application has trained the model with. Present only with the signature.</summary>
+    [JsonPropertyName("row_classes")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RowClasses? RowClasses { get; init; }
 }

@@ -20,6 +20,9 @@ internal sealed class SiloRoutesGrain(ModelRoutes routes, ResponseCache cache)
         return Task.CompletedTask;
     }
 
+    public Task RefreshAsync(string model, CancellationToken cancellationToken) =>
+        routes.CatchUpAsync(model).WaitAsync(cancellationToken);
+
     public Task UnloadedAsync(ModelVersionId version, CancellationToken cancellationToken)
     {
         cache.Drop(version);

@@ -194,6 +194,11 @@ internal sealed class ModelRule(
             notes.Add(ModelCleanup.TrafficNote);
         }
 
+        if (model.RowClasses?.Earlier.Any(each => each.Version == version) == true)
+            notes.Add(
+                $"{resource.Name} serves an earlier class of the application. Without it, predictions with that class may fail."
+            );
+
         if (Resolve(model, "") == version)
             notes.Add(
                 model.Versions().LastOrDefault(each => each != version && model.IsServable(each))
@@ -234,6 +239,7 @@ internal sealed class ModelRule(
     ) =>
         version == model.LatestVersion
         || version == model.Shared
+        || ClassSuccession.Needs(model.RowClasses, version)
         || version == model.StoredVersions?.Keys.DefaultIfEmpty().Max()
         || model.StageOf(version) == VersionStage.Candidate
         || (await ListRegisteredAsync(resource, scan)).Any(each =>

@@ -37,6 +37,7 @@ public sealed class InClusterPredictions(ModelPredictor models, ModelSignatures 
             Inputs = signature.Inputs,
             Outputs = signature.Outputs,
             Signature = signature,
+            RowClasses = route.Snapshot.Model.RowClasses,
         };
     }
 

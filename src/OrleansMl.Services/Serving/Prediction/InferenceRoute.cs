@@ -25,8 +25,12 @@ public readonly record struct InferenceRoute(
     /// <summary>Whether the caller waits for <see cref="IInferenceObserver.FlushAsync"/>, so that a full queue must not drop its prediction.</summary>
     internal bool AwaitsStorage { get; init; }
 
+    /// <summary>Whether the caller's class chose the version, and not the traffic policy.</summary>
+    internal bool IsForEarlierClass { get; init; }
+
     /// <summary>Whether the request counts in the traffic statistics, and may be mirrored to a shadow.</summary>
-    internal bool IsInExperiment => !Prediction.IsNone && !Call.IsBatch && Correction is null;
+    internal bool IsInExperiment =>
+        !Prediction.IsNone && !Call.IsBatch && Correction is null && !IsForEarlierClass;
 
     /// <summary>Checks whether a request has a sequence ID and the model has a sequence policy.</summary>
     public bool IsSequence(InferenceRequest request)

@@ -73,11 +73,13 @@ public sealed partial class ModelRoutes(
     public void Invalidate(string model) => _routes.TryRemove(model, out _);
 
     /// <summary>Refreshes a changed model in the background if it is cached. The old snapshot is used until then.</summary>
-    public void Changed(string model)
-    {
-        if (_routes.TryGetValue(model, out var route))
-            _ = Task.Run(() => ForceRefreshAsync(model, route));
-    }
+    public void Changed(string model) => _ = CatchUpAsync(model);
+
+    /// <summary>Refreshes a changed model if it is cached, and returns once the new snapshot is used.</summary>
+    internal Task CatchUpAsync(string model) =>
+        _routes.TryGetValue(model, out var route)
+            ? Task.Run(() => ForceRefreshAsync(model, route))
+            : Task.CompletedTask;
 
     /// <summary>Resolves a version reference. An empty one means <c>champion</c>, or else the latest version.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
@@ -103,6 +105,8 @@ public sealed partial class ModelRoutes(
             return model.LatestVersion;
         if (int.TryParse(reference, out var number))
             return number;
+        if (model.RowClasses?.Resolve(reference) is { } earlier)
+            return earlier;
         return model.Aliases.TryGetValue(reference, out var aliased)
             ? aliased
             : throw new NotFoundException(

@@ -17,6 +17,7 @@ internal sealed partial class RoutePush(
 {
     // Ample for a healthy silo, yet short enough for the caller.
     private static readonly TimeSpan PushTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(4);
 
     /// <summary>Notifies all silos, waiting at most one second.</summary>
     public Task SendAsync(string model) =>
@@ -26,21 +27,36 @@ internal sealed partial class RoutePush(
     public Task SendUnloadedAsync(ModelVersionId version) =>
         SendAsync(version.Name, silo => silo.UnloadedAsync(version, CancellationToken.None));
 
-    private Task SendAsync(string model, Func<ISiloRoutesGrain, Task> notify)
+    /// <summary>Waits until all silos that respond use a model's current route.</summary>
+    public Task SendAndWaitAsync(string model) =>
+        SendAsync(model, silo => silo.RefreshAsync(model, CancellationToken.None), RefreshTimeout);
+
+    private Task SendAsync(
+        string model,
+        Func<ISiloRoutesGrain, Task> notify,
+        TimeSpan? timeout = null
+    )
     {
         var silos = membership
             .CurrentSnapshot.Members.Values.Where(member => member.Status == SiloStatus.Active)
             .Select(member => metadata.NameOf(member.SiloAddress))
             .OfType<string>()
             .Distinct();
-        return Task.WhenAll(silos.Select(silo => SendAsync(silo, model, notify)));
+        return Task.WhenAll(
+            silos.Select(silo => SendAsync(silo, model, notify, timeout ?? PushTimeout))
+        );
     }
 
-    private async Task SendAsync(string silo, string model, Func<ISiloRoutesGrain, Task> notify)
+    private async Task SendAsync(
+        string silo,
+        string model,
+        Func<ISiloRoutesGrain, Task> notify,
+        TimeSpan timeout
+    )
     {
         try
         {
-            await notify(grains.GetGrain<ISiloRoutesGrain>(silo)).WaitAsync(PushTimeout, time);
+            await notify(grains.GetGrain<ISiloRoutesGrain>(silo)).WaitAsync(timeout, time);
         }
         catch (Exception error)
         {

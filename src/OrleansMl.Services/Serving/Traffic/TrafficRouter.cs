@@ -26,6 +26,14 @@ public sealed class TrafficRouter(
     {
         ArgumentNullException.ThrowIfNull(snapshot);
         var model = snapshot.Model;
+        if (
+            snapshot.Traffic is not null
+            && model.RowClasses?.Resolve(call.Reference) is { } earlier
+        )
+            return new(call, ModelRoutes.Resolve(model, call.Reference), snapshot, IssueId(earlier))
+            {
+                IsForEarlierClass = true,
+            };
         if (snapshot.Traffic is not { } plan || !plan.Governs(call.Reference))
             return new(call, ModelRoutes.Resolve(model, call.Reference), snapshot);
         var version = plan.Choose(call.Key, random) is { } chosen

@@ -267,6 +267,8 @@ internal static class AccessTable
         POST /api/v1/runs <- {{{{Run}}}}
         POST /api/v1/runs/{id}/cancel
         POST /api/v1/runs/{id}/resume
+        POST /api/v1/runs/{id}/promote
+        ITrainingGrain.PromoteAsync
         ITrainingGrain.SubmitAsync
         ITrainingRunGrain.CancelAsync
         ITrainingRunGrain.ResumeAsync

@@ -1,0 +1,285 @@
+using System.Globalization;
+using System.Net;
+using System.Text.Json;
+using Microsoft.Extensions.Logging.Abstractions;
+using OrleansMl.Client.Serving;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Effects;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
+
+namespace OrleansMl.Client.Typed.Lifecycle;
+
+/// <summary>
+/// Imports rows, trains a model on them, and has its version promoted. The IDs of the import and the run are hashes of their content, so
+/// concurrent callers share them, and a caller that was killed continues where it stopped.
+/// </summary>
+internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest request)
+{
+    private const int MaxModelLengthInId = 48;
+
+    // A conflict may also have a lasting cause, such as a full quota, which must reach the caller.
+    private const int MaxUnusableIds = 32;
+
+    private readonly List<string> _notes = [];
+    private readonly Dictionary<string, DatasetVersionId> _imported = [];
+
+    /// <param name="prepare">Runs once the model exists, before its new version goes live.</param>
+    public async Task<TrainingResult> RunAsync(
+        IAsyncEnumerable<ReadOnlyMemory<byte>> rows,
+        Func<Task> prepare,
+        CancellationToken cancellationToken
+    )
+    {
+        // Wrong options must fail before the query runs.
+        var document = WriteDocument(request.Dataset);
+        await using var spool = new RowSpool();
+        await spool.AddAsync(rows, cancellationToken);
+
+        var (run, check, wasTrained) = await TrainAndCheckAsync(spool, document, cancellationToken);
+        await prepare();
+
+        // From here on the call is not cancelled, because the caller could not know whether the version went live.
+        cancellationToken.ThrowIfCancellationRequested();
+        var promotion = await DecideAsync(run, checkOnly: false, CancellationToken.None);
+        var outcome = promotion.State switch
+        {
+            RunPromotionStates.Promoted
+                when wasTrained && check.State is RunPromotionStates.Promoted =>
+                TrainingOutcome.Unchanged,
+            RunPromotionStates.Promoted or RunPromotionStates.Replaced => TrainingOutcome.Promoted,
+            RunPromotionStates.Rejected => TrainingOutcome.Rejected,
+            _ => TrainingOutcome.Pending,
+        };
+        if (outcome is TrainingOutcome.Promoted && promotion.Warnings is null)
+            promotion = promotion with { Reason = check.Reason, Warnings = check.Warnings };
+        return await DescribeAsync(run, outcome, promotion);
+    }
+
+    private static bool IsUnusable(OrleansMlException error) =>
+        error.Code is OrleansMlErrorCodes.Conflict or OrleansMlErrorCodes.NotFound;
+
+    private static string Explain(TrainingOutcome outcome, int version, string reason) =>
+        outcome switch
+        {
+            TrainingOutcome.Promoted => $"Version {version} went live: {reason}.",
+            TrainingOutcome.Unchanged =>
+                $"Nothing was trained, because version {version} has the same rows and options.",
+            TrainingOutcome.Rejected =>
+                $"Version {version} was rejected: {reason}. The option {nameof(TrainingRequest.AlwaysPromote)} skips the comparison.",
+            _ => $"Version {version} is not served yet: {reason}.",
+        };
+
+    private string WriteDocument(string dataset) =>
+        $"{request.Document(dataset).TrimEnd()}\nrow_class: \"{request.RowClass}\"\n";
+
+    /// <summary>Goes through the IDs of these rows and options, past those whose results were deleted or replaced by another training.</summary>
+    private async Task<(
+        TrainingRunSnapshot Run,
+        RunPromotion Check,
+        bool WasTrained
+    )> TrainAndCheckAsync(RowSpool spool, string document, CancellationToken cancellationToken)
+    {
+        var options = JsonSerializer.Serialize(request.Import, ContractsJson.Options);
+        var prefix = request.Model[..Math.Min(request.Model.Length, MaxModelLengthInId)];
+        var replaced = 0;
+        var unusable = 0;
+        while (true)
+        {
+            var id =
+                $"{prefix}-{Fingerprints.Of(spool.Hash, options, document, Format(replaced + unusable))}";
+            var earlier = await cluster.FindRunAsync(id, cancellationToken);
+            var dataset =
+                earlier?.Spec.Dataset
+                ?? await ImportAsync(
+                    spool,
+                    Fingerprints.Of(spool.Hash, options, Format(replaced)),
+                    cancellationToken
+                );
+            TrainingRunSnapshot? run = null;
+            try
+            {
+                run = await TrainAsync(id, earlier, WriteDocument($"{dataset}"), cancellationToken);
+                var check = await DecideAsync(run, checkOnly: true, cancellationToken);
+                if (check.State is not RunPromotionStates.Replaced)
+                    return (run, check, earlier?.Phase is TrainingRunPhase.Succeeded);
+                replaced++;
+            }
+            catch (OrleansMlException error)
+                when (IsUnusable(error)
+                    && unusable < MaxUnusableIds
+                    && (
+                        run is null
+                        || (earlier is not null && error.Code is OrleansMlErrorCodes.NotFound)
+                    )
+                )
+            {
+                // The run is in the trash or cannot be resumed, or its version was deleted.
+                unusable++;
+            }
+        }
+    }
+
+    private static string Format(int number) => number.ToString(CultureInfo.InvariantCulture);
+
+    private async Task<DatasetVersionId> ImportAsync(
+        RowSpool spool,
+        string hash,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_imported.TryGetValue(hash, out var known))
+            return known;
+
+        for (var unusable = 0; ; unusable++)
+        {
+            var options = request.Import with
+            {
+                CommandId =
+                    DatasetImportOptions.RowHashPrefix + Fingerprints.Of(hash, Format(unusable)),
+            };
+            try
+            {
+                var data = await cluster.ImportAsync(
+                    request.Dataset,
+                    spool.Rewind(),
+                    options,
+                    cancellationToken
+                );
+                _notes.AddRange(data.Reading);
+                _imported[hash] = data.Id;
+                return data.Id;
+            }
+            catch (OrleansMlException error) when (IsUnusable(error) && unusable < MaxUnusableIds)
+            {
+                // The version of this command was deleted, or has lost rows to an erasure.
+            }
+        }
+    }
+
+    private async Task<TrainingRunSnapshot> TrainAsync(
+        string id,
+        TrainingRunSnapshot? earlier,
+        string document,
+        CancellationToken cancellationToken
+    )
+    {
+        var run = earlier switch
+        {
+            null when request.Train is { } train => await train(id, document, cancellationToken),
+            null => await cluster.StartOrJoinAsync(
+                id,
+                () => cluster.SubmitAsync(id, document, cancellationToken),
+                cancellationToken
+            ),
+            { Phase: TrainingRunPhase.Failed or TrainingRunPhase.Cancelled } =>
+                await cluster.StartOrJoinAsync(
+                    id,
+                    () => cluster.ResumeAsync(id, cancellationToken),
+                    cancellationToken
+                ),
+            _ => earlier,
+        };
+        if (run.EndedAt is null)
+            run = await cluster.WaitAsync(run.Id.Value, cancellationToken);
+
+        return run.Phase is TrainingRunPhase.Succeeded
+            ? run
+            : throw new OrleansMlException(
+                HttpStatusCode.OK,
+                OrleansMlErrorCodes.TaskFailed,
+                $"The run '{run.Id}' of the model '{request.Model}' ended as {run.Phase}. {run.Error}".TrimEnd()
+            );
+    }
+
+    private async Task<RunPromotion> DecideAsync(
+        TrainingRunSnapshot run,
+        bool checkOnly,
+        CancellationToken cancellationToken
+    )
+    {
+        RunPromotion promotion;
+        do
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            promotion = await cluster.PromoteAsync(
+                run.Id.Value,
+                checkOnly,
+                request.AlwaysPromote,
+                cancellationToken
+            );
+        } while (promotion.State is RunPromotionStates.Running);
+        return promotion;
+    }
+
+    private async Task<TrainingResult> DescribeAsync(
+        TrainingRunSnapshot run,
+        TrainingOutcome outcome,
+        RunPromotion promotion
+    )
+    {
+        var version = run.Version!.Value.Version;
+        var isPromoted = outcome is TrainingOutcome.Promoted or TrainingOutcome.Unchanged;
+        var reason = Explain(outcome, version, promotion.Reason.TrimEnd('.'));
+        var effects = promotion.Effects ?? [];
+        List<string> warnings =
+        [
+            .. run.Warnings?.Select(warning => warning.Message) ?? [],
+            .. promotion.Warnings ?? [],
+            .. effects
+                .Where(effect => effect.Outcome != ChangeOutcomes.Follows)
+                .Select(effect => $"{effect}"),
+        ];
+
+        var served = await FindServedAsync(warnings);
+        if (served is not null && served != version)
+            reason += $" Version {served} serves the predictions.";
+        if (!isPromoted || served < version)
+            warnings.Add(reason);
+
+        return new()
+        {
+            Run = run.Promotion is { Previous: not null } held
+                ? run with
+                {
+                    Promotion = held with { Promoted = isPromoted, Reason = promotion.Reason },
+                }
+                : run,
+            Outcome = outcome,
+            Reason = reason,
+            ServedVersion = served,
+            Effects = effects,
+            Notes = [.. _notes.Union(run.Notes).Union(warnings)],
+            Warnings = warnings,
+        };
+    }
+
+    private async Task<int?> FindServedAsync(List<string> warnings)
+    {
+        var selector = new VersionSelector(
+            cluster,
+            request.Model,
+            request.RowClass,
+            InferenceCallOptions.Default,
+            NullLogger.Instance
+        );
+        try
+        {
+            return (await selector.SelectAsync(Check, CancellationToken.None)).Binding;
+        }
+        catch (InvalidInputException error)
+        {
+            warnings.Add(
+                $"Predictions will fail, because no approved version fits the class. {error.Message}"
+            );
+            return null;
+        }
+
+        int Check(Contracts.Serving.ModelDescription model)
+        {
+            request.Check(model);
+            return model.Version;
+        }
+    }
+}

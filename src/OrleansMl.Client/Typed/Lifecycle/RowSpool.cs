@@ -1,0 +1,55 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Security.Cryptography;
+using OrleansMl.Client.Grains;
+
+namespace OrleansMl.Client.Typed.Lifecycle;
+
+/// <summary>Holds rows as JSON Lines until their hash shows whether they must be uploaded. A query may return other rows the second time.</summary>
+internal sealed class RowSpool : IAsyncDisposable
+{
+    private const int MaxBytesInMemory = 16 << 20;
+
+    private Stream _content = new MemoryStream();
+    private UInt128 _sum;
+
+    /// <summary>A hash of the rows that does not depend on their order.</summary>
+    public string Hash => _sum.ToString(CultureInfo.InvariantCulture);
+
+    public async Task AddAsync(
+        IAsyncEnumerable<ReadOnlyMemory<byte>> rows,
+        CancellationToken cancellationToken
+    )
+    {
+        var hash = new byte[SHA256.HashSizeInBytes];
+        await foreach (var row in rows.WithCancellation(cancellationToken))
+        {
+            SHA256.HashData(row.Span, hash);
+            _sum = unchecked(_sum + BinaryPrimitives.ReadUInt128LittleEndian(hash));
+            await _content.WriteAsync(row, cancellationToken);
+            await _content.WriteAsync(DatasetImportGrainExtensions.LineEnd, cancellationToken);
+            if (_content is MemoryStream { Length: > MaxBytesInMemory })
+                await MoveToFileAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>Returns the rows from their beginning. The spool keeps owning the stream.</summary>
+    public Stream Rewind()
+    {
+        _content.Position = 0;
+        return _content;
+    }
+
+    public ValueTask DisposeAsync() => _content.DisposeAsync();
+
+    private async Task MoveToFileAsync(CancellationToken cancellationToken)
+    {
+        await using var memory = Rewind();
+        var path = Path.GetTempFileName();
+        _content = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.Delete);
+
+        // Without a name, the file does not outlast a killed process.
+        File.Delete(path);
+        await memory.CopyToAsync(_content, cancellationToken);
+    }
+}

@@ -1,0 +1,29 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Training;
+
+namespace OrleansMl.Client.Typed.Lifecycle;
+
+/// <summary>What <see cref="ModelTraining"/> needs to know of a class and its task.</summary>
+internal sealed record TrainingRequest
+{
+    public required string Model { get; init; }
+
+    public required string Dataset { get; init; }
+
+    /// <summary>The class's fingerprint, from <see cref="Fingerprints.OfClass"/>.</summary>
+    public required string RowClass { get; init; }
+
+    public required DatasetImportOptions Import { get; init; }
+
+    /// <summary>Writes the training configuration for a dataset reference. Equal options must give equal text.</summary>
+    public required Func<string, string> Document { get; init; }
+
+    /// <summary>Throws <see cref="Contracts.InvalidInputException"/> if the class does not fit a version.</summary>
+    public required Action<ModelDescription> Check { get; init; }
+
+    public bool AlwaysPromote { get; init; }
+
+    /// <summary>Trains a document under an ID, idempotently, and returns the ended run. Null to submit the document as a run.</summary>
+    public Func<string, string, CancellationToken, Task<TrainingRunSnapshot>>? Train { get; init; }
+}

@@ -1,0 +1,12 @@
+using OrleansMl.Contracts.Training;
+
+namespace OrleansMl.Services.Comparisons;
+
+/// <summary>A model version whose promotion is decided after its registration. The key is the version's ID.</summary>
+[Alias("oml.IHeldVersion")]
+internal interface IHeldVersion : IGrainWithStringKey
+{
+    /// <summary>Stores the decision, which must outlast the tasks that made it. A stored promotion is never replaced.</summary>
+    [Alias("Record")]
+    Task RecordAsync(PromotionDecision decision, CancellationToken cancellationToken);
+}

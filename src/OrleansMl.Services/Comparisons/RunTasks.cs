@@ -1,0 +1,93 @@
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Security;
+using OrleansMl.Core.Work;
+using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Projects;
+
+namespace OrleansMl.Services.Comparisons;
+
+/// <summary>Runs the tasks that decide on a run's version, in the name of the run's submitter. All callers share them.</summary>
+internal sealed class RunTasks(
+    IGrainFactory grains,
+    IProjects projects,
+    TrainingRunSnapshot run,
+    TimeProvider time
+)
+{
+    // Well below a client's timeout for one attempt.
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(4);
+
+    /// <summary>Returns an ended task's result, or throws its error.</summary>
+    public static T ResultOf<T>(WorkSnapshot task) =>
+        task is { Phase: WorkPhase.Succeeded, Result: { } result }
+            ? JsonSerializer.Deserialize<T>(result, ContractsJson.Options)!
+            : throw WorkError.Of(task);
+
+    /// <summary>Checks whether a task failed in a way that another attempt would repeat.</summary>
+    public static bool HasInvalidInput(WorkSnapshot task) =>
+        task.Phase is WorkPhase.Failed && WorkError.Of(task) is InvalidInputException;
+
+    /// <summary>Submits or resumes the task that a kind and a key identify, and waits briefly for its end.</summary>
+    public async Task<WorkSnapshot> AdvanceAsync(
+        string kind,
+        string key,
+        object document,
+        CancellationToken cancellationToken
+    )
+    {
+        var hash = Derivations.HashOf($"{run.Id}", $"{run.Version}", key);
+        var grain = grains.GetGrain<IWorkGrain>(
+            projects.Qualify(projects.OwnerOf(run.Spec.Model), $"{kind}-{hash[..24]}")
+        );
+        var spec = new WorkSpec
+        {
+            Kind = kind,
+            Document = JsonSerializer.Serialize(document, ContractsJson.Options),
+            SubmittedBy = run.Spec.SubmittedBy,
+        };
+        var task = await StartAsync(grain, spec, cancellationToken);
+
+        var deadline = Task.Delay(MaxWait, time, cancellationToken);
+        while (task.EndedAt is null)
+        {
+            var change = grain.WaitAsync(task.Revision, cancellationToken);
+            change.Ignore();
+            if (await Task.WhenAny(change, deadline) == deadline || await change is not { } changed)
+                break;
+            task = changed;
+        }
+
+        return task;
+    }
+
+    private static async Task<WorkSnapshot> StartAsync(
+        IWorkGrain grain,
+        WorkSpec spec,
+        CancellationToken cancellationToken
+    )
+    {
+        var task = await grain.GetAsync(cancellationToken);
+        try
+        {
+            if (task is null)
+                return await grain.SubmitAsync(spec, cancellationToken);
+
+            return task.Phase is WorkPhase.Failed or WorkPhase.Cancelled && !HasInvalidInput(task)
+                ? await grain.ResumeAsync(cancellationToken)
+                : task;
+        }
+        catch (ConflictException)
+        {
+            // Another caller was first.
+            if (
+                await grain.GetAsync(cancellationToken) is { } started
+                && started.Revision != task?.Revision
+            )
+                return started;
+            throw;
+        }
+    }
+}
