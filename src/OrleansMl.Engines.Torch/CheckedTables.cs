@@ -124,11 +124,11 @@ internal sealed class CheckedTables(
             keys: keys
         );
 
-    /// <summary>Streams the raw values of some columns.</summary>
-    public IEnumerable<DatasetBatch> Read(IReadOnlyList<string> columns) =>
-        context.Job.ShardPaths.SelectMany(path =>
-            loader.Reader.ReadShard(path, context.Job.Dataset.Schema, columns)
-        );
+    /// <summary>Streams the raw values of some columns, with the dataset version that added them.</summary>
+    public IEnumerable<(DatasetBatch Batch, int Import)> Read(IReadOnlyList<string> columns) =>
+        from shard in context.Job.ShardPaths.Zip(context.Job.Dataset.Shards)
+        from batch in loader.Reader.ReadShard(shard.First, context.Job.Dataset.Schema, columns)
+        select (batch, shard.Second.GetImportVersion());
 
     // One check per run is enough, so resumed attempts and followers skip it, unless its warning would be lost.
     private void CheckGraph(TrainingTables tables)

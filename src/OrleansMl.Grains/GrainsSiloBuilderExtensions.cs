@@ -70,6 +70,7 @@ using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Serving.Sequences;
 using OrleansMl.Services.Serving.Traffic;
 using OrleansMl.Services.Training;
+using OrleansMl.Services.Training.Online;
 using OrleansMl.Services.Validation;
 using OrleansMl.Services.Work;
 
@@ -109,6 +110,7 @@ public static class GrainsSiloBuilderExtensions
         services.TryAddSingleton<DataResolver>();
         services.TryAddSingleton<SubmissionDefaults>();
         services.TryAddSingleton<RunSubmission>();
+        services.TryAddSingleton<OnlineContinuations>();
         services.TryAddSingleton<ScoringSubmission>();
         services.TryAddSingleton<SiloSupport>();
         services.TryAddSingleton<FederatedSubmission>();

@@ -87,4 +87,8 @@ public sealed record ModelRegistration
     /// <summary>The warnings from the data leakage and sanity checks during training; null if the checks did not run.</summary>
     [Id(14)]
     public IReadOnlyList<Training.TrainingWarning>? Warnings { get; init; }
+
+    /// <summary>An optional guard against a concurrent promotion, rollback or registration.</summary>
+    [Id(170)]
+    public Training.Online.RegistrationGuard? Guard { get; init; }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>The current state of a training run.</summary>
@@ -101,4 +103,9 @@ public sealed record TrainingRunSnapshot
     /// </summary>
     [Id(30)]
     public Diagnostics.TrainingDiagnostics? Diagnostics { get; init; }
+
+    /// <summary>The status of an online run that has started; otherwise null.</summary>
+    [Id(170)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Online.OnlineStatus? Online { get; init; }
 }

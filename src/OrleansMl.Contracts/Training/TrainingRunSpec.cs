@@ -3,8 +3,9 @@ using System.Text.Json.Serialization;
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>
-/// An immutable training request. The YAML in <see cref="Config"/> is the authoritative source of the run's settings. The other
-/// properties hold copies of the settings that the cluster needs to schedule the run.
+/// A training request. The YAML in <see cref="Config"/> is the authoritative source of the run's settings. The other
+/// properties hold copies of the settings that the cluster needs to schedule the run. Only an online run's spec changes, when the run
+/// continues from a retrained version.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrainingRunSpec")]
@@ -144,4 +145,14 @@ public sealed record TrainingRunSpec
     [Id(110)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PinnedEncoder>? Encoders { get; init; }
+
+    /// <summary>The configuration that an online run was submitted with, if it has since continued from another version; otherwise null.</summary>
+    [Id(170)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? SubmittedConfig { get; init; }
+
+    /// <summary>The number of events that such a run had consumed before it continued from <see cref="Start"/>; otherwise null.</summary>
+    [Id(171)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? EventsBefore { get; init; }
 }

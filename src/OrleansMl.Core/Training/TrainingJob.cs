@@ -69,4 +69,7 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
 
     /// <summary>Whether to fit a handful of rows first.</summary>
     public bool ChecksSanity { get; init; }
+
+    /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.EventsBefore"/>.</summary>
+    public long? EventsBefore { get; init; }
 }

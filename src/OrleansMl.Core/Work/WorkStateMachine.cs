@@ -12,6 +12,9 @@ public sealed record WorkStateMachine
     /// <summary>The reason of a handover by which an online run shares its slot. Such an attempt does not count as lost.</summary>
     public const string Yielded = "The run gave its slot to waiting work, and resumes afterwards.";
 
+    /// <summary>The reason of a handover by which an online run loads other weights. It does not count as lost either.</summary>
+    public const string Continued = "The run continues from the version that is served now.";
+
     private const int MaxErrorLength = 4_000;
     private const int MaxLogLines = 50;
     private const int MaxLogLineLength = 500;
@@ -148,7 +151,7 @@ public sealed record WorkStateMachine
                 LostAttempts
                 + (
                     end.Outcome is AttemptOutcome.LeaseLost or AttemptOutcome.HandedOver
-                    && end.Error != Yielded
+                    && end.Error is not (Yielded or Continued)
                         ? 1
                         : 0
                 ),

@@ -74,8 +74,8 @@ internal sealed class OnlineTrainer : TrainingAttempt
     public override TrainingProgress Progress =>
         new()
         {
-            Step = _eventsConsumed,
-            TotalSteps = _config.Events ?? Math.Max(1, _eventsConsumed),
+            Step = EventsBefore + _eventsConsumed,
+            TotalSteps = _config.Events ?? Math.Max(1, EventsBefore + _eventsConsumed),
             Epoch = 1,
             Epochs = 1,
             ExamplesPerSecond = Clock.ExamplesPerSecond,
@@ -88,7 +88,8 @@ internal sealed class OnlineTrainer : TrainingAttempt
         while (true)
         {
             Observer.Stop.ThrowIfCancellationRequested();
-            var (every, events) = (_config.VersionEvery, _config.Events ?? long.MaxValue);
+            var every = _config.VersionEvery;
+            var events = (_config.Events ?? long.MaxValue) - EventsBefore;
             // Publish at the same event counts regardless of interruptions, so that the run recognizes a repeated version.
             var max = Math.Min(every - (_eventsConsumed % every), events - _eventsConsumed);
             max = Math.Min(max, _config.Window - (_eventsConsumed % _config.Window));
@@ -104,7 +105,9 @@ internal sealed class OnlineTrainer : TrainingAttempt
                 Publish();
             if (Observer.HandOverRequested)
             {
-                WriteCheckpoint(ToCheckpoint);
+                // Before the first event, the silo keeps the position.
+                if (_eventsConsumed > 0)
+                    WriteCheckpoint(ToCheckpoint);
                 return false;
             }
             if (received.Rows.Count > 0 && CheckpointIsDue(received.Rows.Count))
@@ -160,14 +163,17 @@ internal sealed class OnlineTrainer : TrainingAttempt
     public override void Write(ModelFiles files)
     {
         if (EventsTrained == 0)
-            throw new InvalidInputException(
-                $"None of the first {_eventsConsumed:N0} events from {_config.Topic} could be used for training. Each of them has a missing value or an unknown class in a target column ({Labels}){OrInvalidInput}. Events must be JSON objects with the columns of {_job.Dataset.Id}."
-            );
+            throw new InvalidInputException(NoUsableEvent);
         files.Write(Network, _tables, Batcher);
     }
 
     /// <summary>The number of events scored and trained on.</summary>
     private long EventsTrained => _meter.Epoch.Rows + _meter.Interval.Rows;
+
+    private long EventsBefore => _job.EventsBefore ?? 0;
+
+    private string NoUsableEvent =>
+        $"None of the first {_eventsConsumed:N0} events from {_config.Topic} could be used for training. Each of them has a missing value or an unknown class in a target column ({Labels}){OrInvalidInput}. Events must be JSON objects with the columns of {_job.Dataset.Id}.";
 
     private string Labels =>
         string.Join(" and ", _plan.Model.Heads.Select(head => $"'{head.Column}'"));
@@ -272,6 +278,13 @@ internal sealed class OnlineTrainer : TrainingAttempt
 
     private void Publish()
     {
+        // The events did fit an earlier version, so a rollback can still repair the run.
+        if (EventsTrained == 0 && _job.EventsBefore is not null)
+        {
+            _events.Withhold(NoUsableEvent);
+            return;
+        }
+
         var folder = Path.Combine(_job.ScratchDirectory, $"version-{_eventsConsumed}");
         Directory.CreateDirectory(folder);
         var files = new ModelFiles(folder);

@@ -123,7 +123,9 @@ internal sealed partial class ModelGrain
                 PromotionPolicy.ChampionAlias,
                 held,
                 version is not { Lineage.QuantizedFrom: null, RowClass: null }
-                    ? $"the {(version.RowClass is null ? "quantized" : "retrained")} version {version.Id.Version} is served only once it is promoted"
+                        ? $"the {(version.RowClass is null ? "quantized" : "retrained")} version {version.Id.Version} is served only once it is promoted"
+                    : pending.IsOutdated
+                        ? $"version {version.Id.Version} continues an earlier version"
                     : $"version {version.Id.Version} is incompatible with existing callers",
                 version.RegisteredBy
             );

@@ -35,4 +35,8 @@ internal sealed record PendingVersion
     /// <summary>The identities of the callers who may not approve <see cref="Proposal"/>.</summary>
     [Id(7)]
     public IReadOnlyList<string>? Initiators { get; init; }
+
+    /// <summary>Whether an online run trained the version from weights that were replaced meanwhile.</summary>
+    [Id(170)]
+    public bool IsOutdated { get; init; }
 }

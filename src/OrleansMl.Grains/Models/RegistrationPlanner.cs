@@ -1,5 +1,7 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Training.Online;
 using OrleansMl.Core.Bundles;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
@@ -79,6 +81,7 @@ internal sealed class RegistrationPlanner(
             CommandId = registration.CommandId,
             Version = version,
             Held = succession.Held,
+            IsOutdated = IsOutdated(registration),
             Follows = succession.Follows,
             Proposal = proposal,
             Initiators = Initiators.Current,
@@ -100,6 +103,9 @@ internal sealed class RegistrationPlanner(
     {
         var alias = registration.PromotionAlias;
         var previous = ModelAliases.Find(state.Aliases, alias);
+        if (DecideByGuard(registration, previous) is { } guarded)
+            return (guarded, null);
+
         var champion =
             rules.Count == 0 ? null : await FindChampionAsync(registration, cancellationToken);
         var needsComparison =
@@ -174,6 +180,43 @@ internal sealed class RegistrationPlanner(
         };
     }
 
+    /// <summary>Decides an online run's promotion, if that is not left to its rules.</summary>
+    /// <exception cref="ConflictException">The served version has changed, and the run does not need this one kept.</exception>
+    private PromotionDecision? DecideByGuard(ModelRegistration registration, int? previous)
+    {
+        if (registration.Guard is not { } guard)
+            return null;
+
+        var decision = new PromotionDecision
+        {
+            Alias = registration.PromotionAlias,
+            Promoted = true,
+            Previous = previous,
+            Reason = $"online learning continued from version {previous}",
+        };
+        if (!IsOutdated(registration))
+            return
+                guard.MovesChampion
+                && previous is not null
+                && !state.ChampionFollows
+                && !state.Review.IsRequired
+                ? decision
+                : null;
+
+        const string Reason = "the served version changed while the online run trained this one";
+        return guard.KeepsVersion
+            ? decision with
+            {
+                Promoted = false,
+                Reason = Reason,
+            }
+            : throw new ConflictException($"No version of '{name}' was registered: {Reason}.");
+    }
+
+    private bool IsOutdated(ModelRegistration registration) =>
+        registration.Guard is { } guard
+        && guard.Expected != ServedVersions.Of(state.ToSnapshot(name), registration.PromotionAlias);
+
     private async Task<PromotionChampion?> FindChampionAsync(
         ModelRegistration registration,
         CancellationToken cancellationToken
@@ -215,7 +258,7 @@ internal sealed class RegistrationPlanner(
         );
 
         // Quantization can lose accuracy, so being the newest version is not enough to get the traffic, unless the same file has it now.
-        if (registration.Lineage.QuantizedFrom is not null && !isCopy)
+        if ((registration.Lineage.QuantizedFrom is not null && !isCopy) || IsOutdated(registration))
         {
             var held = FindImplicitChampion(registration);
             var promotion = decision is null ? null : succession.Promotion;
@@ -286,9 +329,9 @@ internal sealed class RegistrationPlanner(
             signature.Inputs.Count(input => input.Feature is not null);
     }
 
-    /// <summary>Returns the version that a quantized one competes with if there is no champion: the latest, which serves the requests.</summary>
+    /// <summary>Returns the version that a quantized or outdated one competes with if there is no champion: the latest, which serves the requests.</summary>
     private int? FindImplicitChampion(ModelRegistration registration) =>
-        registration.Lineage.QuantizedFrom is not null
+        (registration.Lineage.QuantizedFrom is not null || IsOutdated(registration))
         && ModelAliases.Find(state.Aliases, PromotionPolicy.ChampionAlias) is null
         && state.ToSnapshot(name).LatestVersion is > 0 and var latest
             ? latest

@@ -68,7 +68,12 @@ internal static class RunSpecs
         }
     }
 
-    public static bool AreSame(TrainingRunSpec one, TrainingRunSpec other) =>
+    /// <summary>Returns whether a submission repeats that of a run. An online run may have changed its spec since.</summary>
+    public static bool AreSame(TrainingRunSpec run, TrainingRunSpec submitted) =>
+        run.SubmittedConfig == (submitted.SubmittedConfig ?? submitted.Config)
+        || AreEqual(run, submitted);
+
+    private static bool AreEqual(TrainingRunSpec one, TrainingRunSpec other) =>
         one.Config == other.Config
         && one.Name == other.Name
         && one.Model == other.Model

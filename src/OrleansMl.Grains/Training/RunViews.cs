@@ -35,7 +35,8 @@ internal static class RunViews
             TrainingSeconds = elapsedSeconds,
             Weights = state.Weights,
             CancelRequested = state.CancelRequested,
-            Notes = state.Notes,
+            Notes = [.. state.ListOnlineNotes(), .. state.Notes],
+            Online = state.ToOnlineStatus(),
             Warnings = state.Warnings,
             Diagnostics = state.Diagnostics,
         };

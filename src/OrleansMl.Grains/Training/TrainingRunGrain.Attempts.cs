@@ -111,7 +111,7 @@ internal sealed partial class TrainingRunGrain
     )
     {
         var resume = State.Checkpoints is [.., var newest] ? newest : null;
-        var fromStep = resume?.Reference.Step ?? 0;
+        var fromStep = resume?.Reference.Step ?? Spec.EventsBefore ?? 0;
         try
         {
             // Fence the metrics store before writing the state, so that older attempts can no longer append points.
@@ -142,7 +142,7 @@ internal sealed partial class TrainingRunGrain
 
     protected override async Task<TrainingRunState?> TakeAsync(WorkReport report)
     {
-        if (report.Checkpoint is null)
+        if (report.Checkpoint is null || State.HasOutdatedAttempt())
             return State;
 
         var checkpoint = RunCheckpoints.Parse(Id, report.Checkpoint);

@@ -4,10 +4,11 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Training.Online;
 
 namespace OrleansMl.Grains.Training;
 
-internal sealed partial class TrainingRunGrain
+internal sealed partial class TrainingRunGrain : IOnlineRunGrain
 {
     private IGrainTimer? _registerTimer;
 
@@ -45,26 +46,38 @@ internal sealed partial class TrainingRunGrain
         if (State.Course.RejectIfStale(result.Attempt) is { } directive)
             return directive;
 
-        result = await Inputs.WarnOfBlockedRowsAsync(result, cancellationToken);
-        var version = await RegisterVersionAsync(
-            RunViews.Registration(RunId, Owner, Spec, result) with
-            {
-                CommandId = $"{Owner}/{result.Progress.Step}",
-            },
-            cancellationToken
-        );
+        if (State.HasOutdatedAttempt())
+            return State.Course.Directive;
 
-        await CommitAsync(
-            State with
-            {
-                Version = version.Id,
-                Promotion = version.Promotion,
-                Evaluations = result.Evaluations,
-                Warnings = result.Warnings,
-            },
-            State.Course
-        );
+        result = await Inputs.WarnOfBlockedRowsAsync(result, cancellationToken);
+        var version = await RegisterVersionAsync(result, result.Progress.Step, cancellationToken);
+        await CommitAsync(State.AfterPublishing(version, result), State.Course);
         return State.Course.Directive;
+    }
+
+    public Task<OnlineState?> GetOnlineAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(State.Online);
+
+    public async Task SaveOnlineAsync(
+        int attempt,
+        OnlineState online,
+        TrainingRunSpec? continued,
+        CancellationToken cancellationToken
+    )
+    {
+        if (State.Course.RejectIfStale(attempt) is not null || State.HasOutdatedAttempt())
+            return;
+
+        var next = State with { Online = online };
+        if (continued is not null)
+        {
+            // Every attempt holds its inputs again, so releasing first leaks nothing in a crash.
+            await Inputs.ReleaseDatasetAsync();
+            await Inputs.ReleaseModelFilesAsync(State);
+            next = next.ContinueWith(continued);
+            _areDroppedRemoved = false;
+        }
+        await CommitAsync(next, State.Course);
     }
 
     protected override async Task<TrainingRunState> ApplyResultAsync(string result)
@@ -93,18 +106,13 @@ internal sealed partial class TrainingRunGrain
     /// <summary>Registers the stored result as a model version. The command id makes retries idempotent.</summary>
     private async Task RegisterAsync(CancellationToken cancellationToken)
     {
-        if (
-            State is not { Phase: TrainingRunPhase.Registering, Result: { } result, Spec: { } spec }
-        )
+        if (State is not { Phase: TrainingRunPhase.Registering, Result: { } result })
             return;
 
         ModelVersionSnapshot version;
         try
         {
-            version = await RegisterVersionAsync(
-                RunViews.Registration(RunId, Owner, spec, result),
-                cancellationToken
-            );
+            version = await RegisterVersionAsync(result, step: null, cancellationToken);
         }
         catch (Exception error) when (error is InvalidInputException or ConflictException)
         {
@@ -142,10 +150,12 @@ internal sealed partial class TrainingRunGrain
     }
 
     private async Task<ModelVersionSnapshot> RegisterVersionAsync(
-        ModelRegistration registration,
+        AttemptResult result,
+        long? step,
         CancellationToken cancellationToken
     )
     {
+        var registration = State.Guard(RunViews.Registration(RunId, Owner, Spec, result), step);
         Initiators.Set(State.Initiators, Spec.SubmittedBy);
         return await GrainFactory
             .GetGrain<IModelGrain>(Spec.Model)

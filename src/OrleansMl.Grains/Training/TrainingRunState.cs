@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Training.Diagnostics;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Work;
+using OrleansMl.Services.Training.Online;
 
 namespace OrleansMl.Grains.Training;
 
@@ -106,6 +107,10 @@ internal sealed record TrainingRunState : IWorkState<TrainingRunState>
     [Id(90)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TrainingRunState? Trashed { get; init; }
+
+    [Id(170)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public OnlineState? Online { get; init; }
 
     long IWorkState<TrainingRunState>.Revision => Sequence;
 

@@ -96,6 +96,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
             UsesTextVocabulary = spec.UsesTextVocabulary,
             DefaultsRevision = spec.DefaultsRevision,
             ChecksSanity = spec.ChecksSanity,
+            EventsBefore = spec.EventsBefore,
             Dataset = spec.DatasetPolicy is { } policy
                 ? PrivacyPolicies.ToPublicView(dataset, policy)
                 : JoinedRows.AsSource(dataset, spec.Data?.Source),

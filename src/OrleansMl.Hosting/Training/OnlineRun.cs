@@ -7,7 +7,9 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Online;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Training;
+using OrleansMl.Services.Training.Online;
 
 namespace OrleansMl.Hosting.Training;
 
@@ -25,10 +27,21 @@ internal sealed partial class OnlineRun(
     /// <summary>The wait for events before an empty reply, which lets the worker react to a handover.</summary>
     private static readonly TimeSpan EventWaitTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>How often a paused run checks whether it can continue.</summary>
+    private static readonly TimeSpan PauseInterval = TimeSpan.FromSeconds(1);
+
     /// <summary>How often the run asks whether other work waits for its slot.</summary>
     private static readonly TimeSpan YieldInterval = TimeSpan.FromSeconds(2);
 
     private readonly ILogger _logger = services.Logger;
+    private readonly OnlineFollower _follower = new(
+        services.Grains!,
+        services.Continuations!.Value,
+        log,
+        services.Time,
+        assignment
+    );
+    private TopicPosition? _position;
     private long _askedAt = services.Time.GetTimestamp();
 
     /// <inheritdoc/>
@@ -72,10 +85,38 @@ internal sealed partial class OnlineRun(
         CancellationToken cancellationToken
     )
     {
-        var topic = Assignment.Spec.Topic!;
-        var from = TopicPosition.TryParse(wanted.Position, out var position)
+        var start = await FollowAsync(
+            async () => await _follower.LocateAsync(wanted.Position, cancellationToken),
+            wanted.Position,
+            cancellationToken
+        );
+        if (start is null)
+            return await IdleAsync(wanted.Position, cancellationToken);
+
+        var from = TopicPosition.TryParse(start, out var position)
             ? position
-            : await log.ResolveAsync(topic, wanted.Position, cancellationToken);
+            : await log.ResolveAsync(Assignment.Spec.Topic!, start, cancellationToken);
+        var (events, next) = await WaitForEventsAsync(from, wanted.Most, cancellationToken);
+        var admitted = await FollowAsync(
+            () => _follower.AdmitAsync(events, from, next, wanted.Obstacle, cancellationToken),
+            events,
+            cancellationToken
+        );
+        if (admitted is null || await ToRowsAsync(admitted, cancellationToken) is not { } rows)
+            return await IdleAsync($"{from}", cancellationToken);
+
+        _position = next;
+        _follower.CountDelivered(rows.Count);
+        return new(rows, $"{next}", next.Next.Sum() - from.Next.Sum() - events.Count);
+    }
+
+    private async Task<(IReadOnlyList<LoggedEvent> Events, TopicPosition Next)> WaitForEventsAsync(
+        TopicPosition from,
+        int max,
+        CancellationToken cancellationToken
+    )
+    {
+        var topic = Assignment.Spec.Topic!;
         var began = Services.Time.GetTimestamp();
         while (true)
         {
@@ -83,23 +124,49 @@ internal sealed partial class OnlineRun(
                 Assignment.Run.Value,
                 ResourceUse.Read(ResourceKind.Topic, topic)
             );
-            var (events, next) = await log.ReadInOrderAsync(
-                topic,
-                from,
-                wanted.Most,
-                cancellationToken
-            );
-            var rows = await ToRowsAsync(events, cancellationToken);
-            if (rows is null)
-                (events, next) = ([], from);
-
-            if (events.Count > 0 || Services.Time.GetElapsedTime(began) >= EventWaitTimeout)
-                return new TrainingEventBatch(
-                    rows ?? [],
-                    $"{next}",
-                    next.Next.Sum() - from.Next.Sum() - events.Count
-                );
+            var read = await log.ReadInOrderAsync(topic, from, max, cancellationToken);
+            if (read.Events.Count > 0 || Services.Time.GetElapsedTime(began) >= EventWaitTimeout)
+                return read;
             await Task.Delay(PollInterval, Services.Time, cancellationToken);
+        }
+    }
+
+    /// <summary>Returns an empty batch, which leaves the events in the topic.</summary>
+    private async Task<TrainingEventBatch> IdleAsync(
+        string position,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_follower.IsSuperseded)
+            handOver(WorkStateMachine.Continued);
+        await Task.Delay(
+            _follower.IsSuperseded ? PollInterval : PauseInterval,
+            Services.Time,
+            cancellationToken
+        );
+        return new([], position);
+    }
+
+    /// <summary>Calls the follower, and returns the default while a grain is unreachable.</summary>
+    /// <param name="unguarded">The result if the run's grain is on a silo of the previous release, which lacks these calls.</param>
+    private async Task<T?> FollowAsync<T>(
+        Func<Task<T?>> call,
+        T unguarded,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await call();
+        }
+        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+        {
+            LogUnreachable(error, Assignment.Run, Assignment.Attempt);
+            if (SiloFailures.IsSiloFailure(error))
+                return default;
+            if (await Services.Continuations!.Value.IsUpgradingAsync(cancellationToken))
+                return unguarded;
+            throw;
         }
     }
 
@@ -164,7 +231,14 @@ internal sealed partial class OnlineRun(
         try
         {
             await Services.ModelCheck.VerifyAsync(made.Outcome, cancellationToken);
-            await reporter.PublishAsync(made.Outcome, cancellationToken);
+            // The registry rejects the version after a promotion, but knows nothing of a canary.
+            var isHeldBack = await FollowAsync(
+                async () => await _follower.ReviewAsync(_position!, cancellationToken) is null,
+                unguarded: false,
+                cancellationToken
+            );
+            if (!isHeldBack)
+                await reporter.PublishAsync(made.Outcome, cancellationToken);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {

@@ -17,6 +17,7 @@ using OrleansMl.Services.Federated.Packaging;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Screening;
 using OrleansMl.Services.Training.Distributed;
+using OrleansMl.Services.Training.Online;
 using OrleansMl.Services.Work;
 using OrleansMl.Storage.Artifacts;
 
@@ -78,6 +79,7 @@ internal static class SupervisionServiceCollectionExtensions
             Devices = provider.GetRequiredService<AcceleratorMonitor>(),
             Warm = provider.GetRequiredService<WarmWorkers>(),
             Grains = provider.GetRequiredService<IGrainFactory>(),
+            Continuations = new(provider.GetRequiredService<OnlineContinuations>),
             Features = new(provider.GetService<EventFeatures>),
             Events = provider.GetRequiredService<IEventLog>(),
             Projects = provider.GetRequiredService<IProjects>(),

@@ -4,6 +4,7 @@ using OrleansMl.Core.Security;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Hosting.Training.Acceleration;
 using OrleansMl.Services.Features.Topics;
+using OrleansMl.Services.Training.Online;
 
 namespace OrleansMl.Hosting.Training;
 
@@ -36,6 +37,9 @@ internal sealed record SupervisorServices(
 
     /// <summary>Used for online learning.</summary>
     public IEventLog? Events { get; init; }
+
+    /// <summary>Plans how an online run continues from a retrained version.</summary>
+    public Lazy<OnlineContinuations>? Continuations { get; init; }
 
     /// <summary>Looks up the features of an online run's events.</summary>
     public Lazy<EventFeatures?>? Features { get; init; }

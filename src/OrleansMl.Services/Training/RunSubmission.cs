@@ -101,16 +101,17 @@ public sealed class RunSubmission(
         var existing = runId is null ? null : await grain.GetAsync(cancellationToken);
         if (
             existing is not null
+            && (existing.Spec.SubmittedConfig ?? existing.Spec.Config) is var submitted
             && (
-                existing.Spec.Config == yaml
-                || existing.Spec.Config == FirstTraining.Of(config)
-                || AutoModelType.CanResolveTo(config, existing.Spec.Config)
+                submitted == yaml
+                || submitted == FirstTraining.Of(config)
+                || AutoModelType.CanResolveTo(config, submitted)
             )
         )
             return await grain.SubmitAsync(existing.Spec, cancellationToken);
 
         config = await ResolveOptionalStartAsync(config, requireModel, cancellationToken);
-        var (spec, notes) = await CreateSpecAsync(config, cancellationToken);
+        var (spec, _, notes) = await CreateSpecAsync(config, cancellationToken);
         if (options.Sanity && spec is not { Topic: null, Privacy: null })
             throw new InvalidInputException(
                 "The sanity check is not available for online or differentially private training. Submit the run without it."
@@ -322,10 +323,11 @@ public sealed class RunSubmission(
         return config;
     }
 
-    private async Task<(TrainingRunSpec Spec, IReadOnlyList<string> Notes)> CreateSpecAsync(
-        TrainingConfig config,
-        CancellationToken cancellationToken
-    )
+    internal async Task<(
+        TrainingRunSpec Spec,
+        TrainingPlan Plan,
+        IReadOnlyList<string> Notes
+    )> CreateSpecAsync(TrainingConfig config, CancellationToken cancellationToken)
     {
         config = await defaults.ApplyAsync(config, cancellationToken);
         var (data, plan, start, pinned) = await PlanAsync(config, cancellationToken);
@@ -347,6 +349,7 @@ public sealed class RunSubmission(
                 Privacy = plan.Privacy?.Guarantee,
                 DatasetPolicy = data.Rows.Policy,
             },
+            plan,
             [.. plan.Notes, .. notes]
         );
     }

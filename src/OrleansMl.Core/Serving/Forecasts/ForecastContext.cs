@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Forecasts;
 
@@ -19,6 +20,9 @@ public sealed class ForecastContext
         _rows = rows;
         SentHistory = sent;
     }
+
+    /// <summary>Each row's caveats about its history; null if no row has any.</summary>
+    private string[]? Notes { get; init; }
 
     public ForecastPlan Plan { get; }
 
@@ -43,7 +47,19 @@ public sealed class ForecastContext
         var features = new HistoryFeatures(plan, table);
         ForecastRow[] located = [.. rows.Select(row => features.Locate(row.Key, row.Time))];
         var history = features.ToTensor(located);
-        ByHistory.Add(history, new(plan, located, isSent ? table : null));
+        var notes = located
+            .Select(row => row.Key)
+            .Distinct()
+            .ToDictionary(key => key, table.NoteOn);
+        ByHistory.Add(
+            history,
+            new(plan, located, isSent ? table : null)
+            {
+                Notes = notes.Values.Any(note => note.Length > 0)
+                    ? Array.ConvertAll(located, row => notes[row.Key])
+                    : null,
+            }
+        );
         return history;
     }
 
@@ -52,6 +68,31 @@ public sealed class ForecastContext
         request.Inputs is [.., var last] && ByHistory.TryGetValue(last, out var context)
             ? context
             : null;
+
+    /// <summary>Adds the history's caveats to the notes of a response. The graph knows only fixed texts.</summary>
+    /// <param name="output">The name of the forecast's first output.</param>
+    public InferenceResponse AddNotes(InferenceResponse response, string output)
+    {
+        if (Notes is not { } notes)
+            return response;
+
+        var name = ForecastPlan.OutputsAfter(output).Note;
+        return response with
+        {
+            Outputs =
+            [
+                .. response.Outputs.Select(tensor => tensor.Name == name ? Extend(tensor) : tensor),
+            ],
+        };
+
+        InferenceTensor Extend(InferenceTensor tensor) =>
+            tensor with
+            {
+                Data = TensorValues.OfTexts(
+                    notes.Zip(SeriesKeys.TextsOf(tensor), (added, own) => $"{added} {own}".Trim())
+                ),
+            };
+    }
 
     /// <summary>Adds each row's step, window and scale to its prediction.</summary>
     /// <param name="table">The series that give the scale, on a grid with the same times; null if they are unavailable.</param>

@@ -10,4 +10,7 @@ public interface ITrainingEvents
 
     /// <summary>Registers a version and blocks until done, so that no later checkpoint can outlive a lost version. The silo takes ownership of its files.</summary>
     void Publish(TrainingOutcome outcome, CancellationToken stop);
+
+    /// <summary>Reports why a version that is due cannot be exported. Unless the implementation shows that in the run's status, the run fails.</summary>
+    void Withhold(string reason) => throw new Contracts.InvalidInputException(reason);
 }

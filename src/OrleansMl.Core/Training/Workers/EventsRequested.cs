@@ -7,4 +7,7 @@ public sealed record EventsRequested : JobMessage
 
     /// <summary>The maximum number of events to deliver.</summary>
     public required int Most { get; init; }
+
+    /// <summary>Why the last version that was due could not be exported; otherwise null.</summary>
+    public string? Obstacle { get; init; }
 }

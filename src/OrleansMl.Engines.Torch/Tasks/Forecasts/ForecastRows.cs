@@ -40,10 +40,10 @@ internal sealed record ForecastRows(
     {
         var forecast = (ForecastPlan)plan.Model.Heads[0].Task!;
         var reader = new SeriesReader(forecast);
-        foreach (var batch in tables.Read(reader.Columns))
+        foreach (var (batch, import) in tables.Read(reader.Columns))
         {
             pulse();
-            reader.Add(batch);
+            reader.Add(batch, import);
         }
 
         var grid = reader.DetectGrid();

@@ -1,11 +1,13 @@
 using System.Collections.Concurrent;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Serving.Forecasts;
 
 namespace OrleansMl.Services.Deletion.Rules;
 
@@ -14,7 +16,8 @@ internal sealed class DatasetRule(
     ResourceUsers users,
     TrashRows trash,
     Derivations derivations,
-    LineageStubs stubs
+    LineageStubs stubs,
+    Lazy<SeriesHistories>? histories = null
 ) : GrainRule<IDatasetGrain>(DeletionKinds.Dataset, grains)
 {
     // Listing a dataset's versions takes a query for each, so a list is kept until the dataset changes.
@@ -92,6 +95,12 @@ internal sealed class DatasetRule(
             Dependents =
             [
                 .. await FindDependentsAsync(resource, holds, scan),
+                .. (
+                    await scan.OnceAsync(
+                        $"forecasts of {dataset.Name}",
+                        () => ListForecastsAsync(dataset, scan)
+                    )
+                )[version],
                 .. description.Dependents,
             ],
 
@@ -215,6 +224,37 @@ internal sealed class DatasetRule(
         }
 
         return dependents;
+    }
+
+    /// <summary>Lists the forecasts that did not follow a replacement of the dataset, by the version that they still read.</summary>
+    private async Task<ILookup<int, Dependent>> ListForecastsAsync(
+        DatasetSnapshot dataset,
+        ClusterScan scan
+    )
+    {
+        List<(int Version, Dependent Forecast)> readers = [];
+        var root = dataset.Latest is { } latest ? HistoryCandidate.Of(latest).Root : 0;
+        foreach (var hold in dataset.Holds.Where(hold => hold.Version < root))
+        {
+            if (
+                histories is not null
+                && ResourceRefs.OfHolder(hold.Holder) is { Kind: DeletionKinds.Model } model
+                && ModelVersionId.TryParse(model.Name, null, out var id)
+                && await histories.Value.FindSourceAsync(id, scan.Token) is { } source
+                && source.Version != hold.Version
+                && source.Version < root
+            )
+                readers.Add(
+                    (
+                        source.Version,
+                        new($"the history of forecast '{id}'", model, IsBlocking: false)
+                        {
+                            Retains = true,
+                        }
+                    )
+                );
+        }
+        return readers.ToLookup(reader => reader.Version, reader => reader.Forecast);
     }
 
     private Task<DatasetSnapshot?> GetAsync(ResourceRef resource, ClusterScan scan) =>

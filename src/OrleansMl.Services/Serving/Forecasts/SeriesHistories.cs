@@ -1,5 +1,4 @@
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -16,7 +15,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Services.Serving.Forecasts;
 
-/// <summary>Supplies forecasts with their series' histories, from the latest version of the dataset that they were trained on. Thread-safe.</summary>
+/// <summary>Supplies forecasts with their series' histories, from the newest version of their training dataset that fits them. Thread-safe.</summary>
 public sealed class SeriesHistories(
     IGrainFactory grains,
     IModelSource source,
@@ -27,6 +26,7 @@ public sealed class SeriesHistories(
 )
 {
     private const int MaxVersions = 32;
+    private const int MaxPreviewNotes = 5;
 
     /// <summary>While the dataset's grain is unreachable, forecasts continue from the rows that were read last.</summary>
     private static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(2);
@@ -69,37 +69,71 @@ public sealed class SeriesHistories(
     public async Task<SeriesTable> GetTableAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
+    ) => (await GetHistoryAsync(version, cancellationToken)).Table;
+
+    /// <summary>Returns the dataset version that a model version reads; null if it is not a forecast or has no history.</summary>
+    public async Task<DatasetVersionId?> FindSourceAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
     )
     {
-        var entry = await GetEntryAsync(version, cancellationToken);
-        if (entry.Dataset is not { } name)
-            throw NoHistory(version, "its training dataset is not in this cluster");
-        if (projects.Any)
-            projects.Require(version.Name, [ResourceUse.Read(ResourceKind.Dataset, name)]);
-
-        var known = entry.Table is { IsCompletedSuccessfully: true } read ? await read : null;
-        DatasetManifest? dataset;
         try
         {
-            dataset = await grains
-                .GetGrain<IDatasetGrain>(name)
-                .GetVersionAsync(version: null, CancellationToken.None)
-                .WaitAsync(
-                    known is null ? Timeout.InfiniteTimeSpan : RefreshTimeout,
-                    time,
-                    cancellationToken
-                );
+            return (await GetHistoryAsync(version, cancellationToken)).Source.Id;
         }
-        catch (Exception error) when (known is not null && SiloFailures.IsSiloFailure(error))
+        catch (Exception error) when (MeansNoHistory(error))
         {
-            return known;
+            return null;
         }
+    }
 
-        return await Refresh(
-                entry,
-                dataset ?? throw NoHistory(version, $"its dataset '{name}' was deleted")
+    /// <summary>Describes what a forecast does if a candidate is the latest version of its dataset.</summary>
+    public async Task<HistoryEffect> PreviewAsync(
+        ModelVersionId version,
+        HistoryCandidate candidate,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var entry = await GetEntryAsync(version, cancellationToken);
+            var chooser = CreateChooser(version, entry);
+            var history = await chooser.ChooseAsync(candidate, cancellationToken);
+            if (history.Source.Id != candidate.Id)
+                return new(
+                    Follows: false,
+                    [.. history.Table.Caveats[null].Select(note => note.Text)]
+                );
+
+            var notes = history.Table.Caveats.SelectMany(each => each).ToList();
+            if (
+                notes.Count > 0
+                && await chooser.FindPreviousAsync(candidate, cancellationToken) is { } previous
             )
-            .WaitAsync(cancellationToken);
+            {
+                var before = await chooser.ChooseAsync(previous, cancellationToken);
+                notes.RemoveAll(note => before.Table.Caveats[note.Key].Contains(note));
+            }
+
+            List<string> texts =
+            [
+                .. notes
+                    .OrderBy(note => note.IsRoutine)
+                    .Take(MaxPreviewNotes)
+                    .Select(note =>
+                        note.Key is [_, ..] key
+                            ? $"'{string.Join(", ", SeriesTable.PartsOf(key))}': {note.Text}"
+                            : note.Text
+                    ),
+            ];
+            if (notes.Count > texts.Count)
+                texts.Add($"Further notes: {notes.Count - texts.Count:N0}.");
+            return new(Follows: true, texts);
+        }
+        catch (Exception error) when (MeansNoHistory(error))
+        {
+            return new(Follows: false, [error.Message]);
+        }
     }
 
     /// <summary>Returns what a version stores of its backtest.</summary>
@@ -128,10 +162,14 @@ public sealed class SeriesHistories(
     {
         var entry = await GetEntryAsync(version, cancellationToken);
         var earlier =
-            entry.Dataset == dataset.Id.Name
+            entry.Dataset?.Name == dataset.Id.Name
                 ? null
                 : await FindTableAsync(version, entry.Plan, cancellationToken);
-        var reader = await ReadRowsAsync(entry.Plan, dataset, cancellationToken);
+        var reader = await new SeriesFiles(entry.Plan, artifacts, shards).ReadAsync(
+            HistoryCandidate.Of(dataset),
+            trainedOn: null,
+            cancellationToken
+        );
         return await OffPoolAsync(() =>
         {
             if (earlier is not null)
@@ -154,12 +192,65 @@ public sealed class SeriesHistories(
                 ? await GetTableAsync(version, cancellationToken)
                 : null;
         }
-        catch (Exception error)
-            when (error is InvalidInputException or NotFoundException or AccessRefusedException)
+        catch (Exception error) when (MeansNoHistory(error))
         {
             return null;
         }
     }
+
+    private async Task<ChosenHistory> GetHistoryAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    )
+    {
+        var entry = await GetEntryAsync(version, cancellationToken);
+        var chooser = CreateChooser(version, entry);
+        var name = entry.Dataset!.Value.Name;
+        var cached = entry.History;
+        var known = cached is { IsCompletedSuccessfully: true } ? await cached : null;
+        var timeout = known is null ? Timeout.InfiniteTimeSpan : RefreshTimeout;
+        try
+        {
+            var latest =
+                await grains
+                    .GetGrain<IDatasetGrain>(name)
+                    .GetVersionAsync(version: null, CancellationToken.None)
+                    .WaitAsync(timeout, time, cancellationToken)
+                ?? throw NoHistory(version, $"its dataset '{name}' was deleted");
+            var isCurrent =
+                known is null
+                || await chooser
+                    .IsCurrentAsync(known, CancellationToken.None)
+                    .WaitAsync(timeout, time, cancellationToken);
+            return await Refresh(entry, chooser, latest, isCurrent ? null : cached)
+                .WaitAsync(cancellationToken);
+        }
+        catch (Exception error) when (known is not null && SiloFailures.IsSiloFailure(error))
+        {
+            return known;
+        }
+    }
+
+    private HistoryChooser CreateChooser(ModelVersionId version, Entry entry)
+    {
+        if (entry.Dataset is not { } trainedOn)
+            throw NoHistory(version, "its training dataset is not in this cluster");
+        if (projects.Any)
+            projects.Require(
+                version.Name,
+                [ResourceUse.Read(ResourceKind.Dataset, trainedOn.Name)]
+            );
+
+        return new(
+            entry.Plan,
+            trainedOn,
+            grains.GetGrain<IDatasetGrain>(trainedOn.Name),
+            new(entry.Plan, artifacts, shards)
+        );
+    }
+
+    private static bool MeansNoHistory(Exception error) =>
+        error is InvalidInputException or NotFoundException or AccessRefusedException;
 
     private static Task<T> OffPoolAsync<T>(Func<T> work) =>
         Task.Factory.StartNew(
@@ -207,7 +298,7 @@ public sealed class SeriesHistories(
         {
             _entries.TryAdd(
                 version,
-                new Entry(plan, record.Lineage.Dataset?.Name) { UsedAt = time.GetTimestamp() }
+                new Entry(plan, record.Lineage.Dataset) { UsedAt = time.GetTimestamp() }
             );
             var entry = _entries[version];
             Evict(except: entry);
@@ -216,23 +307,33 @@ public sealed class SeriesHistories(
     }
 
     /// <summary>Reads the rows again if their files differ, as after an append or an erasure. Concurrent calls share one read.</summary>
-    private Task<SeriesTable> Refresh(Entry entry, DatasetManifest dataset)
+    private Task<ChosenHistory> Refresh(
+        Entry entry,
+        HistoryChooser chooser,
+        DatasetManifest latest,
+        Task<ChosenHistory>? outdated
+    )
     {
         lock (_lock)
         {
             if (
-                entry.Table is { IsFaulted: false } table
-                && entry.Files.SequenceEqual(dataset.Shards.Select(shard => shard.Artifact))
+                entry.History is { IsFaulted: false, IsCanceled: false } history
+                && history != outdated
+                && entry.Latest!.Matches(latest)
             )
-                return table;
+                return history;
 
-            (entry.Files, entry.Rows) = (
-                [.. dataset.Shards.Select(shard => shard.Artifact)],
-                dataset.Rows
-            );
+            var candidate = HistoryCandidate.Of(latest);
+            entry.Latest = candidate;
+            entry.Rows = latest.Rows;
             Evict(except: entry);
-            return entry.Table = Task.Run(
-                () => ReadAsync(entry.Plan, dataset),
+            return entry.History = Task.Run(
+                async () =>
+                {
+                    var chosen = await chooser.ChooseAsync(candidate, CancellationToken.None);
+                    entry.Rows = chosen.Table.Steps;
+                    return chosen;
+                },
                 CancellationToken.None
             );
         }
@@ -255,59 +356,17 @@ public sealed class SeriesHistories(
         }
     }
 
-    private async Task<SeriesTable> ReadAsync(ForecastPlan plan, DatasetManifest dataset)
-    {
-        var reader = await ReadRowsAsync(plan, dataset, CancellationToken.None);
-        return await OffPoolAsync(() => reader.ToTable(plan.Grid!));
-    }
-
-    private async Task<SeriesReader> ReadRowsAsync(
-        ForecastPlan plan,
-        DatasetManifest dataset,
-        CancellationToken cancellationToken
-    )
-    {
-        var reader = new SeriesReader(plan);
-        List<DatasetColumn> columns = [.. reader.Columns.Select(FindColumn)];
-        foreach (var shard in dataset.Shards)
-        {
-            using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
-            await OffPoolAsync(() => Add(file.Path));
-        }
-        return reader;
-
-        SeriesReader Add(string path)
-        {
-            foreach (var batch in shards.ReadRows(path, columns, 0, long.MaxValue))
-                reader.Add(batch);
-            return reader;
-        }
-
-        DatasetColumn FindColumn(string name, int position) =>
-            dataset.Schema.FirstOrDefault(column =>
-                column.Name == name
-                && (
-                    position < plan.Keys.Count
-                        ? column.Kind == plan.Keys[position].Kind
-                        : column.Kind is ColumnKind.Number or ColumnKind.Integer
-                )
-            )
-            ?? throw new InvalidInputException(
-                $"The forecast reads its history from {dataset.Id}, which lacks the column '{name}' or has it with another type than in training."
-            );
-    }
-
-    private sealed class Entry(ForecastPlan plan, string? dataset)
+    private sealed class Entry(ForecastPlan plan, DatasetVersionId? dataset)
     {
         public ForecastPlan Plan => plan;
 
-        public string? Dataset => dataset;
+        public DatasetVersionId? Dataset => dataset;
 
-        public IReadOnlyList<ArtifactId> Files { get; set; } = [];
+        public HistoryCandidate? Latest { get; set; }
 
         public long Rows { get; set; }
 
-        public Task<SeriesTable>? Table { get; set; }
+        public Task<ChosenHistory>? History { get; set; }
 
         public long UsedAt { get; set; }
     }

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Core.Serving.Forecasts;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Tasks;
@@ -181,13 +182,19 @@ public sealed class ModelPredictor(
         // Fetching the signature records whether the version has features.
         var signature = await signatures!.GetAsync(route.Version, cancellationToken);
         if (TaskRegistry.Of(signature).ReadsHistory && histories is not null)
+        {
             request = await histories.Value.CompleteAsync(
                 route.Version,
                 signature,
                 request,
                 cancellationToken
             );
-        else if (signatures.NeedsPreparation(route.Version))
+            var forecast = await PredictCoreAsync(route, request, cancellationToken);
+            return ForecastContext.Of(request)?.AddNotes(forecast, signature.Outputs[0].Name)
+                ?? forecast;
+        }
+
+        if (signatures.NeedsPreparation(route.Version))
             request = Base64Images.Decode(route.Version, signature, request);
         if (features is null || signatures.HasNoFeatures(route.Version))
             return await PredictCoreAsync(route, request, cancellationToken);

@@ -164,7 +164,7 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
         return index <= table.Last + plan.Horizon && index - series.First <= SeriesTable.MaxSteps
             ? index - plan.Horizon
             : throw new InvalidInputException(
-                $"{SeriesTable.Describe(key)} ends at {_grid.Format(_grid.TimeOf(series.Last))}, and {_grid.Format(_grid.TimeOf(index))} is {index - series.Last:N0} steps later, but the model's horizon is {plan.Horizon}. Append newer rows to the dataset, or train with a longer horizon."
+                $"{SeriesTable.Describe(key)} ends at {_grid.Format(_grid.TimeOf(series.Last))}, and {_grid.Format(_grid.TimeOf(index))} is {index - series.Last:N0} steps later, but the model's horizon is {plan.Horizon}. Append newer rows to the dataset, or train with a longer horizon. {table.NoteOn(key)}".TrimEnd()
             );
     }
 

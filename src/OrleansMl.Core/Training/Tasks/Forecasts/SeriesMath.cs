@@ -3,6 +3,13 @@ namespace OrleansMl.Core.Training.Tasks.Forecasts;
 /// <summary>Means over values with gaps. Each is NaN if no value defines it.</summary>
 internal static class SeriesMath
 {
+    /// <summary>The fraction by which rounding or a routine restatement may change a value.</summary>
+    private const double Tolerance = 0.1;
+
+    /// <summary>Returns whether two values of the same series and time clearly differ.</summary>
+    public static bool Contradict(double one, double other) =>
+        Math.Abs(one - other) > Tolerance * Math.Max(Math.Abs(one), Math.Abs(other));
+
     public static double Mean(ReadOnlySpan<double> values) =>
         MeanOf(values, center: 0, isDistance: false);
 

@@ -9,21 +9,37 @@ namespace OrleansMl.Core.Training.Tasks.Forecasts;
 /// <summary>Collects a table's rows by series, and places them on a grid. Training and serving share it. Not thread-safe.</summary>
 public sealed class SeriesReader(ForecastPlan plan)
 {
+    /// <summary>The fraction of all rows that appends may put between the steps before the grid changes.</summary>
+    private const double MaxStrayFraction = 0.02;
+
+    /// <summary>With <c>gaps: zero</c>, a series is late for at least this many steps before it counts as discontinued.</summary>
+    private const int MinLateSteps = 28;
+
     private readonly Dictionary<string, List<Observation>> _series = [];
+    private readonly List<SeriesNote> _notes = [];
     private readonly int[] _rows = new int[3];
     private long _incomplete;
     private long _merged;
     private long _repeatedHours;
     private long _gaps;
     private long _steps;
+    private int _lateSeries;
+    private int _firstImport = int.MaxValue;
 
     /// <summary>The columns to read: the time, the series columns and the target.</summary>
     public IReadOnlyList<string> Columns { get; } = plan.Columns();
 
+    /// <summary>For a served history, the dataset version that the model was trained on. Later rows then cause notes instead of errors.</summary>
+    public int? TrainedOn { get; init; }
+
+    private bool AreDates => plan.Keys[0].Kind is ColumnKind.Date;
+
     /// <summary>Adds the rows of <see cref="Columns"/>. A row without a target is no observation.</summary>
+    /// <param name="import">The dataset version that added the rows. They correct those of earlier versions.</param>
     /// <exception cref="InvalidInputException">There are too many rows.</exception>
-    public void Add(DatasetBatch batch)
+    public void Add(DatasetBatch batch, int import)
     {
+        _firstImport = Math.Min(_firstImport, import);
         var (times, targets) = (batch.Columns[0], batch.Columns[^1]);
         List<Observation>? series = null;
         for (var row = 0; row < batch.Rows; row++)
@@ -38,7 +54,7 @@ public sealed class SeriesReader(ForecastPlan plan)
             if (series is null || times.Missing?[row] is true || !double.IsFinite(value))
                 _incomplete++;
             else
-                series.Add(new(times.Integers![row], value, place));
+                series.Add(new(times.Integers![row], value, place, import));
         }
 
         if (_rows.Sum(rows => (long)rows) > SeriesTable.MaxSteps)
@@ -49,7 +65,7 @@ public sealed class SeriesReader(ForecastPlan plan)
 
     /// <summary>Adds an observation that a caller sent.</summary>
     public void Add(string key, long time, double value) =>
-        ListOf(key).Add(new(time, value, default));
+        ListOf(key).Add(new(time, value, default, Import: 0));
 
     /// <summary>Extends each series backward with the values that another table has before its first row.</summary>
     public void AddEarlier(SeriesTable history)
@@ -63,7 +79,7 @@ public sealed class SeriesReader(ForecastPlan plan)
             for (var index = series.First; index <= series.Last && index < first; index++)
             {
                 if (series.Values[index - series.First] is not double.NaN and var value)
-                    rows.Add(new(history.Grid.TimeOf(index), value, default));
+                    rows.Add(new(history.Grid.TimeOf(index), value, default, Import: 0));
             }
         }
     }
@@ -73,12 +89,32 @@ public sealed class SeriesReader(ForecastPlan plan)
     public TimeGrid DetectGrid()
     {
         Sort();
-        return FrequencyDetection.Find(
-                [.. _series.Values.Select(rows => rows.Select(row => row.Time))],
-                plan.Keys[0].Kind is ColumnKind.Date
-            )
+        var farFuture =
+            StrayRows.FindFarFuture(_series.Values, plan.Horizon, AreDates) ?? long.MaxValue;
+        var all = _series.Values.SelectMany(rows => rows).Where(row => row.Time < farFuture);
+
+        // One appended Saturday must not turn business days into days.
+        if (all.Any(row => row.Import > _firstImport) && Find(_firstImport) is { } original)
+        {
+            var strays = all.Count(row => original.IndexOf(row.Time) is null);
+            if (strays > 0 && strays <= Math.Max(_series.Count, MaxStrayFraction * all.Count()))
+                return original;
+        }
+
+        return Find(int.MaxValue)
             ?? throw new InvalidInputException(
                 $"No series has rows at two different times in '{Columns[0]}'. Check that 'series' names only the columns that identify a series."
+            );
+
+        TimeGrid? Find(int lastImport) =>
+            FrequencyDetection.Find(
+                [
+                    .. _series.Values.Select(rows =>
+                        rows.Where(row => row.Import <= lastImport && row.Time < farFuture)
+                            .Select(row => row.Time)
+                    ),
+                ],
+                AreDates
             );
     }
 
@@ -87,6 +123,15 @@ public sealed class SeriesReader(ForecastPlan plan)
     public SeriesTable ToTable(TimeGrid grid, bool keepsRows = false)
     {
         Sort();
+        var repair = new SeriesRepair(plan, grid, _firstImport, TrainedOn);
+        // A history that the caller sent is taken as it is.
+        if (_firstImport < int.MaxValue)
+        {
+            var farFuture = StrayRows.FindFarFuture(_series.Values, plan.Horizon, AreDates);
+            foreach (var (key, rows) in _series)
+                repair.Apply(key, rows, farFuture);
+        }
+
         var end = _series
             .Values.Where(rows => rows.Count > 0)
             .Max(rows => grid.IndexOf(rows[^1].Time));
@@ -94,12 +139,18 @@ public sealed class SeriesReader(ForecastPlan plan)
         Dictionary<string, string> problems = [];
         foreach (var (key, rows) in _series.Where(series => series.Value.Count > 0))
         {
-            if (FindProblem(rows, grid, end) is { } problem)
+            var last = FindLast(key, rows, grid, end);
+            if (FindProblem(rows, grid, last) is { } problem)
                 problems[key] = $"{SeriesTable.Describe(key)} {problem}";
             else
-                placed[key] = Place(key, rows, grid, end, keepsRows);
+                placed[key] = Place(key, rows, grid, last, keepsRows);
         }
-        return new SeriesTable(placed, problems, grid) { Notes = [.. Describe()] };
+        return new SeriesTable(placed, problems, grid)
+        {
+            Notes = [.. repair.Summarize(), .. Describe()],
+            Caveats = repair.Notes.Concat(_notes).ToLookup(note => note.Key),
+            MisfitFraction = (double)repair.Misfits / Math.Max(1, _rows.Sum()),
+        };
     }
 
     /// <summary>Returns a row's target; null if it is missing.</summary>
@@ -150,10 +201,10 @@ public sealed class SeriesReader(ForecastPlan plan)
             rows.OrderBy(row => row.Time).ToArray().CopyTo(CollectionsMarshal.AsSpan(rows));
     }
 
-    private string? FindProblem(List<Observation> rows, TimeGrid grid, long? end)
+    private string? FindProblem(List<Observation> rows, TimeGrid grid, long last)
     {
         var (previous, repeats) = ((long?)null, 0);
-        foreach (var (time, _, _) in rows)
+        foreach (var (time, _, _, _) in rows)
         {
             if (grid.IndexOf(time) is not { } index)
                 return $"has a row at {grid.Format(time)}, but the other times are {grid.Describe()} apart, such as {grid.Format(grid.Anchor)}. Aggregate the rows to regular times.";
@@ -162,43 +213,72 @@ public sealed class SeriesReader(ForecastPlan plan)
             if (
                 repeats > 0
                 && plan.Duplicates is DuplicateRule.Reject
-                && !(repeats == 1 && MayRepeat(time, grid))
+                && !(repeats == 1 && SeriesRepair.MayRepeat(time, grid))
             )
                 return $"has several rows at {grid.Format(time)}. If they belong to different series, name the columns that tell them apart under 'series' (--series). Otherwise, set 'duplicates' to sum, mean or last.";
         }
 
-        var steps = LastOf(rows, grid, end) - grid.IndexOf(rows[0].Time)!.Value + 1;
+        var steps = last - grid.IndexOf(rows[0].Time)!.Value + 1;
         return _steps + steps > SeriesTable.MaxSteps
             ? $"spans {steps:N0} steps of {grid.Describe()} from {grid.Format(rows[0].Time)}, but all series together may have at most {SeriesTable.MaxSteps:N0}. Check for a mistyped time."
             : null;
     }
 
-    /// <summary>Clocks are set back in the night to a Sunday in autumn, which is in March or April in the southern hemisphere.</summary>
-    private static bool MayRepeat(long time, TimeGrid grid) =>
-        grid is { Unit: TimeUnit.Microsecond, Step: <= TimeGrid.Hour }
-        && TimeGrid.DateOf(time)
-            is { DayOfWeek: DayOfWeek.Sunday, Hour: <= 3, Month: 3 or 4 or 10 or 11 };
+    /// <summary>Returns the grid index at which a series ends, and notes if its rows stop unusually long before the table's end.</summary>
+    private long FindLast(string key, List<Observation> rows, TimeGrid grid, long? end)
+    {
+        var own = grid.IndexOf(rows[^1].Time) ?? 0;
+        var silence = (end ?? own) - own;
+        if (silence == 0)
+            return own;
 
-    private long LastOf(List<Observation> rows, TimeGrid grid, long? end) =>
-        (plan.Gaps is GapValue.Zero ? end : null) ?? grid.IndexOf(rows[^1].Time)!.Value;
+        var indexes = rows.Select(row => grid.IndexOf(row.Time)).ToList();
+        var longestGap =
+            indexes.Zip(indexes.Skip(1), (earlier, later) => later - earlier - 1).Max() ?? 0;
+        var isUnusual = silence > 2 * longestGap;
+        var stop = $"its rows end at {grid.Format(rows[^1].Time)}, before those of other series";
+        if (plan.Gaps is not GapValue.Zero)
+        {
+            if (isUnusual && silence >= plan.Horizon)
+                _notes.Add(new(key, $"The series is stale: {stop}."));
+            return own;
+        }
+
+        if (!isUnusual || rows.Count < StrayRows.MinValues)
+            return own + silence;
+        if (silence > Math.Max(MinLateSteps, 2 * plan.Horizon))
+        {
+            _notes.Add(new(key, $"The series is stale: {stop}. The steps since then count as 0."));
+            return own + silence;
+        }
+
+        _lateSeries++;
+        _notes.Add(
+            new(
+                key,
+                $"The series seems to be late: {stop}. The steps since then count as unknown; if they were 0, append a row with 0."
+            )
+        );
+        return own;
+    }
 
     private TimeSeries Place(
         string key,
         List<Observation> rows,
         TimeGrid grid,
-        long? end,
+        long last,
         bool keepsRows
     )
     {
         var first = grid.IndexOf(rows[0].Time)!.Value;
-        var values = new double[LastOf(rows, grid, end) - first + 1];
+        var values = new double[last - first + 1];
         var places = new RowPlace[keepsRows ? values.Length : 0];
         Array.Fill(values, plan.Gaps is GapValue.Zero ? 0 : double.NaN);
         _steps += values.Length;
         _gaps += values.Length;
 
         var (previous, count) = (-1L, 0);
-        foreach (var (time, value, place) in rows)
+        foreach (var (time, value, place, _) in rows)
         {
             var step = grid.IndexOf(time)!.Value - first;
             (previous, count) = (step, step == previous ? count + 1 : 1);
@@ -212,6 +292,9 @@ public sealed class SeriesReader(ForecastPlan plan)
 
     private double Merge(double earlier, double value, int count)
     {
+        if (double.IsNaN(earlier) || double.IsNaN(value))
+            return double.IsNaN(value) ? earlier : value;
+
         if (plan.Duplicates is DuplicateRule.Reject)
             _repeatedHours++;
         else
@@ -233,12 +316,11 @@ public sealed class SeriesReader(ForecastPlan plan)
             yield return $"Merged with an earlier row of the same series and time: {Plurals.Count(_merged, "row")}.";
         if (_repeatedHours > 0)
             yield return $"Averaged with an earlier row, because the hour repeats when daylight saving time ends: {Plurals.Count(_repeatedHours, "row")}.";
+        if (_lateSeries > 0)
+            yield return $"Not filled with 0 at the end, because the latest rows seem to be late: {_lateSeries:N0} series.";
         if (_gaps > 0)
             yield return plan.Gaps is GapValue.Zero
                 ? $"{_gaps:N0} of {_steps:N0} steps have no value, and count as 0."
                 : $"{_gaps:N0} of {_steps:N0} steps have no value, and count as unknown. If a missing row means 0, as in a list of sales, set 'gaps: zero'.";
     }
-
-    [StructLayout(LayoutKind.Auto)]
-    private readonly record struct Observation(long Time, double Value, RowPlace Place);
 }

@@ -29,12 +29,38 @@ public sealed record SeriesTable(
     /// <summary>What building the table did to the rows.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <summary>The caveats for forecasts by series, and under null those for all series.</summary>
+    public ILookup<string?, SeriesNote> Caveats { get; init; } =
+        Array.Empty<SeriesNote>().ToLookup(note => note.Key);
+
+    /// <summary>The fraction of the rows that did not get a step of their own.</summary>
+    internal double MisfitFraction { get; init; }
+
     /// <summary>The mean of all series at each step, which stands in for a new series.</summary>
     internal TimeSeries Average => field ??= MeanOf((value, _) => value);
 
     /// <summary>The mean distance of the series from <see cref="Average"/>.</summary>
     internal TimeSeries Deviation =>
         field ??= MeanOf((value, step) => Math.Abs(value - Average.Values[step]));
+
+    /// <summary>Returns the caveats for a series' forecasts as one text, which is empty if there are none.</summary>
+    public string NoteOn(string key) =>
+        Caveats.Count == 0
+            ? ""
+            : string.Join(
+                ' ',
+                Caveats[null]
+                    .Concat(Caveats[key])
+                    .Where(note => !note.IsRoutine)
+                    .Select(note => note.Text)
+            );
+
+    /// <summary>Returns the table with more caveats.</summary>
+    internal SeriesTable With(IEnumerable<SeriesNote> notes) =>
+        this with
+        {
+            Caveats = Caveats.SelectMany(each => each).Concat(notes).ToLookup(note => note.Key),
+        };
 
     /// <summary>Hashes a key, which may identify a person, for storage.</summary>
     public static ulong HashOf(string key) => XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(key));

@@ -1,0 +1,10 @@
+namespace OrleansMl.Core.Training.Tasks.Forecasts;
+
+/// <summary>A caveat about a served history.</summary>
+/// <param name="Key">The series; null for all.</param>
+/// <param name="Text">Complete sentences, which do not name the series.</param>
+public sealed record SeriesNote(string? Key, string Text)
+{
+    /// <summary>Whether only the caller of the import is told, because the forecast is as good as ever.</summary>
+    public bool IsRoutine { get; init; }
+}

@@ -1,0 +1,192 @@
+using OrleansMl.Core.Operations;
+
+namespace OrleansMl.Core.Training.Tasks.Forecasts;
+
+/// <summary>Applies corrections to a dataset's series, removes stray rows, and describes both. Not thread-safe.</summary>
+/// <param name="firstImport">The dataset version of the oldest rows.</param>
+/// <param name="trainedOn">For a served history, the dataset version that the model was trained on. Null for training, which repairs less, because its errors reach a person.</param>
+internal sealed class SeriesRepair(
+    ForecastPlan plan,
+    TimeGrid grid,
+    int firstImport,
+    int? trainedOn
+)
+{
+    private readonly List<SeriesNote> _notes = [];
+    private readonly Dictionary<string, (long Rows, long Time)> _totals = [];
+
+    /// <summary>The repairs of recent rows that the training did not see.</summary>
+    public IReadOnlyList<SeriesNote> Notes => _notes;
+
+    /// <summary>The number of rows between two steps, or at the same step as another row of their import.</summary>
+    public long Misfits { get; private set; }
+
+    /// <summary>Describes the repairs of all series, without naming any.</summary>
+    public IEnumerable<string> Summarize() =>
+        _totals.Select(total => Describe(total.Key, total.Value.Rows, total.Value.Time));
+
+    /// <summary>Repairs a series' rows, which are in ascending order.</summary>
+    /// <param name="farFuture">The first time that is mistyped, or null.</param>
+    public void Apply(string key, List<Observation> rows, long? farFuture)
+    {
+        var distant = Remove(rows, row => row.Time >= farFuture);
+        var between = Remove(
+            rows,
+            row =>
+                (trainedOn is not null || row.Import > firstImport)
+                && grid.IndexOf(row.Time) is null
+        );
+        Misfits += between.Count;
+        if (plan.Duplicates is DuplicateRule.Reject or DuplicateRule.Last)
+            Correct(key, rows);
+
+        Report(key, rows, distant, "Left out, because the time is far after all others");
+        Report(
+            key,
+            rows,
+            between,
+            $"Left out, because the time is not on the steps of {grid.Describe()}"
+        );
+        foreach (var sentinels in ClearSentinels(rows).GroupBy(row => row.Value))
+            Report(
+                key,
+                rows,
+                [.. sentinels],
+                $"Treated as unknown, because {sentinels.Key} looks like a code for a missing value"
+            );
+    }
+
+    /// <summary>Clocks are set back in the night to a Sunday in autumn, which is in March or April in the southern hemisphere.</summary>
+    public static bool MayRepeat(long time, TimeGrid grid) =>
+        grid is { Unit: TimeUnit.Microsecond, Step: <= TimeGrid.Hour }
+        && TimeGrid.DateOf(time)
+            is { DayOfWeek: DayOfWeek.Sunday, Hour: <= 3, Month: 3 or 4 or 10 or 11 };
+
+    private void Correct(string key, List<Observation> rows)
+    {
+        List<Observation> kept = new(rows.Count);
+        List<Observation> corrections = [];
+        List<Observation> repeats = [];
+        var contradictions = 0;
+        long? previous = null;
+        var sameStep = 0;
+        foreach (var row in rows)
+        {
+            var index = grid.IndexOf(row.Time);
+            sameStep = index is not null && index == previous ? sameStep + 1 : 0;
+            previous = index;
+            var isRejected = plan.Duplicates is DuplicateRule.Reject;
+            if (sameStep == 0 || (sameStep == 1 && isRejected && MayRepeat(row.Time, grid)))
+            {
+                kept.Add(row);
+                continue;
+            }
+
+            var earlier = kept[^1];
+            if (row.Import != earlier.Import)
+            {
+                kept[^1] = row.Import > earlier.Import ? row : earlier;
+                if (row.Value != earlier.Value)
+                    corrections.Add(kept[^1]);
+                if (SeriesMath.Contradict(row.Value, earlier.Value))
+                    contradictions++;
+            }
+            else if (isRejected && trainedOn is not null)
+            {
+                kept[^1] = row;
+                repeats.Add(row);
+            }
+            else
+                kept.Add(row);
+        }
+
+        // Files that disagree on most times are different series, which training asks the user to name.
+        var isRewritten = contradictions >= StrayRows.MinValues && 2 * contradictions > kept.Count;
+        if (isRewritten && trainedOn is null)
+            return;
+
+        rows.Clear();
+        rows.AddRange(kept);
+        Misfits += repeats.Count;
+        Report(key, rows, repeats, "Used in place of a row with the same time in the same import");
+        Report(
+            key,
+            rows,
+            corrections,
+            isRewritten
+                ? "Most earlier values were replaced by very different ones, as if the unit had changed"
+                : "Used as a correction of an earlier value",
+            isRoutine: !isRewritten
+        );
+    }
+
+    private static List<Observation> ClearSentinels(List<Observation> rows)
+    {
+        if (!rows.Exists(row => StrayRows.IsSentinel(row.Value)))
+            return [];
+
+        var others = rows.Select(row => row.Value)
+            .Where(value => !StrayRows.IsSentinel(value))
+            .ToList();
+        if (others.Count < StrayRows.MinValues || 2 * others.Count < rows.Count)
+            return [];
+
+        var min = others.Min();
+        var max = others.Max();
+        List<Observation> cleared = [];
+        for (var i = 0; i < rows.Count; i++)
+        {
+            var value = rows[i].Value;
+            // In a series that comes close to 0, -1 may be a return.
+            if (
+                !StrayRows.IsSentinel(value)
+                || !(StrayRows.IsUnusual(value, min, max) || (value < -1 && min >= 0))
+            )
+                continue;
+
+            cleared.Add(rows[i]);
+            rows[i] = rows[i] with { Value = double.NaN };
+        }
+        rows.RemoveRange(0, rows.FindIndex(row => !double.IsNaN(row.Value)));
+        return cleared;
+    }
+
+    private static List<Observation> Remove(List<Observation> rows, Predicate<Observation> isStray)
+    {
+        var strays = rows.FindAll(isStray);
+        if (strays.Count > 0)
+            rows.RemoveAll(isStray);
+        return strays;
+    }
+
+    private void Report(
+        string key,
+        List<Observation> rows,
+        List<Observation> repaired,
+        string action,
+        bool isRoutine = false
+    )
+    {
+        if (repaired.Count == 0)
+            return;
+
+        _totals[action] = (
+            _totals.GetValueOrDefault(action).Rows + repaired.Count,
+            repaired[^1].Time
+        );
+        var newest = repaired.Max(row => row.Import);
+        if (trainedOn is null || newest <= trainedOn)
+            return;
+
+        // The note ends once the series has grown by a horizon.
+        var rowsSince = rows.Count - 1 - rows.FindLastIndex(row => row.Import <= newest);
+        var recent = repaired.FindAll(row => row.Import == newest);
+        if (rowsSince < plan.Horizon)
+            _notes.Add(
+                new(key, Describe(action, recent.Count, recent[^1].Time)) { IsRoutine = isRoutine }
+            );
+    }
+
+    private string Describe(string action, long rows, long time) =>
+        $"{action}: {Plurals.Count(rows, "row", "rows, such as the one")} at {grid.Format(time)}.";
+}

@@ -1,0 +1,69 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Services.Operations;
+
+namespace OrleansMl.Services.Serving.Forecasts;
+
+/// <summary>Reads a forecast's columns from a dataset's shards.</summary>
+internal sealed class SeriesFiles(
+    ForecastPlan plan,
+    ILocalArtifacts artifacts,
+    IDatasetShards shards
+)
+{
+    /// <summary>Returns the first of the forecast's columns that a version lacks or has with another type; otherwise null.</summary>
+    public string? FindMissingColumn(HistoryCandidate dataset) =>
+        plan.Columns()
+            .Where(
+                (name, position) =>
+                    !dataset.Schema.Any(column => column.Name == name && Fits(column, position))
+            )
+            .FirstOrDefault();
+
+    /// <param name="trainedOn">See <see cref="SeriesReader.TrainedOn"/>.</param>
+    /// <exception cref="InvalidInputException">The version lacks a column, or has too many rows.</exception>
+    public async Task<SeriesReader> ReadAsync(
+        HistoryCandidate dataset,
+        int? trainedOn,
+        CancellationToken cancellationToken
+    )
+    {
+        if (FindMissingColumn(dataset) is { } missing)
+            throw new InvalidInputException(
+                $"The forecast reads its history from {dataset.Name}, which lacks the column '{missing}' or has it with another type than in training."
+            );
+
+        var reader = new SeriesReader(plan) { TrainedOn = trainedOn };
+        List<DatasetColumn> columns =
+        [
+            .. reader.Columns.Select(name => dataset.Schema.First(column => column.Name == name)),
+        ];
+        foreach (var shard in dataset.Shards)
+        {
+            using var file = await (dataset.Files ?? artifacts).AcquireAsync(
+                shard.Artifact,
+                cancellationToken
+            );
+            await DedicatedThread.RunAsync(
+                () => Add(file.Path, shard.GetImportVersion()),
+                cancellationToken
+            );
+        }
+        return reader;
+
+        SeriesReader Add(string path, int import)
+        {
+            foreach (var batch in shards.ReadRows(path, columns, 0, long.MaxValue))
+                reader.Add(batch, import);
+            return reader;
+        }
+    }
+
+    private bool Fits(DatasetColumn column, int position) =>
+        position < plan.Keys.Count
+            ? column.Kind == plan.Keys[position].Kind
+            : column.Kind is ColumnKind.Number or ColumnKind.Integer;
+}
