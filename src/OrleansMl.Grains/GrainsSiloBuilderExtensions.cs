@@ -333,6 +333,8 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<LearnerDirectory>();
         services.AddSingleton<KeyOwners>();
         services.AddSingleton<ILearners, Learners>();
+        services.AddSingleton<LearnerVersions>();
+        services.AddSingleton<LearnerChanges>();
         services.AddSingleton<ILearnerKeys, LearnerKeys>();
         return services;
     }

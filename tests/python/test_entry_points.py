@@ -98,7 +98,8 @@ def test_monitoring_has_a_learners_served_values_and_recent_error(silo, client):
     assert [each["mean"] for each in features if each["output"]] == pytest.approx([served])
 
     learner.publish(events(400, seed=1).eval("y = y + 50"))
-    after = learner.wait()["scores"][0]["perKey"] ** 2 * 2400
+    assert learner.wait()["limited"] > 0
+    after = before + sum(learner.history(key).eval("(actual - predicted) ** 2").sum() for key in range(40))
     quality = monitored(silo, name, "quality", "outcomes", 400)
     assert measures(quality)["rootMeanSquareError"] == pytest.approx(np.sqrt((after - before) / 400))
     page = silo.http("GET", "/metrics")[1].decode()

@@ -4,6 +4,7 @@ import os
 import signal
 import subprocess
 
+import learner_cases
 import pytest
 from clusters import documented_configuration, start_machine
 from test_learners import events, eventually, train
@@ -63,3 +64,24 @@ def test_every_key_ends_as_in_an_undisturbed_run(three_silos, database_port, tmp
     psql = ["psql", "-Atc", same, f"host=127.0.0.1 port={database_port} user=oml dbname=oml"]
     identical = int(subprocess.run(psql, check=True, capture_output=True).stdout)
     assert identical == status["keys"] == len({*rows.shop, *acknowledged})
+
+
+@pytest.mark.parametrize("three_silos", [SETTINGS], indirect=True)
+def test_keys_survive_a_kill_during_a_promotion_and_then_a_mistyped_target(three_silos, tmp_path):
+    first, _, killed = three_silos
+    case = learner_cases.Case(first, tmp_path, partitions=6).start(learner_cases.events())
+    later = learner_cases.events(400, seed=9)
+    eventually(lambda: len({each.get("owner") for each in first.http("GET", case.group)[1]["partitions"]}) == 3)
+
+    case.client.set_alias(case.register(40, x=3))
+    case.learner.publish(learner_cases.events(seed=1)[::2])
+    os.kill(killed.process_id, signal.SIGKILL)
+    eventually(lambda: (now := first.http("GET", case.path)[1]).get("events") == 3000 and not now["warnings"])
+    assert (case.status()["version"], case.error(later) < 0.56) == (2, True)
+
+    case.save(target="yy")
+    case.learner.reset("u1")
+    case.save()
+    first.http("POST", f"{case.group}/pause", {})
+    assert [case.status()[count] for count in ("keys", "events", "dead")] == [39, 3000, 0]
+    assert case.error(later.query("k != 'u1'")) < 0.56

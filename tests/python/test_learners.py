@@ -115,7 +115,7 @@ def test_the_estimated_shrinkage_is_nearly_as_good_as_the_true_one(silo, client,
     assert learner.history(8).empty
 
 
-def test_a_classifiers_keys_are_rebuilt_for_a_new_champion(client):
+def test_a_classifiers_keys_are_carried_over_as_if_they_had_learned_with_the_new_champion(client):
     rows = events(6000, 150, seed=2).drop(columns="sales")
     train(client, "shop-sold", "sold", "binary", events(3000, 3000, seed=3))
     client.set_alias("shop-sold@1")
@@ -130,11 +130,12 @@ def test_a_classifiers_keys_are_rebuilt_for_a_new_champion(client):
     fresh = client.save_learner(learner.topic, "fresh", {"model": "shop-sold", "online": {"per_key": "shop"}})
 
     fresh.wait()
-    eventually(lambda: learner.wait()["scores"] == fresh.status()["scores"])
-    rebuilt = learner.predict(3, rows[rows.shop == 3])
-    pd.testing.assert_frame_equal(rebuilt, fresh.predict(3, rows[rows.shop == 3]))
-    assert set(rebuilt.version) == {2}
-    assert ((rebuilt.value > 0.5) == (rebuilt.label == "true")).all()
+    carried, replayed = (
+        pd.concat(each.predict(shop, rows[rows.shop == shop]) for shop in range(40)) for each in (learner, fresh)
+    )
+    assert (carried.value - replayed.value).abs().mean() < 0.2 * (replayed.shared - replayed.value).abs().mean()
+    assert set(carried.version) == {2}
+    assert ((carried.value > 0.5) == (carried.label == "true")).all()
 
 
 def test_a_key_follows_a_change_if_its_events_fade(client, shared):
@@ -229,3 +230,23 @@ def test_a_detector_alerts_once_and_an_erasure_removes_a_key(start_silo):
     assert learner.history(5).empty
     assert learner.learn(5, {"at": "2026-01-18", "watts": 1})["receipt"]["suppressed"]
     assert "5" not in dict(alerts("anomaly") + alerts("silence"))
+
+
+def test_a_paused_learner_serves_what_it_had_learned(silo, client, shared):
+    rows = events(400, 10, seed=8).drop(columns="sold")
+    learner = create(client, shared.name)
+    learner.publish(rows)
+    learner.wait()
+    row = rows[["price", "size"]][:1]
+    before = learner.predict(3, row)
+    group = f"/api/v1/topics/{learner.topic}/groups/own"
+
+    silo.http("POST", f"{group}/pause", {})
+    assert learner.status()["isStalled"]
+    with pytest.raises(orleansml.ConflictError, match="paused"):
+        learner.learn(3, {"price": 1000, "size": 0, "sales": 1})
+    pd.testing.assert_frame_equal(learner.predict(3, row), before)
+    assert learner.predict("unknown", row).events[0] == 0
+
+    silo.http("POST", f"{group}/resume", {})
+    assert learner.wait()["events"] == len(rows) + 1

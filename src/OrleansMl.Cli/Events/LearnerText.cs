@@ -17,6 +17,10 @@ internal static class LearnerText
             );
         if (learner.Lag > 0)
             session.Line($"not learned yet: {Counted(learner.Lag, "event")}");
+        if (learner.Limited > 0)
+            session.Line($"limited: {Counted(learner.Limited, "event")}");
+        if (learner.KeysSetAside > 0)
+            session.Line($"set aside: {Counted(learner.KeysSetAside, "key")}");
         if (learner.Scores.Count > 0)
             session.Table(
                 learner.Scores,

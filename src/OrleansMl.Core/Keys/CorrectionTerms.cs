@@ -15,12 +15,14 @@ internal sealed class CorrectionTerms
     /// <summary>The terms before the inputs: the offset and the shared prediction.</summary>
     public const int Fixed = 2;
 
+    public const string SharedName = "shared prediction";
+
     // A key's state grows with the square of the terms, and the time per event with their cube.
     private const int MaxTerms = 26;
     private const int MaxCategories = 12;
 
     private readonly List<Source> _sources = [];
-    private readonly List<string> _names = ["offset", "shared prediction"];
+    private readonly List<string> _names = ["offset", SharedName];
 
     public CorrectionTerms(ModelSignature signature, string keyField)
     {
@@ -83,6 +85,13 @@ internal sealed class CorrectionTerms
         }
         return values;
     }
+
+    /// <summary>Returns the terms that hold an input's numbers; null unless all of them are terms.</summary>
+    public IEnumerable<int>? FindNumbers(string input) =>
+        _sources.Find(source => source.Input == input) is { Categories: null } found
+        && found.Count == found.Width
+            ? Enumerable.Range(found.First, found.Count)
+            : null;
 
     private void AddNumbers(TensorSignature input, string name)
     {

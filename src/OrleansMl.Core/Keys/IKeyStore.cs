@@ -11,11 +11,40 @@ public interface IKeyStore
     /// <summary>Starts a session, which ends the previous one.</summary>
     Task<RangeCheckpoint> OpenAsync(RangeSession session, CancellationToken cancellationToken);
 
-    /// <summary>Deletes the partition's keys, and moves the group back to a position or else to the oldest retained event.</summary>
+    /// <summary>Replaces the partition's keys, and moves the group back, in one transaction.</summary>
     Task<RangeCheckpoint> RestartAsync(
         RangeSession session,
-        long position,
-        string state,
+        RangeRestart restart,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Lists the states of all partitions, including those that were set aside.</summary>
+    Task<IReadOnlyList<StoredRange>> ListRangesAsync(
+        GroupId learner,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Lists the positions of a partition's dead letters.</summary>
+    Task<IReadOnlyList<long>> ListDeadAsync(
+        PartitionLease lease,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Reads a partition's events without a session.</summary>
+    Task<IReadOnlyList<LoggedEvent>> PeekEventsAsync(
+        string topic,
+        int partition,
+        long from,
+        int max,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Reads the named keys and up to <paramref name="others"/> more, without a session.</summary>
+    Task<IReadOnlyDictionary<string, byte[]>> PeekKeysAsync(
+        GroupId learner,
+        int partition,
+        IReadOnlyCollection<string> keys,
+        int others,
         CancellationToken cancellationToken
     );
 
@@ -41,6 +70,7 @@ public interface IKeyStore
         EventCommit commit,
         string state,
         IReadOnlyList<(StoredKey Row, byte[] State)> keys,
+        KeyResets? resets,
         CancellationToken cancellationToken
     );
 

@@ -43,4 +43,22 @@ internal readonly record struct KeyCorrection(
                 * (Limit(value, Means[term], Deviations[term]) - Means[term])
                 / Deviations[term]
         : 0;
+
+    /// <summary>Returns the contributions of all terms.</summary>
+    public double Of(ReadOnlySpan<double> terms)
+    {
+        var sum = 0.0;
+        for (var term = 0; term < terms.Length; term++)
+            sum += Of(term, terms[term]);
+        return sum;
+    }
+
+    /// <summary>Returns the correction for the log-odds of the other class.</summary>
+    public KeyCorrection Flip() =>
+        new(
+            [.. Weights.Select((weight, term) => term == 1 ? weight : -weight)],
+            [.. Means.Select((mean, term) => term == 1 ? -mean : mean)],
+            Deviations,
+            -Recent
+        );
 }

@@ -2,6 +2,8 @@ using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Keys.Detection;
+using OrleansMl.Core.Keys.Outliers;
+using OrleansMl.Core.Keys.Versions;
 
 namespace OrleansMl.Core.Keys;
 
@@ -11,10 +13,14 @@ internal sealed class KeyState
     private const byte Format = 1;
     private const int RecentOfModel = 10;
     private const int RecentOfDetector = 100;
+    private const int MaxSamples = 16;
+    private const int MaxSampleBytes = 2_048;
+    private const int SampleOverhead = 80;
 
     // Per event: position, Unix milliseconds, actual, predicted, and then the shared prediction or lower, upper, score and flags.
     // Numbers instead of objects keep a million keys cheap for the garbage collector.
     private double[] _recent = [];
+    private KeyTolerance _tolerance;
 
     public long Events { get; private set; }
 
@@ -27,13 +33,50 @@ internal sealed class KeyState
     /// <summary>The sums of <see cref="MixedEffects"/>.</summary>
     public double[]? Sums { get; set; }
 
+    /// <summary>The <see cref="Versions.Baseline.Id"/> of the version that the sums correct.</summary>
+    public int Baseline { get; set; }
+
+    public int Layout { get; set; }
+
+    public List<KeySample> Samples { get; private set; } = [];
+
+    /// <summary>The sums before the last change of the version, because converting them for a bad version loses precision.</summary>
+    public KeyFit? Backup { get; set; }
+
+    public KeyFit Fit =>
+        new(
+            Baseline,
+            Layout,
+            Sums!,
+            Events,
+            Samples.Select(sample => sample.Position).DefaultIfEmpty(-1).Max()
+        );
+
+    /// <summary>The sums for a later baseline, cached for predictions until the next event. Not stored.</summary>
+    public double[]? Preview { get; set; }
+
+    /// <summary>The scored samples, cached instead if they are too few, since the partition's shift may still change.</summary>
+    public double[]?[]? PreviewSamples { get; set; }
+
+    public ref KeyTolerance Tolerance => ref _tolerance;
+
+    /// <summary>A bit for each of the partition's first events that the key learned before they could be checked.</summary>
+    public byte FirstEvents { get; set; }
+
     public SeriesDetector? Detector { get; set; }
 
     /// <summary>An estimate of the memory in use, including the key's entry in a dictionary.</summary>
-    public int Bytes =>
-        300
-        + (sizeof(double) * (_recent.Length + (Sums?.Length ?? 0)))
-        + (Detector is null ? 0 : 4_200);
+    public int Bytes
+    {
+        get
+        {
+            var numbers = _recent.Length + (Sums?.Length ?? 0) + (Backup?.Sums.Length ?? 0);
+            var bytes = 400 + (sizeof(double) * numbers) + (Detector is null ? 0 : 4_200);
+            foreach (ref var sample in CollectionsMarshal.AsSpan(Samples))
+                bytes += SampleOverhead + sample.Row.Length;
+            return bytes;
+        }
+    }
 
     private int Width => Detector is null ? 5 : 8;
 
@@ -47,7 +90,7 @@ internal sealed class KeyState
                 $"A key's state has format {format}, but this release reads format {Format}."
             );
 
-        return new()
+        var key = new KeyState
         {
             Events = reader.ReadInt64(),
             Gain = reader.ReadDouble(),
@@ -56,6 +99,9 @@ internal sealed class KeyState
             Sums = ReadNumbers(reader) is { Length: > 0 } sums ? sums : null,
             Detector = reader.ReadBoolean() ? SeriesDetector.Read(reader) : null,
         };
+        if (reader.BaseStream.Position < bytes.Length)
+            key.ReadExtension(reader);
+        return key;
     }
 
     public byte[] ToBytes()
@@ -70,7 +116,61 @@ internal sealed class KeyState
         WriteNumbers(writer, Sums);
         writer.Write(Detector is not null);
         Detector?.Write(writer);
+        if (Sums is not null)
+            WriteExtension(writer);
         return stream.ToArray();
+    }
+
+    /// <summary>Copies a model's key.</summary>
+    public KeyState Copy()
+    {
+        var copy = (KeyState)MemberwiseClone();
+        copy._recent = [.. _recent];
+        copy.Sums = Sums?.ToArray();
+        copy.Samples = [.. Samples];
+        copy.Preview = null;
+        copy.PreviewSamples = null;
+        return copy;
+    }
+
+    /// <summary>Fades the samples like the sums, and adds one unless it is empty or too large.</summary>
+    public void AddSample(KeySample sample, double retention)
+    {
+        if (retention < 1)
+        {
+            foreach (ref var each in CollectionsMarshal.AsSpan(Samples))
+                each = each with
+                {
+                    Weight = retention * each.Weight,
+                    Moment = retention * each.Moment,
+                };
+        }
+
+        var isKept = sample.Row.Length is > 0 and <= MaxSampleBytes;
+        if (Samples.Count >= (isKept ? MaxSamples : 1))
+            Samples.RemoveAt(0);
+        if (isKept)
+            Samples.Add(sample);
+        if (Events > 2 * (Backup?.Events + MaxSamples))
+            Backup = null;
+    }
+
+    public void ForgetLevel(int terms)
+    {
+        KeySums.ForgetLevel(Sums!, terms);
+        Samples.Clear();
+        Backup = null;
+    }
+
+    /// <summary>Discards the correction, and keeps the count and the list of events.</summary>
+    public void ForgetCorrection()
+    {
+        Array.Clear(Sums!);
+        Samples.Clear();
+        Backup = null;
+        Preview = null;
+        FirstEvents = 0;
+        Gain = 0;
     }
 
     /// <summary>Counts an event that a model's key has learned.</summary>
@@ -155,6 +255,46 @@ internal sealed class KeyState
     {
         writer.Write((ushort)numbers.Length);
         writer.Write(MemoryMarshal.AsBytes(numbers));
+    }
+
+    // Earlier releases neither write nor read this part.
+    private void WriteExtension(BinaryWriter writer)
+    {
+        writer.Write(Baseline);
+        writer.Write(Layout);
+        writer.Write(FirstEvents);
+        _tolerance.Write(writer);
+        writer.Write((byte)Samples.Count);
+        foreach (var sample in Samples)
+            sample.Write(writer);
+
+        writer.Write(Backup is not null);
+        if (Backup is null)
+            return;
+
+        writer.Write(Backup.Baseline);
+        writer.Write(Backup.Layout);
+        WriteNumbers(writer, Backup.Sums);
+        writer.Write(Backup.Events);
+        writer.Write(Backup.Position);
+    }
+
+    private void ReadExtension(BinaryReader reader)
+    {
+        Baseline = reader.ReadInt32();
+        Layout = reader.ReadInt32();
+        FirstEvents = reader.ReadByte();
+        _tolerance = KeyTolerance.Read(reader);
+        for (int left = reader.ReadByte(); left > 0; left--)
+            Samples.Add(KeySample.Read(reader));
+        if (reader.ReadBoolean())
+            Backup = new(
+                reader.ReadInt32(),
+                reader.ReadInt32(),
+                ReadNumbers(reader),
+                reader.ReadInt64(),
+                reader.ReadInt64()
+            );
     }
 
     private void Append(ReadOnlySpan<double> values)

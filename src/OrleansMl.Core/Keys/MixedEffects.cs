@@ -1,3 +1,5 @@
+using OrleansMl.Core.Keys.Outliers;
+
 namespace OrleansMl.Core.Keys;
 
 /// <summary>
@@ -6,7 +8,7 @@ namespace OrleansMl.Core.Keys;
 /// follow MacKay's fixed-point update (Bayesian Interpolation, 1992). A binary event enters as the Gaussian observation that has the same effect on the key's mean and variance (assumed-density filtering).
 /// The properties are stored as JSON. Not thread-safe.
 /// </summary>
-internal sealed class MixedEffects
+internal sealed partial class MixedEffects
 {
     private const double InitialOffsetVariance = 0.25;
     private const double InitialSlopeVariance = 0.01;
@@ -17,6 +19,20 @@ internal sealed class MixedEffects
     // One event's share in the shared estimates is capped at six standard deviations.
     private const double MaxSquaredDeviations = 36;
     private const int WarmUpEvents = 30;
+    private const int MinEventsToLimit = 6;
+    private const double MaxInputDeviations = 30;
+    private const double MinInputReach = 2;
+    private const double MinRelativeNoise = 1e-4;
+    private const double MaxScaleWeight = 100_000;
+
+    // As in a t distribution, a limited event's weight falls with its squared error.
+    private const double LimitedSquaredDeviations = 9;
+
+    // A key with more than this multiple of the average number of events counts less in the shared estimates.
+    private const double MaxRelativeEvents = 3;
+
+    // A younger key's errors are correlated only because its offset is still shrunk.
+    private const int MinSerialEvents = 3;
 
     // An even grid over a standard normal variable. Its moments are exact to about 1e-8, which a well-known key needs.
     private static readonly (double Node, double Density)[] Nodes =
@@ -30,6 +46,14 @@ internal sealed class MixedEffects
     public required bool IsBinary { get; init; }
 
     public long Events { get; set; }
+
+    /// <summary>The weight that the busiest keys' events were denied in the shared estimates.</summary>
+    public double Discount { get; set; }
+
+    /// <summary>Per term, the weight of the events behind its mean and variance; null if that is <see cref="Events"/>.</summary>
+    public double[]? ScaleWeights { get; set; }
+
+    public ErrorTail Tail { get; init; } = new();
 
     public long Samples { get; set; }
 
@@ -50,8 +74,9 @@ internal sealed class MixedEffects
 
     private int Terms => Means.Length;
 
-    // A key's sums: the lower triangle of XᵀWX, then XᵀWy, then the averages of its errors.
-    private int Triangle => Terms * (Terms + 1) / 2;
+    private int Triangle => KeySums.Triangle(Terms);
+
+    private double Weight => Events - Discount;
 
     public static MixedEffects Create(int terms, bool isBinary) =>
         new()
@@ -84,12 +109,14 @@ internal sealed class MixedEffects
     /// <summary>Predicts an event for its key, and then learns it.</summary>
     /// <param name="terms">The event's terms, which are overwritten.</param>
     /// <param name="retention">The factor by which the key's earlier events fade; 1 keeps them.</param>
-    public double Learn(
+    /// <param name="keys">The number of keys in the partition.</param>
+    public LearnedEvent Learn(
         KeyState key,
         Span<double> terms,
         double shared,
         double actual,
-        double retention
+        double retention,
+        long keys
     )
     {
         Span<double> deviations = stackalloc double[Terms];
@@ -97,39 +124,66 @@ internal sealed class MixedEffects
             Terms,
             stackalloc double[NormalEquations.CellsFor(Terms)]
         );
-        var sums = key.Sums ??= new double[Triangle + Terms + SerialCorrelation.Averages];
+        var sums = key.Sums ??= KeySums.Create(Terms);
         var averages = sums.AsSpan(Triangle + Terms);
 
         var score = KeyCorrection.ToScore(shared, IsBinary);
-        (terms[0], terms[1]) = (1, score);
+        terms[0] = 1;
+        terms[1] = score;
+        var inputExcess = InputExcess(terms);
         var (correction, uncertainty) = Eliminate(sums, terms, deviations, equations);
         var recent = Serial.Predict(averages);
         var predicted =
             key.Events == 0 ? shared : KeyCorrection.ToValue(score + correction + recent, IsBinary);
 
         var error = actual - KeyCorrection.ToValue(score + correction, IsBinary);
-        if (IsBinary)
-            LearnSerial(averages, error, recent, predicted, actual);
+        var influence = Math.Min(1, MaxRelativeEvents * (Events + 1) / (keys * (key.Events + 1.0)));
+        var errorExcess = ErrorExcess(error, uncertainty);
+        var isRepeated = errorExcess > 1 && Tail.Values.Contains(actual);
+        var plausibility = key.Tolerance.Check(error, errorExcess, inputExcess, isRepeated);
+        if (plausibility is Plausibility.Limited)
+        {
+            if (inputExcess > 1)
+                WidenScales(terms, influence);
+            else
+            {
+                Tail.AddLimited(actual, errorExcess);
+                var weight = Math.Min(1, LimitedSquaredDeviations * Noise / (error * error));
+                KeySums.Add(sums, terms, weight, weight * (correction + error));
+            }
+            return new(predicted, IsLimited: true, Weight: 0, Moment: 0);
+        }
+
+        Tail.AddPlausible();
+        if (plausibility is Plausibility.NewLevel)
+            key.ForgetLevel(Terms);
+        else if (IsBinary)
+            LearnSerial(averages, error, recent, predicted, actual, influence);
         else
-            LearnSerial(averages, UpdateNoise(error, uncertainty));
+            LearnSerial(
+                averages,
+                UpdateNoise(error, uncertainty, influence),
+                key.Events < MinSerialEvents ? 0 : influence
+            );
 
         // Sampling a key whenever its age doubles keeps the busiest keys from deciding alone, and makes the cost small.
-        if (long.IsPow2(key.Events) && Noise > 0)
-            UpdateVariances(equations, deviations);
+        if (long.IsPow2(key.Events) && Noise > 0 && influence >= 1)
+            UpdateVariances(sums, equations, deviations);
 
         var (curvature, gradient) = IsBinary
             ? MatchMoments(score + correction, uncertainty, actual)
             : (1, error);
-        Add(sums, terms, curvature, (curvature * correction) + gradient, retention);
-        UpdateScales(terms);
-        return predicted;
+        var response = (curvature * correction) + gradient;
+        KeySums.Add(sums, terms, curvature, response, retention);
+        UpdateScales(terms, influence);
+        return new(predicted, IsLimited: false, curvature, response + (curvature * score));
     }
 
     private static double InitialVariance(int term) =>
         term == 0 ? InitialOffsetVariance : InitialSlopeVariance;
 
     // A window of an eighth of the history lets the fixed-point iteration converge early, and the estimate settle later.
-    private static double Window(long count, double limit) => Math.Min(10 + (count / 8.0), limit);
+    private static double Window(double count, double limit) => Math.Min(10 + (count / 8.0), limit);
 
     /// <summary>
     /// Returns the precision and the gradient of the Gaussian observation that matches a binary one, by quadrature over the log-odds.
@@ -159,23 +213,59 @@ internal sealed class MixedEffects
         return (((1 / remaining) - 1) / variance, shift / (remaining * deviation));
     }
 
-    private static void Add(
-        double[] sums,
-        ReadOnlySpan<double> terms,
-        double curvature,
-        double response,
-        double retention
-    )
+    // An estimate from few events may be far too small.
+    private static double Leeway(double weight) => 1 + (WarmUpEvents / weight);
+
+    private double ScaleWeight(int term) => ScaleWeights?[term] ?? Events;
+
+    private double InputExcess(ReadOnlySpan<double> terms)
     {
-        var at = 0;
-        for (var j = 0; j < terms.Length; j++)
+        var excess = 0.0;
+        for (var j = 1; j < Terms; j++)
         {
-            var weighted = curvature * terms[j];
-            for (var k = 0; k <= j; k++, at++)
-                sums[at] = (retention * sums[at]) + (weighted * terms[k]);
+            var distance = Math.Abs(terms[j] - Means[j]);
+            if (
+                !double.IsFinite(distance)
+                || distance <= MinInputReach
+                || ScaleWeight(j) < MinEventsToLimit
+            )
+                continue;
+
+            var reach =
+                Variances[j] > 0
+                    ? MaxInputDeviations * Math.Sqrt(Variances[j]) * Leeway(ScaleWeight(j))
+                    : RobustRange.ReachOfConstant(Means[j]);
+            excess = Math.Max(excess, distance / reach);
         }
-        for (var j = 0; j < terms.Length; j++, at++)
-            sums[at] = (retention * sums[at]) + (response * terms[j]);
+        return excess;
+    }
+
+    private double ErrorExcess(double error, double uncertainty)
+    {
+        if (IsBinary || Events < MinEventsToLimit)
+            return 0;
+
+        var noise = Math.Max(Noise, MinRelativeNoise * Variances[1]);
+        var reach =
+            noise > 0
+                ? Math.Sqrt(MaxSquaredDeviations * noise * (1 + uncertainty))
+                    * Tail.Width
+                    * Leeway(Weight)
+                : RobustRange.ReachOfConstant(0);
+        return Math.Abs(error) / reach;
+    }
+
+    // The prior of the offset has heavy tails: a key that is far from all others is not shrunk towards them.
+    private double PriorPrecision(int term, double[] sums)
+    {
+        var precision = PriorPrecision(term);
+        if (term > 0 || IsBinary || sums[0] < 1)
+            return precision;
+
+        var mean = sums[Triangle] / sums[0];
+        return mean * mean > MaxSquaredDeviations * Noise * ((1 / precision) + (1 / sums[0]))
+            ? Noise / (mean * mean)
+            : precision;
     }
 
     private double PriorPrecision(int term) =>
@@ -188,7 +278,7 @@ internal sealed class MixedEffects
 
     // A term is unused until its scale is known, and if it varies too little for the sums' precision.
     private double Deviation(int term) =>
-        Events >= WarmUpEvents
+        ScaleWeight(term) >= WarmUpEvents
         && Math.Sqrt(Variances[term]) is var deviation
         && deviation > 1e-6 * Math.Abs(Means[term])
             ? deviation
@@ -210,7 +300,7 @@ internal sealed class MixedEffects
         {
             deviations[j] = j == 0 ? 1 : Deviation(j);
             scales[j] = deviations[j] > 0 ? 1 / deviations[j] : 0;
-            precisions[j] = PriorPrecision(j);
+            precisions[j] = PriorPrecision(j, sums);
         }
 
         for (var k = 0; k < n; k++)
@@ -237,7 +327,7 @@ internal sealed class MixedEffects
 
     /// <summary>Returns the error with the cap on its influence.</summary>
     /// <param name="uncertainty">The variance of the key's correction, in units of the noise.</param>
-    private double UpdateNoise(double error, double uncertainty)
+    private double UpdateNoise(double error, double uncertainty, double influence)
     {
         if (
             Events >= WarmUpEvents
@@ -246,16 +336,17 @@ internal sealed class MixedEffects
         )
             error = Math.Clamp(error, -limit, limit);
         Noise +=
-            ((error * error / (1 + uncertainty)) - Noise)
-            / Math.Min(Events + 1, Window(Events, 20_000));
+            influence
+            * ((error * error / (1 + uncertainty)) - Noise)
+            / Math.Min(Weight + 1, Window(Weight, 20_000));
 
         // A young key's error is mostly its offset, which the correction absorbs at once.
         return error / (1 + uncertainty);
     }
 
-    private void LearnSerial(Span<double> averages, double error)
+    private void LearnSerial(Span<double> averages, double error, double influence)
     {
-        Serial.Learn(averages, curvature: 1, error, penalty: 30 * Noise);
+        Serial.Learn(averages, influence, influence * error, penalty: 30 * Noise);
         SerialCorrelation.Remember(averages, error);
     }
 
@@ -264,15 +355,25 @@ internal sealed class MixedEffects
         double error,
         double recent,
         double predicted,
-        double actual
+        double actual,
+        double influence
     )
     {
         var curvature = Math.Max(predicted * (1 - predicted), 0.01);
-        Serial.Learn(averages, curvature, (curvature * recent) + actual - predicted, penalty: 2);
+        Serial.Learn(
+            averages,
+            influence * curvature,
+            influence * ((curvature * recent) + actual - predicted),
+            penalty: 2
+        );
         SerialCorrelation.Remember(averages, error);
     }
 
-    private void UpdateVariances(NormalEquations equations, ReadOnlySpan<double> deviations)
+    private void UpdateVariances(
+        double[] sums,
+        NormalEquations equations,
+        ReadOnlySpan<double> deviations
+    )
     {
         var retention = 1 - (1 / Window(Samples++, 5_000));
         Span<double> weights = stackalloc double[Terms];
@@ -282,26 +383,64 @@ internal sealed class MixedEffects
             if (deviations[j] == 0)
                 continue;
 
-            var precision = PriorPrecision(j);
-            var evidence = Math.Clamp(1 - (equations.VarianceOf(j) * precision), 0, 1);
-            var squared = Math.Min(
-                weights[j] * weights[j] / Noise,
-                MaxSquaredDeviations * evidence / precision
-            );
+            var (squared, evidence) = Measure(sums, equations, j, weights[j]);
             SquaredWeights[j] = (retention * SquaredWeights[j]) + squared;
             Evidence[j] = (retention * Evidence[j]) + evidence;
         }
     }
 
-    // The offset's mean stays zero, so that it is not centered.
-    private void UpdateScales(ReadOnlySpan<double> terms)
+    private (double Squared, double Evidence) Measure(
+        double[] sums,
+        NormalEquations equations,
+        int term,
+        double weight
+    )
     {
-        var step = 1.0 / Math.Min(++Events, 100_000);
+        var evidence = Math.Clamp(
+            1 - (equations.VarianceOf(term) * PriorPrecision(term, sums)),
+            0,
+            1
+        );
+        return (
+            Math.Min(
+                weight * weight / Noise,
+                MaxSquaredDeviations * evidence / PriorPrecision(term)
+            ),
+            evidence
+        );
+    }
+
+    // The offset's mean stays zero, so that it is not centered.
+    private void UpdateScales(ReadOnlySpan<double> terms, double influence)
+    {
         for (var j = 1; j < Terms; j++)
-        {
-            var difference = terms[j] - Means[j];
-            Means[j] += step * difference;
-            Variances[j] = (1 - step) * (Variances[j] + (step * difference * difference));
-        }
+            UpdateScale(j, terms[j], influence);
+        Events++;
+        Discount += 1 - influence;
+    }
+
+    // Extreme inputs become plausible if they are frequent, as after a change of the unit.
+    private void WidenScales(ReadOnlySpan<double> terms, double influence)
+    {
+        for (var j = 1; j < Terms; j++)
+            UpdateScale(
+                j,
+                KeyCorrection.Limit(
+                    terms[j],
+                    Means[j],
+                    Math.Max(Math.Sqrt(Variances[j]), double.Epsilon)
+                ),
+                influence
+            );
+    }
+
+    private void UpdateScale(int term, double value, double influence)
+    {
+        ScaleWeights ??= [.. Enumerable.Repeat<double>(Events, Terms)];
+        ScaleWeights[term] += influence;
+        var step = influence / Math.Min(ScaleWeights[term], MaxScaleWeight);
+        var difference = value - Means[term];
+        Means[term] += step * difference;
+        Variances[term] = (1 - step) * (Variances[term] + (step * difference * difference));
     }
 }

@@ -2,20 +2,50 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Keys.Detection;
+using OrleansMl.Core.Keys.Outliers;
+using OrleansMl.Core.Keys.Versions;
 
 namespace OrleansMl.Core.Keys;
 
 /// <summary>What the keys of one partition share. It is stored as JSON with each checkpoint. Not thread-safe.</summary>
 internal sealed class RangeState
 {
-    /// <summary>Identifies the fields and the shared version that the keys were learned for.</summary>
-    public required string Fingerprint { get; init; }
+    // One bit of a byte for each.
+    private const int FirstEvents = 8;
+
+    /// <summary>See <see cref="RangeFingerprint"/>.</summary>
+    public required string Fingerprint { get; set; }
+
+    /// <summary>The model and the fields as the learner's definition names them, which no promotion changes.</summary>
+    public string? Definition { get; set; }
+
+    public string? KeyField { get; set; }
+
+    /// <summary>Null for a detector.</summary>
+    public VersionHistory? History { get; set; }
+
+    /// <summary>The number of keys, while they are set aside.</summary>
+    public long KeysSetAside { get; set; }
+
+    /// <summary>The positions of the dead letters, while the keys are set aside.</summary>
+    public IReadOnlyList<long>? DeadSetAside { get; set; }
+
+    public long Limited { get; set; }
+
+    /// <summary>The value of <see cref="Events"/> at the latest limited event.</summary>
+    public long LimitedAt { get; set; }
+
+    /// <summary>The terms and errors of the first events, until there are enough to check them against each other.</summary>
+    public List<double[]>? Unchecked { get; set; }
+
+    /// <summary>The bits of <see cref="KeyState.FirstEvents"/> that proved to be outliers.</summary>
+    public byte FirstOutliers { get; set; }
 
     /// <summary>The position from which the keys are rebuilt.</summary>
     public required long Start { get; init; }
 
     /// <summary>The position up to which the keys were learned before their last rebuild. Monitoring has counted those events.</summary>
-    public long MonitoredFrom { get; init; }
+    public long MonitoredFrom { get; set; }
 
     public long Events { get; set; }
 
@@ -25,12 +55,30 @@ internal sealed class RangeState
     public long SilenceTicks { get; set; }
 
     /// <summary>Null for a detector.</summary>
-    public MixedEffects? Effects { get; init; }
+    public MixedEffects? Effects { get; set; }
 
-    public ProgressiveScores Scores { get; init; } = new();
+    public ProgressiveScores Scores { get; set; } = new();
 
-    public static RangeState Parse(string json) =>
-        JsonSerializer.Deserialize<RangeState>(json, ContractsJson.Options)!;
+    /// <summary>Whether the version's positive class is the negative one of the keys.</summary>
+    internal bool IsFlipped { get; set; }
+
+    /// <summary>False while silos of the previous release may run, whose erasures would miss the samples.</summary>
+    internal bool KeepsSamples { get; set; } = true;
+
+    public static RangeState Parse(string json)
+    {
+        var state = JsonSerializer.Deserialize<RangeState>(json, ContractsJson.Options)!;
+        if (state.Effects is { } effects)
+            state.History ??= RangeFingerprint.ToHistory(state.Fingerprint, effects.Means.Length);
+        return state;
+    }
+
+    /// <summary>Discards a key's correction if one of the partition's first events spoiled it.</summary>
+    public void Repair(KeyState key)
+    {
+        if ((key.FirstEvents & FirstOutliers) != 0)
+            key.ForgetCorrection();
+    }
 
     public string ToJson() => JsonSerializer.Serialize(this, ContractsJson.Options);
 
@@ -42,18 +90,44 @@ internal sealed class RangeState
         Span<double> terms,
         double shared,
         double actual,
-        double retention
+        double retention,
+        long keys
     )
     {
-        var predicted = Effects!.Learn(key, terms, shared, actual, retention);
-        key.Record(
-            logged,
-            actual,
-            predicted,
-            shared,
-            Scores.Add(key.Events, actual, shared, predicted, LearnerMetric.Of(Effects.IsBinary))
-        );
+        Repair(key);
+        key.Baseline = History!.Current.Id;
+        key.Layout = History.Current.Layout;
+
+        var isBinary = Effects!.IsBinary;
+        var score = KeyCorrection.ToScore(Orient(shared), isBinary);
+        double[]? first = Unchecked is null
+            ? null
+            : [isBinary ? 0 : actual - shared, score, .. terms[CorrectionTerms.Fixed..]];
+        var learned = Effects.Learn(key, terms, Orient(shared), Orient(actual), retention, keys);
+        var predicted = Orient(learned.Predicted);
+        var gain = learned.IsLimited
+            ? 0
+            : Scores.Add(key.Events, actual, shared, predicted, LearnerMetric.Of(isBinary));
+        key.Record(logged, actual, predicted, shared, gain);
         Events++;
+        if (learned.IsLimited)
+        {
+            CountLimited();
+            return predicted;
+        }
+
+        key.AddSample(
+            new(
+                KeepsSamples ? logged.Message.Data : default,
+                logged.Position,
+                learned.Weight,
+                learned.Moment,
+                score
+            ),
+            retention
+        );
+        if (first is not null)
+            CheckFirstEvents(key, first);
         return predicted;
     }
 
@@ -75,5 +149,42 @@ internal sealed class RangeState
         Events++;
         Anomalies += verdict.IsAnomaly ? 1 : 0;
         return verdict;
+    }
+
+    private double Orient(double value) => IsFlipped ? 1 - value : value;
+
+    private void CountLimited()
+    {
+        Limited++;
+        LimitedAt = Events;
+    }
+
+    private void CheckFirstEvents(KeyState key, double[] latest)
+    {
+        var rows = Unchecked!;
+        key.FirstEvents |= (byte)(1 << rows.Count);
+        rows.Add(latest);
+        if (rows.Count < FirstEvents)
+            return;
+
+        Unchecked = null;
+        var isOutlier = RobustRange.FindOutliers(rows);
+        if (!isOutlier.Contains(true))
+            return;
+
+        Effects = MixedEffects.Create(latest.Length, Effects!.IsBinary);
+        Scores = new();
+        foreach (var (i, row) in rows.Index())
+        {
+            if (isOutlier[i])
+            {
+                FirstOutliers |= (byte)(1 << i);
+                CountLimited();
+                continue;
+            }
+
+            var shared = KeyCorrection.ToValue(row[1], Effects.IsBinary);
+            Effects.Learn(new(), row, shared, shared + row[0], retention: 1, keys: 1);
+        }
     }
 }

@@ -93,6 +93,18 @@ internal sealed class SharedOutput
 
     public string Negative => _classes[1 - _positive];
 
+    /// <summary>The negative and the positive class; null for a number.</summary>
+    public string[]? Classes => IsBinary ? [Negative, Positive] : null;
+
+    /// <summary>Whether the output has these <see cref="Classes"/>, in either order.</summary>
+    public bool Predicts(string[]? classes) =>
+        classes is null
+            ? !IsBinary
+            : IsBinary && ParseClass(classes[0]) + ParseClass(classes[1]) is 1;
+
+    /// <summary>Whether the output has these <see cref="Classes"/> in the other order.</summary>
+    public bool Flips(string[]? classes) => classes is not null && ParseClass(classes[0]) is 1;
+
     public string? LabelOf(double probability) =>
         !IsBinary ? null
         : probability > _threshold ? Positive

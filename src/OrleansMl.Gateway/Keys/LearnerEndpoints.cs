@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.OpenApi;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Contracts.Trust;
@@ -41,6 +42,13 @@ internal static class LearnerEndpoints
             .WithSummary(
                 "Create or update a learner, which learns a correction or detects anomalies for each key"
             )
+            .Accepts<LearnerSpec>("application/json", "application/yaml");
+        learners
+            .MapPost("/check", CheckAsync)
+            .Needs(OperationAccess.ControlConsumerGroup)
+            .NotAudited()
+            .WithName("checkLearner")
+            .WithSummary("Show what saving a definition would do to a learner's keys")
             .Accepts<LearnerSpec>("application/json", "application/yaml");
         learners
             .MapGet(
@@ -116,13 +124,29 @@ internal static class LearnerEndpoints
         HttpContext context
     )
     {
-        await service.PutAsync(
+        var effects = await service.PutAsync(
             new(topic, learner),
             await EventDocuments.ReadAsync<LearnerSpec>(context),
             context.RequestAborted
         );
-        return await groups.GetAsync(new(topic, learner), context.RequestAborted);
+        var group = await groups.GetAsync(new(topic, learner), context.RequestAborted);
+        return group with { Effects = effects.Count == 0 ? null : effects };
     }
+
+    private static async Task<ChangePreview> CheckAsync(
+        string topic,
+        string learner,
+        ILearners service,
+        HttpContext context
+    ) =>
+        new()
+        {
+            Effects = await service.CheckAsync(
+                new(topic, learner),
+                await EventDocuments.ReadAsync<LearnerSpec>(context),
+                context.RequestAborted
+            ),
+        };
 
     private static async Task PredictAsync(
         GroupId learner,

@@ -60,7 +60,7 @@ internal sealed class GroupLeases(
             members.Contains(each.Owner ?? "") ? each.Owner : null
         );
         return PartitionShare
-            .Of(member, group.Paused ? [] : members, [.. owners])
+            .Of(member, group is { Paused: true, Learner: null } ? [] : members, [.. owners])
             .SequenceEqual(HeldIn(group).Select(lease => lease.Partition));
     }
 

@@ -29,10 +29,40 @@ internal sealed class EventBatch
 
     public List<Item> Items { get; }
 
+    /// <summary>The events that can be learned, without resets.</summary>
+    public IEnumerable<Item> Scored => Items.Where(item => item.Error is null && !item.IsReset);
+
+    public static LoggedEvent ToEvent(ReadOnlyMemory<byte> row, long position) =>
+        new(Partition: 0, position, DateTimeOffset.UnixEpoch, new() { Id = "", Data = row });
+
+    /// <summary>Scores rows that are not to be learned, and so need only the version's inputs.</summary>
+    public static async Task<List<Item>> ScoreRowsAsync(
+        IEnumerable<LoggedEvent> rows,
+        LearnerBinding binding,
+        RangeServices services,
+        CancellationToken cancellationToken
+    )
+    {
+        List<Item> items = [];
+        foreach (var chunk in rows.Chunk(EventChecks.MaxBatch))
+            items.AddRange(
+                (
+                    await PrepareAsync(
+                        chunk,
+                        binding,
+                        partitions: null,
+                        services,
+                        cancellationToken
+                    )
+                ).Items
+            );
+        return items;
+    }
+
     public static async Task<EventBatch> PrepareAsync(
         IReadOnlyList<LoggedEvent> events,
         LearnerBinding binding,
-        int partitions,
+        int? partitions,
         RangeServices services,
         CancellationToken cancellationToken
     )
@@ -46,19 +76,23 @@ internal sealed class EventBatch
         return batch;
     }
 
-    private void Add(LoggedEvent logged, KeyRowReader reader, int partitions)
+    private void Add(LoggedEvent logged, KeyRowReader reader, int? partitions)
     {
         var item = new Item(logged);
         Items.Add(item);
         try
         {
             var (json, start) = (logged.Message.Data, _inputs.WrittenCount);
-            item.Row = item.IsReset
-                ? reader.Read(json.Span, _inputs)
-                : reader.ReadEvent(json.Span, _inputs, logged.PublishedAt);
+            item.Row =
+                item.IsReset || partitions is null
+                    ? reader.Read(json.Span, _inputs)
+                    : reader.ReadEvent(json.Span, _inputs, logged.PublishedAt);
             if (
-                item.Row.Key is not { } key
-                || EventPartitions.Of(key, partitions) != logged.Partition
+                partitions is { } count
+                && (
+                    item.Row.Key is not { } key
+                    || EventPartitions.Of(key, count) != logged.Partition
+                )
             )
                 throw new InvalidInputException(
                     $"The event was published with another key than '{item.Row.Key}', the value of its field '{reader.KeyField}'. Publish it again with that key, or without one."

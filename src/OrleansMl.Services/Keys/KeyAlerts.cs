@@ -30,7 +30,7 @@ internal sealed class KeyAlerts(
 
     /// <summary>The time until a key can fall silent; null if none can.</summary>
     public TimeSpan? UntilSilence =>
-        _settings?.SilentAfterSeconds is null || _earliestArrival == long.MaxValue
+        _settings?.SilentAfterSeconds is null || group.Paused || _earliestArrival == long.MaxValue
             ? null
             : new DateTimeOffset(_earliestArrival, TimeSpan.Zero)
                 + Silence

@@ -34,6 +34,7 @@ internal sealed class KeyOwners(
         CallAsync(
             entry,
             entry.PartitionOf(query.Key),
+            awaitsEvent: query.After >= 0,
             range => range.ReadAsync(query, cancellationToken),
             (owner, range) => owner.ReadAsync(range, query, cancellationToken),
             cancellationToken
@@ -50,6 +51,7 @@ internal sealed class KeyOwners(
         var (report, _) = await CallAsync(
             entry,
             partition,
+            awaitsEvent: false,
             range => new ValueTask<RangeReport>(range.ReportAsync(top, cancellationToken)),
             (owner, range) => owner.ReportAsync(range, top, cancellationToken),
             cancellationToken
@@ -60,6 +62,7 @@ internal sealed class KeyOwners(
     private async ValueTask<(T, LearnerEntry)> CallAsync<T>(
         LearnerEntry entry,
         int partition,
+        bool awaitsEvent,
         Func<KeyRange, ValueTask<T>> here,
         Func<IKeyRangesGrain, RangeAddress, Task<T>> elsewhere,
         CancellationToken cancellationToken
@@ -69,10 +72,8 @@ internal sealed class KeyOwners(
         for (var attempt = 1; ; attempt++)
         {
             var group = entry.Group;
-            if (group.Paused && attempt > 1)
-                throw new ConflictException(
-                    $"The learner '{group.Group}' is paused, so no silo serves its keys. Resume it."
-                );
+            if (awaitsEvent && group.Paused && attempt > 1)
+                throw new ConflictException($"The learner '{group.Group}' is paused. Resume it.");
 
             try
             {

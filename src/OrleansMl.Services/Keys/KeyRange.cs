@@ -23,27 +23,40 @@ internal sealed partial class KeyRange(
 
     // Enough for the replay after a crash. During a longer rebuild, reads do not wait but carry a warning.
     private static readonly TimeSpan ReplayWait = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ExitWait = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ShortestSleep = TimeSpan.FromMilliseconds(250);
 
     private readonly ILogger _logger = services.Logger;
     private readonly EventConsumerOptions _options = services.Options.Value;
     private readonly EventSignals _signals = new();
+    private readonly TaskCompletionSource _exit = new(
+        TaskCreationOptions.RunContinuationsAsynchronously
+    );
     private volatile RangeKeys? _keys;
     private volatile string? _problem;
     private volatile bool _hasEnded;
+    private bool _isReopening;
 
     public PartitionLease Lease => lease;
 
     public bool IsCurrentFor(RangeAddress address) =>
-        group.CreatedAt == address.CreatedAt && group.Revision >= address.Revision;
+        !_hasEnded && group.CreatedAt == address.CreatedAt && group.Revision >= address.Revision;
 
     public void Wake() => _signals.Raise(Woken);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        ranges.Add(this);
+        var replaced = ranges.Add(this);
         try
         {
+            // Opening the keys would reject its last checkpoint, and a paused learner replays nothing.
+            if (replaced is not null)
+                await TimedWait.ForAsync(
+                    replaced._exit.Task,
+                    ExitWait,
+                    services.Time,
+                    CancellationToken.None
+                );
             await RunWithRetriesAsync(cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -58,6 +71,8 @@ internal sealed partial class KeyRange(
         finally
         {
             End();
+            ranges.Remove(this);
+            _exit.SetResult();
         }
     }
 
@@ -110,6 +125,9 @@ internal sealed partial class KeyRange(
         CancellationToken cancellationToken
     )
     {
+        if (group.Paused && query.After >= 0)
+            throw new UnavailableException("The learner is paused.");
+
         var started = services.Time.GetTimestamp();
         Wake();
         while (true)
@@ -175,15 +193,13 @@ internal sealed partial class KeyRange(
         {
             cancellationToken.ThrowIfCancellationRequested();
             var version = await services.ResolveAsync(group.Learner!, cancellationToken);
-            if (_keys is not { } keys || keys.Version != version)
+            if (
+                _keys is not { } keys
+                || _isReopening
+                || await keys.MustReopenAsync(version, cancellationToken)
+            )
             {
-                _keys = keys = await RangeKeys.OpenAsync(
-                    lease,
-                    group,
-                    version,
-                    services,
-                    cancellationToken
-                );
+                keys = await ReopenAsync(version, cancellationToken);
                 signals = [Task.CompletedTask];
             }
 
@@ -196,7 +212,7 @@ internal sealed partial class KeyRange(
                     services.Signals.NextAsync(lease.Group.Topic),
                     _signals.NextAsync(Woken),
                 ];
-                if (await keys.LearnNextAsync(cancellationToken))
+                if (!group.Paused && await keys.LearnNextAsync(cancellationToken))
                     signals = [Task.CompletedTask];
                 else if (isSilenceDue)
                     await keys.CheckSilenceAsync(cancellationToken);
@@ -227,17 +243,29 @@ internal sealed partial class KeyRange(
         }
     }
 
+    // The old keys serve meanwhile, but their session has ended, so they must not learn again after a failure.
+    private async Task<RangeKeys> ReopenAsync(int? version, CancellationToken cancellationToken)
+    {
+        await (_keys?.CheckpointAsync(cancellationToken) ?? Task.CompletedTask);
+        _isReopening = true;
+        var opened = await new RangeOpener(lease, group, version, services).OpenAsync(
+            _keys?.Rescaled,
+            cancellationToken
+        );
+        _isReopening = false;
+        return _keys = new(opened, group, services);
+    }
+
     private void End()
     {
         _hasEnded = true;
-        ranges.Remove(this);
         _signals.Raise(Advanced);
     }
 
-    // Only shortens the next owner's replay, and is rejected if that owner has already opened the keys.
+    // Shortens the next owner's replay, and is rejected if that owner has already opened the keys.
     private async Task CheckpointOnExitAsync()
     {
-        using var limit = new CancellationTokenSource(_options.RenewPeriod, services.Time);
+        using var limit = new CancellationTokenSource(ExitWait, services.Time);
         try
         {
             await (_keys?.CheckpointAsync(limit.Token) ?? Task.CompletedTask);

@@ -21,10 +21,13 @@ internal sealed class KeyRanges(RangeServices services, ILocalPredictor local) :
     public IPartitionConsumer Create(PartitionLease lease, ConsumerGroupSnapshot group) =>
         new KeyRange(lease, group, this, services);
 
-    public void Add(KeyRange range)
+    /// <summary>Returns the range that this one replaces, if that has not ended yet.</summary>
+    public KeyRange? Add(KeyRange range)
     {
+        var replaced = _ranges.GetValueOrDefault((range.Lease.Group, range.Lease.Partition));
         _ranges[(range.Lease.Group, range.Lease.Partition)] = range;
         _count = Math.Max(1, _ranges.Count);
+        return replaced;
     }
 
     public void Remove(KeyRange range)

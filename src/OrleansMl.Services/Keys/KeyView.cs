@@ -13,4 +13,8 @@ internal sealed record KeyView(int? Version, long Events, byte[]? State, long Be
     /// <summary>The parts of the <see cref="KeyCorrection"/>, in its order; null for a detector or an unknown key.</summary>
     [Id(0)]
     public double[][]? Correction { get; init; }
+
+    /// <summary>The versions that serve rows with other inputs.</summary>
+    [Id(1)]
+    public int[]? OtherVersions { get; init; }
 }

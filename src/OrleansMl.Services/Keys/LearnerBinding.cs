@@ -1,7 +1,9 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Learners;
+using OrleansMl.Core.Events;
 using OrleansMl.Core.Keys;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Keys;
@@ -42,4 +44,20 @@ internal sealed class LearnerBinding
         var id = new ModelVersionId(spec.Model, version!.Value);
         return new(spec, id, await signatures.OfCallersAsync(id, cancellationToken));
     }
+
+    /// <summary>Whether rows need a field for this version that they did not need for another.</summary>
+    public bool AddsInputsTo(LearnerBinding other) => ListFields().Except(other.ListFields()).Any();
+
+    private IEnumerable<string> ListFields() =>
+        PackedInputs
+            .Expand(Model!.Signature)
+            .Inputs.Where(input => !input.Optional && input.Feature is null)
+            .Select(input =>
+                (
+                    Name: EventKeys.Fold(input.Column ?? input.Name),
+                    Width: input.Shape is [_, var width] ? width : 1
+                )
+            )
+            .Where(input => input.Name != EventKeys.Fold(Reader.KeyField))
+            .Select(input => $"{input.Name}[{input.Width}]");
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Events;
@@ -9,7 +10,7 @@ namespace OrleansMl.Services.Keys;
 /// <param name="readAt">The timestamp at which the read started.</param>
 internal sealed class LearnerEntry(ConsumerGroupSnapshot group, long readAt)
 {
-    private volatile LearnerBinding? _binding;
+    private readonly ConcurrentDictionary<int, LearnerBinding> _bindings = new();
 
     public ConsumerGroupSnapshot Group => group;
 
@@ -24,9 +25,9 @@ internal sealed class LearnerEntry(ConsumerGroupSnapshot group, long readAt)
         ModelSignatures signatures,
         CancellationToken cancellationToken
     ) =>
-        _binding is { } binding && binding.Model?.Version.Version == version
+        _bindings.TryGetValue(version ?? 0, out var binding)
             ? binding
-            : _binding = await LearnerBinding.CreateAsync(
+            : _bindings[version ?? 0] = await LearnerBinding.CreateAsync(
                 Spec,
                 version,
                 signatures,

@@ -8,7 +8,6 @@ using OrleansMl.Core.Events;
 using OrleansMl.Core.Keys;
 using OrleansMl.Core.Keys.Detection;
 using OrleansMl.Core.Security;
-using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Updates.Values;
 
@@ -56,17 +55,21 @@ internal sealed class LearnerKeys(
     {
         key = ToKey(key);
         var entry = await directory.GetAsync(learner, cancellationToken);
-        var binding = await entry.BindAsync(
-            await services.ResolveAsync(entry.Spec, cancellationToken),
-            services.Signatures,
-            cancellationToken
-        );
-
-        // An invalid row is rejected here, instead of becoming a dead letter.
-        row = binding.Reader.WithKey(row, key);
-        var inputs = new ArrayBufferWriter<byte>();
-        binding.Reader.ReadEvent(row.Span, inputs, services.Time.GetUtcNow());
-        binding.Model?.ToTensors(services.Json, inputs, [Range.All]);
+        var wanted = await services.ResolveAsync(entry.Spec, cancellationToken);
+        try
+        {
+            row = await CheckEventAsync(entry, wanted, key, row, cancellationToken);
+        }
+        catch (InvalidInputException) when (wanted is not null)
+        {
+            // The learner may have stayed on an earlier version.
+            var (view, _) = await owners.ReadAsync(
+                entry,
+                new(key, After: -1, WithState: true),
+                cancellationToken
+            );
+            row = await CheckEventAsync(entry, view.Version ?? wanted, key, row, cancellationToken);
+        }
 
         var (receipt, state) = await PublishAsync(
             entry,
@@ -149,34 +152,38 @@ internal sealed class LearnerKeys(
 
         // The owner's version is used, not the newest one, because the correction belongs to it.
         var binding = await entry.BindAsync(view.Version, services.Signatures, cancellationToken);
-        var inputs = new ArrayBufferWriter<byte>();
-        var ignored = new HashSet<string>();
-        var parsed = new KeyRow[rows.Count];
-        var written = new Range[rows.Count];
-        for (var i = 0; i < rows.Count; i++)
+        KeyRows read;
+        string? otherVersion = null;
+        try
         {
-            var start = inputs.WrittenCount;
-            parsed[i] = binding.Reader.Read(
-                binding.Reader.WithKey(rows[i], key).Span,
-                inputs,
-                ignored
-            );
-            written[i] = start..inputs.WrittenCount;
+            read = new(binding, key, rows, services);
+        }
+        catch (InvalidInputException) when (view.OtherVersions is { } others)
+        {
+            if (await ReadForAnyAsync(entry, others, key, rows, cancellationToken) is not { } other)
+                throw;
+
+            read = other;
+            var lacking = binding.Model!.ListInputs().Except(read.Model!.ListInputs());
+            otherVersion =
+                $"Calls get {read.Model.Version} instead of version {view.Version}, which needs other inputs: {string.Join(", ", lacking.DefaultIfEmpty("the same names in other types or shapes"))}.";
+            var query = new KeyQuery(key, After: -1, WithState: false)
+            {
+                Version = read.Model.Version.Version,
+                Reason = otherVersion,
+            };
+            (view, entry) = await owners.ReadAsync(entry, query, cancellationToken);
         }
 
-        var warnings = Warn(entry, view, ignored);
-        if (binding.Model is not { } model)
+        var warnings = Warn(entry, view, read.Ignored, otherVersion);
+        if (read.Model is not { } model)
             return new()
             {
-                Predictions = Detect(view, entry.Spec.Anomalies!, parsed, explain, warnings),
+                Predictions = Detect(view, entry.Spec.Anomalies!, read.Parsed, explain, warnings),
             };
 
         services.Projects.Require(learner.Topic, ResourceUses.Of(entry.Spec));
-        List<CellNote> unseen = [];
-        var request = new InferenceRequest
-        {
-            Inputs = model.ToTensors(services.Json, inputs, written, unseen),
-        };
+        var request = new InferenceRequest { Inputs = read.Inputs };
         var terms = model.Terms.Read(request.Inputs, rows.Count);
         var stage = new CorrectionStage(model, view, terms, explain, warnings);
         var route = await services.Models.RouteAsync(model.Call, cancellationToken);
@@ -188,7 +195,7 @@ internal sealed class LearnerKeys(
         response.Release();
 
         var predictions = stage.Predictions;
-        foreach (var (row, column, text) in unseen)
+        foreach (var (row, column, text) in read.Unseen)
             predictions[row] = predictions[row] with
             {
                 Warnings = (string[])
@@ -205,6 +212,51 @@ internal sealed class LearnerKeys(
         var key = ValueText.ToKey(text ?? "");
         EventChecks.Text(key, 1, "key");
         return key;
+    }
+
+    // An invalid row is rejected here, instead of becoming a dead letter.
+    private async ValueTask<ReadOnlyMemory<byte>> CheckEventAsync(
+        LearnerEntry entry,
+        int? version,
+        string key,
+        ReadOnlyMemory<byte> row,
+        CancellationToken cancellationToken
+    )
+    {
+        var binding = await entry.BindAsync(version, services.Signatures, cancellationToken);
+        row = binding.Reader.WithKey(row, key);
+        var inputs = new ArrayBufferWriter<byte>();
+        binding.Reader.ReadEvent(row.Span, inputs, services.Time.GetUtcNow());
+        binding.Model?.ToTensors(services.Json, inputs, [Range.All]);
+        return row;
+    }
+
+    private async Task<KeyRows?> ReadForAnyAsync(
+        LearnerEntry entry,
+        int[] versions,
+        string key,
+        IReadOnlyList<ReadOnlyMemory<byte>> rows,
+        CancellationToken cancellationToken
+    )
+    {
+        var route = await services.Routes.GetAsync(entry.Spec.Model!, cancellationToken);
+        foreach (var version in versions.Where(route.Model.IsServable))
+        {
+            try
+            {
+                return new(
+                    await entry.BindAsync(version, services.Signatures, cancellationToken),
+                    key,
+                    rows,
+                    services
+                );
+            }
+            catch (InvalidInputException)
+            {
+                // The caller gets the error of the learner's own version.
+            }
+        }
+        return null;
     }
 
     private KeyPrediction[] Detect(
@@ -249,9 +301,18 @@ internal sealed class LearnerKeys(
         );
     }
 
-    private string[]? Warn(LearnerEntry entry, KeyView view, HashSet<string> ignored)
+    private string[]? Warn(
+        LearnerEntry entry,
+        KeyView view,
+        HashSet<string> ignored,
+        string? otherVersion
+    )
     {
-        List<string> warnings = [];
+        List<string> warnings = otherVersion is null ? [] : [otherVersion];
+        if (entry.Group is { Paused: true, Lag: > 0 })
+            warnings.Add(
+                "The key may lack recent events and resets, because the learner is paused."
+            );
         if (view.Behind > 0)
             warnings.Add(
                 $"The key may lack events, because its partition has {view.Behind} events to replay."

@@ -1,4 +1,6 @@
+using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Events;
@@ -10,11 +12,11 @@ using OrleansMl.Services.Serving.Routing;
 namespace OrleansMl.Services.Keys;
 
 /// <inheritdoc cref="ILearners"/>
-internal sealed class Learners(
+internal sealed partial class Learners(
     IConsumerGroups groups,
     LearnerDirectory directory,
     KeyOwners owners,
-    IClusterUpgrade upgrade,
+    LearnerChanges changes,
     RangeServices services
 ) : ILearners
 {
@@ -23,7 +25,10 @@ internal sealed class Learners(
     // Below this, a worse score may be chance.
     private const int MinEventsToJudge = 1_000;
 
-    public async Task PutAsync(
+    // A partition warns of a limited event until it has learned this many more.
+    private const int RecentEvents = 500;
+
+    public async Task<IReadOnlyList<ChangeEffect>> CheckAsync(
         GroupId learner,
         LearnerSpec spec,
         CancellationToken cancellationToken
@@ -31,16 +36,37 @@ internal sealed class Learners(
     {
         spec = LearnerChecks.Check(learner.Topic, learner.Name, spec);
         services.Projects.Require(learner.Topic, ResourceUses.Of(spec));
-        if (await upgrade.IsOpenAsync(cancellationToken))
+        var version = await services.ResolveAsync(spec, cancellationToken);
+        var siblings = await groups.ListAsync(learner.Topic, cancellationToken);
+        var existing = siblings.FirstOrDefault(group =>
+            group.Group == learner.Name && group.Learner is not null
+        );
+        if (existing?.Learner == spec)
+            return [];
+
+        if (await services.Upgrade.IsOpenAsync(cancellationToken))
             throw new ConflictException(
-                "Silos of the previous release cannot run learners. Finish the rolling upgrade first: oml upgrade finish"
+                "Learners cannot be created or changed while silos of the previous release may run. Finish the rolling upgrade first: oml upgrade finish"
             );
-        await LearnerBinding.CreateAsync(
+        var binding = await LearnerBinding.CreateAsync(
             spec,
-            await services.ResolveAsync(spec, cancellationToken),
+            version,
             services.Signatures,
             cancellationToken
         );
+        return existing is null
+            ? []
+            : [await changes.DescribeAsync(existing, spec, binding, cancellationToken)];
+    }
+
+    public async Task<IReadOnlyList<ChangeEffect>> PutAsync(
+        GroupId learner,
+        LearnerSpec spec,
+        CancellationToken cancellationToken
+    )
+    {
+        spec = LearnerChecks.Check(learner.Topic, learner.Name, spec);
+        var effects = await CheckAsync(learner, spec, cancellationToken);
 
         foreach (var topic in new[] { learner.Topic, spec.Anomalies?.Output }.OfType<string>())
             await services.Log.EnsureTopicAsync(topic, TopicSpec.Default, cancellationToken);
@@ -62,6 +88,11 @@ internal sealed class Learners(
         )
             await groups.PutAsync(learner, definition, cancellationToken);
         await directory.ReadAsync(learner, cancellationToken);
+
+        // A grain call has no result in which to report them.
+        foreach (var effect in effects.Where(effect => effect.Outcome != ChangeOutcomes.Follows))
+            LogEffect(services.Logger, effect);
+        return effects;
     }
 
     public async Task<LearnerSnapshot> GetAsync(
@@ -83,16 +114,6 @@ internal sealed class Learners(
             Lag = group.Lag,
             Dead = group.Dead,
         };
-        if (group.Paused)
-            return snapshot with
-            {
-                IsStalled = true,
-                Warnings = new[]
-                {
-                    "The learner is paused, so its keys and scores are not available.",
-                },
-            };
-
         var reports = await Task.WhenAll(
             group.Partitions.Select(each =>
                 owners.ReportAsync(entry, each.Partition, top, cancellationToken)
@@ -116,9 +137,18 @@ internal sealed class Learners(
         var policyWarnings = model is null
             ? []
             : WarnOfPolicy(entry.Spec, model, await FindRouteAsync(model, cancellationToken));
-        return snapshot with
+        var ranges = await services.Store.ListRangesAsync(learner, cancellationToken);
+        var setAside = ranges
+            .Where(range => range.Slot > 0)
+            .Sum(range => RangeState.Parse(range.State).KeysSetAside);
+        snapshot = snapshot with
         {
             Version = version,
+            HeldBack = reports
+                .Select(report => report.HeldBack)
+                .FirstOrDefault(reason => reason is not null),
+            Limited = states.Sum(state => state.Limited),
+            KeysSetAside = setAside,
             Keys = reports.Sum(report => report.Keys),
             Events = states.Sum(state => state.Events),
             Lag = group.Partitions.Sum(each =>
@@ -134,9 +164,35 @@ internal sealed class Learners(
                 .OrderByDescending(key => key.Gain ?? key.Anomalies)
                 .Take(top)
                 .ToArray(),
-            IsStalled = Array.Exists(reports, report => report.Problem is not null),
-            Warnings = Warn(entry.Spec, reports, scores).Concat(policyWarnings).ToArray(),
+            IsStalled = group.Paused || Array.Exists(reports, report => report.Problem is not null),
         };
+        return snapshot with
+        {
+            Warnings = WarnOfKeys(snapshot, group.Paused, states)
+                .Concat(Warn(entry.Spec, reports, scores))
+                .Concat(policyWarnings)
+                .ToArray(),
+        };
+    }
+
+    private static IEnumerable<string> WarnOfKeys(
+        LearnerSnapshot learner,
+        bool isPaused,
+        List<RangeState> states
+    )
+    {
+        if (isPaused)
+            yield return "The learner is paused. It serves its keys, but learns no events.";
+        if (learner.HeldBack is not null)
+            yield return learner.HeldBack;
+        if (learner.KeysSetAside > learner.Keys)
+            yield return $"The learner has set aside {Plurals.Count(learner.KeysSetAside, "key")}, learned for other fields or another output. To undo that, save the earlier definition again.";
+        if (
+            states.Exists(state =>
+                state.Limited > 0 && state.Events - state.LimitedAt < RecentEvents
+            )
+        )
+            yield return $"The learner has limited {Plurals.Count(learner.Limited, "event")} with an implausible value or input, most recently within a partition's last {RecentEvents} events. The scores leave such events out.";
     }
 
     private static IEnumerable<string> WarnOfPolicy(
@@ -170,12 +226,12 @@ internal sealed class Learners(
             yield return $"A partition makes no progress: {problem}";
         if (
             reports
-                .Where(report => report.State is not null)
+                .Where(report => report.Keys > 0)
                 .DistinctBy(report => report.Version)
                 .Skip(1)
                 .Any()
         )
-            yield return "The keys are being rebuilt for another version, so the scores mix two versions.";
+            yield return "Some partitions still use another version.";
         if (scores is [{ Events: >= MinEventsToJudge } all, ..] && all.PerKey >= all.Shared)
             yield return "The keys' corrections do not improve on the shared model.";
         if (spec.Anomalies is { FalseAlarmRate: < 0.001 })
@@ -206,4 +262,7 @@ internal sealed class Learners(
             return null;
         }
     }
+
+    [LoggerMessage(LogLevel.Warning, "A definition has changed for {Effect}")]
+    private static partial void LogEffect(ILogger logger, ChangeEffect effect);
 }

@@ -7,10 +7,10 @@ using OrleansMl.Core.Security;
 namespace OrleansMl.Services.Keys;
 
 /// <summary>
-/// The keys of one partition, learned for one shared version, and their checkpoints. The range's loop is the only caller of the methods
+/// The keys of one partition, served for one shared version, and their checkpoints. The range's loop is the only caller of the methods
 /// that change them. <see cref="ReadAsync"/> and <see cref="ReportAsync"/> are thread-safe.
 /// </summary>
-internal sealed class RangeKeys
+internal sealed partial class RangeKeys
 {
     // Bounds a checkpoint's transaction and the replay after a crash.
     private const long MaxChangedBytes = 32 << 20;
@@ -22,7 +22,9 @@ internal sealed class RangeKeys
     private static readonly TimeSpan MonitoringDelay = TimeSpan.FromSeconds(5);
 
     private readonly RangeSession _session;
+    private readonly ConsumerGroupSnapshot _group;
     private readonly LearnerSpec _spec;
+    private readonly RangeVersions? _versions;
     private readonly RangeServices _services;
     private readonly RangeState _state;
     private readonly KeyCache _cache;
@@ -31,43 +33,37 @@ internal sealed class RangeKeys
     private readonly long _replayEnd;
     private readonly List<FailedEvent> _dead = [];
     private readonly List<long> _retried = [];
+    private readonly Dictionary<string, long> _resets = [];
     private long _stored;
     private long _keys;
     private DateTimeOffset? _checkpointAt;
     private long _sweptAt;
     private int _pageSize = MinPageSize;
 
-    private RangeKeys(
-        RangeSession session,
-        ConsumerGroupSnapshot group,
-        LearnerBinding binding,
-        RangeCheckpoint checkpoint,
-        TopicSpec topic,
-        RangeServices services
-    )
+    public RangeKeys(OpenedRange opened, ConsumerGroupSnapshot group, RangeServices services)
     {
-        (_session, _spec, _services, _topic, Binding) = (
-            session,
-            group.Learner!,
-            services,
-            topic,
-            binding
-        );
-        (Position, _stored, _replayEnd, _keys) = (
-            checkpoint.Position,
-            checkpoint.Position,
-            checkpoint.End,
-            checkpoint.Keys
-        );
-        _state = RangeState.Parse(checkpoint.State!);
-        _cache = new(session, services.Store, isEmpty: checkpoint.Keys == 0)
-        {
-            Now = services.Time.GetTimestamp(),
-        };
-        (OpenedAt, _sweptAt) = (_cache.Now, _cache.Now);
-        Alerts = new(session.Lease, group, services);
-        if (binding.Model is { } model)
-            _monitor = new(group, model, _state.MonitoredFrom, services);
+        _session = opened.Session;
+        _group = group;
+        _spec = group.Learner!;
+        _services = services;
+        _topic = opened.Topic;
+        _state = opened.State;
+        _obstacle = opened.Obstacle;
+        Binding = opened.Binding;
+        Position = opened.Checkpoint.Position;
+        _stored = Position;
+        _replayEnd = group.Paused ? Position : opened.Checkpoint.End;
+        _keys = opened.Checkpoint.Keys;
+        OpenedAt = services.Time.GetTimestamp();
+        _sweptAt = OpenedAt;
+        _checkedAt = OpenedAt;
+        _cache = new(_session, services.Store, isEmpty: _keys == 0) { Now = OpenedAt };
+        Alerts = new(_session.Lease, group, services);
+        if (Binding.Model is not { } model)
+            return;
+
+        _monitor = new(group, model, _state.MonitoredFrom, services);
+        _versions = new(_spec, Binding, _state, _cache, services);
     }
 
     public LearnerBinding Binding { get; }
@@ -91,60 +87,6 @@ internal sealed class RangeKeys
 
     public long Bytes => _cache.Bytes;
 
-    /// <summary>Opens the stored keys. If they were learned for other fields or another version, they are rebuilt from the retained events.</summary>
-    public static async Task<RangeKeys> OpenAsync(
-        PartitionLease lease,
-        ConsumerGroupSnapshot group,
-        int? version,
-        RangeServices services,
-        CancellationToken cancellationToken
-    )
-    {
-        var spec = group.Learner!;
-        var binding = await LearnerBinding.CreateAsync(
-            spec,
-            version,
-            services.Signatures,
-            cancellationToken
-        );
-        var model = binding.Model;
-        var record = model is null
-            ? null
-            : await services.Versions.FindVersionAsync(model.Version, cancellationToken);
-        var topic = await services.Log.GetTopicAsync(group.Topic, cancellationToken);
-
-        // The file's hash tells apart the versions of a model that was deleted and trained again.
-        var fields = EventKeys.Fold(
-            $"{spec.Online.PerKey}|{binding.Reader.ActualField}|{spec.Anomalies?.Time}"
-        );
-        var fingerprint =
-            $"{fields}|{model?.Version}|{record?.Onnx}|{string.Join(',', model?.Terms.Names ?? [])}";
-
-        var session = new RangeSession(lease, Guid.NewGuid().ToString("N"));
-        var checkpoint = await services.Store.OpenAsync(session, cancellationToken);
-        var before = checkpoint.State is null ? null : RangeState.Parse(checkpoint.State);
-        if (before?.Fingerprint != fingerprint)
-        {
-            var state = new RangeState
-            {
-                Fingerprint = fingerprint,
-                Start = before?.Start ?? checkpoint.Position,
-                MonitoredFrom = Math.Max(before?.MonitoredFrom ?? 0, checkpoint.Position),
-                Effects = model is null
-                    ? null
-                    : MixedEffects.Create(model.Terms.Count, model.Output.IsBinary),
-            };
-            checkpoint = await services.Store.RestartAsync(
-                session,
-                state.Start,
-                state.ToJson(),
-                cancellationToken
-            );
-        }
-
-        return new(session, group, binding, checkpoint, topic.Spec, services);
-    }
-
     /// <summary>Learns the next events, and returns whether there may be more.</summary>
     public async Task<bool> LearnNextAsync(CancellationToken cancellationToken)
     {
@@ -167,7 +109,7 @@ internal sealed class RangeKeys
                 );
 
         var isRetry = page.Retried.Count > 0;
-        if ((isRetry ? page.Retried : page.Events) is not [.., var last] events)
+        if ((isRetry ? page.Retried : page.Events) is not [_, ..] events)
         {
             // Erased events leave a gap.
             Advance(page.End);
@@ -182,6 +124,20 @@ internal sealed class RangeKeys
             _services,
             cancellationToken
         );
+        if (!isRetry)
+        {
+            await StopAtNewFieldsAsync(batch, cancellationToken);
+            if (batch.Items.Count == 0)
+            {
+                Advance(events[0].Position);
+                return true;
+            }
+
+            Rescaled = _versions?.FindRescaled(batch);
+            if (Rescaled is not null)
+                return true;
+        }
+
         var route = _spec.Model is null
             ? null
             : await _services.Routes.GetAsync(_spec.Model, cancellationToken);
@@ -189,11 +145,17 @@ internal sealed class RangeKeys
             batch.Items.Where(item => item.Error is null).Select(item => item.Row.Key!),
             cancellationToken
         );
+        if (_versions is not null)
+        {
+            _state.KeepsSamples = !await _services.Upgrade.IsOpenAsync(cancellationToken);
+            await _versions.CarryAsync(batch, cancellationToken);
+        }
+
         lock (_cache.Gate)
         {
             IsDamaged = true;
             Learn(batch, isRetry);
-            Advance(isRetry ? Position : last.Position + 1);
+            Advance(isRetry ? Position : batch.Items[^1].Event.Position + 1);
             IsDamaged = false;
         }
 
@@ -223,6 +185,8 @@ internal sealed class RangeKeys
     public async Task MaintainAsync(long maxBytes, CancellationToken cancellationToken)
     {
         await Alerts.PublishAsync(cancellationToken);
+
+        StoreFallbackUse();
 
         // The topic's backlog limit counts from the checkpoint, so that must stay well within it.
         if (
@@ -258,11 +222,15 @@ internal sealed class RangeKeys
             Dead = [.. _dead],
             Retried = [.. _retried],
         };
+        string state;
+        lock (_cache.Gate)
+            state = _state.ToJson();
         await _services.Store.CommitAsync(
             _session,
             commit,
-            _state.ToJson(),
+            state,
             _cache.Serialize(),
+            new(_spec.Online.PerKey, _resets),
             cancellationToken
         );
         lock (_cache.Gate)
@@ -270,6 +238,7 @@ internal sealed class RangeKeys
             _cache.MarkStored();
             _dead.Clear();
             _retried.Clear();
+            _resets.Clear();
             (_stored, _checkpointAt) = (Position, null);
         }
 
@@ -279,27 +248,31 @@ internal sealed class RangeKeys
 
     public async ValueTask<KeyView> ReadAsync(KeyQuery query, CancellationToken cancellationToken)
     {
+        KeyState? key;
+        KeyView view;
         while (true)
         {
             lock (_cache.Gate)
             {
-                if (_cache.Find(query.Key) is { } key)
-                    return new(
-                        Version,
-                        key.Events,
-                        query.WithState || Version is null ? key.ToBytes() : null,
-                        Behind
-                    )
-                    {
-                        Correction =
-                            key.Sums is not null && _state.Effects!.Solve(key.Sums) is var solved
-                                ? [solved.Weights, solved.Means, solved.Deviations, [solved.Recent]]
-                                : null,
-                    };
+                key = _cache.Find(query.Key);
+                if (key is not null)
+                {
+                    view = View(key, query);
+                    break;
+                }
             }
 
             await _cache.LoadAsync([query.Key], cancellationToken);
         }
+
+        if (_versions is null || view.Events == 0 || query.WithState)
+            return view;
+
+        var solved = await _versions.CorrectAsync(key, view.Version!.Value, cancellationToken);
+        return view with
+        {
+            Correction = [solved.Weights, solved.Means, solved.Deviations, [solved.Recent]],
+        };
     }
 
     public async Task<RangeReport> ReportAsync(int top, CancellationToken cancellationToken)
@@ -324,7 +297,16 @@ internal sealed class RangeKeys
                 _state.ToJson(),
                 [.. best.Take(top).Select(key => Describe(key.Key, key.Events, key.Gain, Version))],
                 [.. Binding.Reader.Ignored]
-            );
+            )
+            {
+                HeldBack =
+                    _obstacle?.Reason
+                    ?? (
+                        _services.Time.GetUtcNow() - _fallbackUsedAt < FallbackPeriod
+                            ? _fallbackReason
+                            : null
+                    ),
+            };
         }
     }
 
@@ -338,9 +320,28 @@ internal sealed class RangeKeys
             Anomalies = version is null ? (long)gain : null,
         };
 
+    private KeyView View(KeyState key, KeyQuery query)
+    {
+        if (query.Version is { } other && other == _state.History?.Fallback?.Version.Version)
+        {
+            _fallbackUsedAt = _services.Time.GetUtcNow();
+            _fallbackReason = query.Reason;
+        }
+
+        return new(
+            query.Version ?? Version,
+            key.Events,
+            query.WithState || Version is null ? key.ToBytes() : null,
+            Behind
+        )
+        {
+            OtherVersions = ListOtherVersions(),
+        };
+    }
+
     private void Learn(EventBatch batch, bool isRetry)
     {
-        var retention = _spec.Online.HalfLife is { } halfLife ? Math.Pow(0.5, 1 / halfLife) : 1;
+        var retention = RangeVersions.RetentionOf(_spec);
         foreach (var item in batch.Items)
         {
             if ((item.Error ?? Learn(item, retention)) is { } error)
@@ -355,8 +356,14 @@ internal sealed class RangeKeys
     {
         var (name, actual, time) = item.Row;
         var key = _cache.Find(name!)!;
+
+        // A retried event from before a reset that no checkpoint has stored yet.
+        if (_resets.Count > 0 && item.Event.Position < _resets.GetValueOrDefault(name!))
+            return null;
+
         if (item.IsReset)
         {
+            _resets[name!] = item.Event.Position;
             _keys -= Math.Sign(key.Events);
             _cache.Change(name!, new());
             return null;
@@ -384,7 +391,8 @@ internal sealed class RangeKeys
                 item.Terms.Span,
                 item.Shared,
                 actual!.Value,
-                retention
+                retention,
+                _keys
             );
         _cache.Change(name!, key);
         return null;

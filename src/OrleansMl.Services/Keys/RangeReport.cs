@@ -21,4 +21,8 @@ internal sealed record RangeReport(
     /// <summary>Why the partition makes no progress; null if it does.</summary>
     [Id(0)]
     public string? Problem { get; init; }
+
+    /// <summary>Why the partition, or some of its callers, stay on an earlier version.</summary>
+    [Id(1)]
+    public string? HeldBack { get; init; }
 }

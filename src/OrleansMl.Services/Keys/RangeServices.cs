@@ -4,7 +4,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Keys;
+using OrleansMl.Core.Keys.Versions;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Services.Events;
@@ -17,6 +19,8 @@ namespace OrleansMl.Services.Keys;
 internal sealed record RangeServices(
     IKeyStore Store,
     IEventLog Log,
+    IConsumerGroups Groups,
+    IClusterUpgrade Upgrade,
     EventSignals Signals,
     ModelPredictor Models,
     ModelRoutes Routes,
@@ -42,4 +46,52 @@ internal sealed record RangeServices(
             : ModelRoutes
                 .Resolve((await Routes.GetAsync(spec.Model, cancellationToken)).Model, spec.Version)
                 .Version;
+
+    /// <summary>Binds the version that keys were learned for; null if it is gone or does not fit the definition.</summary>
+    public async Task<LearnerBinding?> TryBindAsync(
+        LearnerSpec spec,
+        Baseline? baseline,
+        CancellationToken cancellationToken
+    )
+    {
+        if (baseline is null || baseline.Version.Name != spec.Model)
+            return null;
+
+        var model = await Versions.FindAsync(spec.Model, cancellationToken);
+        if (
+            model?.IsServable(baseline.Version.Version) is not true
+            || $"{(await Versions.FindVersionAsync(baseline.Version, cancellationToken))?.Onnx}"
+                != baseline.File
+        )
+            return null;
+
+        try
+        {
+            return await LearnerBinding.CreateAsync(
+                spec,
+                baseline.Version.Version,
+                Signatures,
+                cancellationToken
+            );
+        }
+        catch (Exception error) when (error is InvalidInputException or NotFoundException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns a new baseline for a version.</summary>
+    public async Task<Baseline> DescribeAsync(
+        SharedModel model,
+        VersionHistory history,
+        CancellationToken cancellationToken
+    ) =>
+        new()
+        {
+            Id = history.NextId,
+            Version = model.Version,
+            File = $"{(await Versions.FindVersionAsync(model.Version, cancellationToken))?.Onnx}",
+            Layout = history.AddLayout(model.Terms.Names),
+            UsesFeatures = model.Signature.Inputs.Any(input => input.Feature is not null),
+        };
 }

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Keys;
+using OrleansMl.Core.Keys.Versions;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
 
@@ -53,4 +54,25 @@ internal sealed record SharedModel(
         body.Write("]}"u8);
         return json.ReadInstances(body.WrittenMemory, Signature, rows.Length, unseen, names);
     }
+
+    /// <summary>Returns all terms of a scored row, with log-odds for the keys' positive class; null if the row was rejected.</summary>
+    public double[]? TermsOf(EventBatch.Item item, VersionHistory history)
+    {
+        if (item.Error is not null)
+            return null;
+
+        var score = KeyCorrection.ToScore(item.Shared, Output.IsBinary);
+        return
+        [
+            1,
+            Output.Flips(history.Classes) ? -score : score,
+            .. item.Terms.Span[CorrectionTerms.Fixed..],
+        ];
+    }
+
+    public double? ActualOf(EventBatch.Item item, VersionHistory history) =>
+        Output.Flips(history.Classes) ? 1 - item.Row.Actual : item.Row.Actual;
+
+    public IEnumerable<string> ListInputs() =>
+        PackedInputs.Expand(Signature).Inputs.Select(input => input.Column ?? input.Name);
 }

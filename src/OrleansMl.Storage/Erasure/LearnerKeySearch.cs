@@ -2,14 +2,21 @@ using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Keys;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Erasure;
 
-/// <summary>Finds and deletes the keys of erased entities in a topic's learners.</summary>
+/// <summary>Finds and deletes the keys of erased entities in a topic's learners, and the events about them that other keys have sampled.</summary>
 internal sealed class LearnerKeySearch(Database database, string topic, ErasedValues values)
 {
-    public async Task<List<(string Group, int Partition, string Key)>> FindAsync(
+    private const int KeysPerTransaction = 500;
+    private const string AtKey =
+        "topic = @topic AND grp = @grp AND part = @part AND entity = @entity";
+    private const string EndSessions =
+        "UPDATE oml_learner_range SET session = '' WHERE topic = @topic";
+
+    public async Task<List<(string Group, int Partition, string Key, bool IsErased)>> FindAsync(
         CancellationToken cancellationToken
     )
     {
@@ -25,14 +32,34 @@ internal sealed class LearnerKeySearch(Database database, string topic, ErasedVa
             ("topic", topic)
         );
 
-        List<(string, int, string)> found = [];
+        // Keys that were set aside may come from another field.
+        var ranges = await database.QueryAsync(
+            "list the learners' key fields",
+            "SELECT grp, part, state FROM oml_learner_range WHERE topic = @topic AND state IS NOT NULL",
+            row => ((row.GetString(0), row.GetInt32(1)), KeyErasure.KeyFieldOf(row.GetString(2))),
+            cancellationToken,
+            ("topic", topic)
+        );
+        var fields = ranges.ToDictionary();
+
+        List<(string, int, string, bool)> found = [];
         foreach (var (name, field) in learners)
             await database.ScanAsync(
-                "SELECT part, entity FROM oml_learner_key WHERE topic = @topic AND grp = @grp",
+                "SELECT part, entity, state FROM oml_learner_key WHERE topic = @topic AND grp = @grp",
                 row =>
                 {
-                    if (row.GetString(1) is var key && Concerns(key, field))
-                        found.Add((name, row.GetInt32(0), key));
+                    var partition = row.GetInt32(0);
+                    var key = row.GetString(1);
+                    var isErased = Concerns(
+                        key,
+                        fields.GetValueOrDefault((name, partition)) ?? field
+                    );
+                    if (
+                        isErased
+                        || KeyErasure.RemoveSamples(row.GetFieldValue<byte[]>(2), values)
+                            is not null
+                    )
+                        found.Add((name, partition, key, isErased));
                 },
                 cancellationToken,
                 ("topic", topic),
@@ -50,26 +77,47 @@ internal sealed class LearnerKeySearch(Database database, string topic, ErasedVa
         if (keys.Count == 0)
             return;
 
-        await database.TransactAsync(
-            "erase a learner's keys",
-            (connection, token) =>
-                connection.RunManyAsync(
-                    "DELETE FROM oml_learner_key WHERE topic = @topic AND grp = @grp AND part = @part AND entity = @entity",
-                    [
-                        .. keys.Select(
-                            (string, object?)[] (key) =>
-                                [
-                                    ("topic", topic),
-                                    ("grp", key.Group),
-                                    ("part", key.Partition),
-                                    ("entity", key.Key),
-                                ]
-                        ),
-                    ],
-                    token
-                ),
-            cancellationToken
-        );
+        foreach (var batch in keys.Chunk(KeysPerTransaction))
+            await database.TransactAsync(
+                "erase a learner's keys",
+                async (connection, token) =>
+                {
+                    // An owner that has loaded one of these keys would store its samples again.
+                    await connection.RunAsync(EndSessions, token, ("topic", topic));
+                    foreach (var (group, partition, key, isErased) in batch)
+                    {
+                        (string, object?)[] at =
+                        [
+                            ("topic", topic),
+                            ("grp", group),
+                            ("part", partition),
+                            ("entity", key),
+                        ];
+                        if (isErased)
+                            await connection.RunAsync(
+                                $"DELETE FROM oml_learner_key WHERE {AtKey}",
+                                token,
+                                at
+                            );
+                        else if (
+                            await connection.ScalarAsync(
+                                $"SELECT state FROM oml_learner_key WHERE {AtKey}",
+                                token,
+                                at
+                            )
+                                is byte[] state
+                            && KeyErasure.RemoveSamples(state, values) is { } rest
+                        )
+                            await connection.RunAsync(
+                                $"UPDATE oml_learner_key SET state = @state WHERE {AtKey}",
+                                token,
+                                [.. at, ("state", rest)]
+                            );
+                    }
+                    return batch.Length;
+                },
+                cancellationToken
+            );
         await ReloadAsync(cancellationToken);
     }
 
@@ -87,7 +135,7 @@ internal sealed class LearnerKeySearch(Database database, string topic, ErasedVa
     {
         await database.RunAsync(
             "end a learner's sessions",
-            "UPDATE oml_learner_range SET session = '' WHERE topic = @topic",
+            EndSessions,
             cancellationToken,
             ("topic", topic)
         );

@@ -21,11 +21,11 @@ internal sealed partial class SqlConsumerGroups
             "lease partitions",
             async (connection, token) =>
             {
-                // Lock the group, so that each member sees the assignments of the previous one.
+                // Lock the group, so that each member sees the assignments of the previous one. A paused learner keeps its owners, which serve its keys.
                 var paused =
                     await connection.ScalarAsync(
                         database.LockRow(
-                            "SELECT paused FROM oml_event_group WHERE topic = @topic AND grp = @grp"
+                            "SELECT paused AND learner IS NULL FROM oml_event_group WHERE topic = @topic AND grp = @grp"
                         ),
                         token,
                         GroupRows.Key(group)

@@ -8,7 +8,8 @@ using OrleansMl.Storage.Operations;
 namespace OrleansMl.Storage.Events;
 
 /// <inheritdoc/>
-internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvider time) : IKeyStore
+internal sealed partial class SqlKeyStore(Database database, EventRows rows, TimeProvider time)
+    : IKeyStore
 {
     private const string InRange = "topic = @topic AND grp = @grp AND part = @part";
     private const int MaxRetried = 200;
@@ -42,43 +43,50 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
                     token,
                     [.. range, ("position", position)]
                 );
-                var keys = await connection.ScalarAsync(
-                    $"SELECT count(*) FROM oml_learner_key WHERE {InRange}",
-                    token,
-                    range
-                );
+                var keys = await CountAsync(connection, session.Lease, token);
                 var (_, end, _) = await RequireAsync(connection, session, token);
-                return new RangeCheckpoint(position, end, state as string, Convert.ToInt64(keys));
+                return new RangeCheckpoint(position, end, state as string, keys);
             },
             cancellationToken
         );
 
-    public Task<RangeCheckpoint> RestartAsync(
-        RangeSession session,
-        long position,
-        string state,
+    public Task<IReadOnlyList<LoggedEvent>> PeekEventsAsync(
+        string topic,
+        int partition,
+        long from,
+        int max,
         CancellationToken cancellationToken
     ) =>
-        database.TransactAsync(
-            "restart a learner",
+        database.ExecuteAsync<IReadOnlyList<LoggedEvent>>(
+            "read a learner's events",
             async (connection, token) =>
-            {
-                // As in a seek, the partitions are locked first, so that retention cannot trim the position meanwhile.
-                await rows.LockAllAsync(connection, session.Lease.Group.Topic, token);
-                await _cursors.ReadAsync(connection, session.Lease, locked: true, token);
-                var (first, end, _) = await RequireAsync(connection, session, token);
-
-                var start = Math.Max(first, position);
-                await connection.RunAsync(
-                    $"DELETE FROM oml_learner_key WHERE {InRange}; DELETE FROM oml_event_dead WHERE {InRange} AND position >= @position",
-                    token,
-                    [.. RangeOf(session.Lease), ("position", start)]
-                );
-                await MoveAsync(connection, session, start, state, token);
-                return new RangeCheckpoint(start, end, state, Keys: 0);
-            },
+                await EventRows.PageAsync(connection, topic, partition, from, max, token),
             cancellationToken
         );
+
+    public async Task<IReadOnlyDictionary<string, byte[]>> PeekKeysAsync(
+        GroupId learner,
+        int partition,
+        IReadOnlyCollection<string> keys,
+        int others,
+        CancellationToken cancellationToken
+    )
+    {
+        const string Select = $"SELECT entity, state FROM oml_learner_key WHERE {InRange}";
+        var found = await database.QueryAsync(
+            "read some of a learner's keys",
+            $"{Select} AND {database.InJsonArray("entity", "@keys")} UNION ALL SELECT * FROM ({Select} ORDER BY entity LIMIT @max) AS sampled",
+            row => (Key: row.GetString(0), State: row.GetFieldValue<byte[]>(1)),
+            cancellationToken,
+            [
+                .. GroupRows.Key(learner),
+                ("part", partition),
+                ("keys", DatabaseText.Json(keys)),
+                ("max", others),
+            ]
+        );
+        return found.DistinctBy(each => each.Key).ToDictionary();
+    }
 
     public Task<RangePage> FetchAsync(
         RangeSession session,
@@ -144,6 +152,7 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
         EventCommit commit,
         string state,
         IReadOnlyList<(StoredKey Row, byte[] State)> keys,
+        KeyResets? resets,
         CancellationToken cancellationToken
     ) =>
         database.TransactAsync(
@@ -169,6 +178,8 @@ internal sealed class SqlKeyStore(Database database, EventRows rows, TimeProvide
 
                 foreach (var batch in keys.Chunk(KeysPerBatch))
                     await WriteAsync(connection, RangeOf(lease), batch, token);
+                if (resets is { Positions.Count: > 0 })
+                    await ResetAsync(connection, lease, resets, token);
                 return keys.Count;
             },
             cancellationToken

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Learners;
 
@@ -37,4 +38,13 @@ public interface ILearnerClient
 
     /// <inheritdoc cref="LearnerClient.ResetAsync"/>
     Task ResetAsync(string key, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="LearnerClient.CheckAsync"/>
+    Task<ChangePreview> CheckAsync(
+        LearnerSpec spec,
+        CancellationToken cancellationToken = default
+    ) =>
+        throw new NotSupportedException(
+            $"{GetType().Name} does not implement {nameof(CheckAsync)}."
+        );
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Learners;
 
@@ -22,6 +23,13 @@ public sealed class LearnerClient : ILearnerClient
         LearnerSpec spec,
         CancellationToken cancellationToken = default
     ) => Path.PutAsync<ConsumerGroupSnapshot>(GatewayContent.Json(spec), cancellationToken);
+
+    /// <summary>Returns what <see cref="PutAsync"/> would do to the learner's keys, and changes nothing.</summary>
+    /// <exception cref="OrleansMlException">A setting is invalid, or the cluster did not respond.</exception>
+    public Task<ChangePreview> CheckAsync(
+        LearnerSpec spec,
+        CancellationToken cancellationToken = default
+    ) => Path.Add("check").PostAsync<ChangePreview>(GatewayContent.Json(spec), cancellationToken);
 
     /// <summary>Gets the learner's state, with up to <paramref name="top"/> keys (0 to 100).</summary>
     /// <exception cref="OrleansMlException">The learner does not exist, or the cluster did not respond.</exception>

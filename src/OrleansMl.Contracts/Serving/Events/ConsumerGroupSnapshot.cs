@@ -50,4 +50,7 @@ public sealed record ConsumerGroupSnapshot
 
     /// <summary>The group's state in each partition.</summary>
     public required IReadOnlyList<GroupPartition> Partitions { get; init; }
+
+    /// <summary>What a changed definition does to a learner's keys. Only the response to that change has it.</summary>
+    public IReadOnlyList<Effects.ChangeEffect>? Effects { get; init; }
 }

@@ -64,4 +64,16 @@ public sealed record LearnerSnapshot
     /// <summary>Whether the learner is paused or a partition makes no progress. <see cref="Warnings"/> says why.</summary>
     [Id(14)]
     public bool IsStalled { get; init; }
+
+    /// <summary>Why the learner, or some of its callers, stay on an earlier version; null if all follow.</summary>
+    [Id(15)]
+    public string? HeldBack { get; init; }
+
+    /// <summary>The number of events that counted little or nothing, because a value was implausible.</summary>
+    [Id(16)]
+    public long Limited { get; init; }
+
+    /// <summary>The number of keys that are kept for earlier definitions with other fields.</summary>
+    [Id(17)]
+    public long KeysSetAside { get; init; }
 }

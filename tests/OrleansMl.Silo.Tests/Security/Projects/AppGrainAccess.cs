@@ -10,6 +10,7 @@ internal static class AppGrainAccess
         operator admin | own | all models
         ITopicSettingsGrain.PutAsync
         PUT /api/v1/topics/{topic}/learners/{learner}
+        POST /api/v1/topics/{topic}/learners/{learner}/check
         ILearnerGrain.PutAsync
 
         reader trainer operator admin | own | all models

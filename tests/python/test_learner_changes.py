@@ -1,0 +1,235 @@
+"""A learner's keys outlive versions, definitions, pauses and gross errors."""
+
+import json
+import struct
+
+import numpy as np
+import pandas as pd
+import pytest
+from learner_cases import SETTINGS, Case, events
+from silos import Silo
+from test_learners import eventually
+
+pytestmark = pytest.mark.filterwarnings("ignore::orleansml.DataWarning", "ignore::orleansml.TrainingWarning")
+
+TRUTH = pytest.approx(15, abs=0.35)
+LATER = events(400, seed=9)
+
+
+@pytest.fixture(scope="module")
+def silo(tmp_path_factory):
+    started = Silo.start(tmp_path_factory.mktemp("silo") / "data", SETTINGS)
+    yield started
+    started.stop()
+
+
+@pytest.fixture
+def case(silo, tmp_path):
+    made = Case(silo, tmp_path)
+    yield made
+    silo.http("DELETE", made.group)
+
+
+def test_keys_sleep_through_versions_that_are_then_deleted(case):
+    case.start(events()).learner.reset("u0")
+    before = case.expire().predict(x=1).value
+    for offset, slope in ((10.1, 2), (40, 2), (7, -3)):
+        version = case.register(offset, x=slope)
+        assert case.promote(version)["keys"] == 39
+        after = case.predict(x=1)
+        assert (after.version, after.events, after.value) == (version.version, 50, pytest.approx(before, abs=0.15))
+        assert case.predict("u0").events == 0
+
+    case.promote(1)
+    assert case.predict(x=1).value == before
+    case.promote(4)
+    case.client.delete("model", f"{case.name}@1", purge=True)
+    assert case.learner.learn("u39", {"x": 0, "y": 15})["event"]["predicted"] == TRUTH
+
+
+def test_keys_follow_the_latest_version_of_a_model_without_a_champion(case):
+    case.register(10, x=2)
+    case.save()
+    case.learn(events())
+    case.expire().register(10, x=2)
+    eventually(lambda: case.predict().version == 2)
+    assert case.predict().value == TRUTH
+
+
+def test_keys_that_learned_under_a_very_bad_version_recover_with_the_rollback(case):
+    before = case.start(events()).error(LATER)
+    case.promote(case.register(-300, ripple=100, x=2))
+    case.learn(events(1000, seed=1))
+    case.expire().promote(1)
+    assert case.error(LATER) < 1.01 * before
+
+
+def test_a_version_that_has_learned_the_keys_effect_does_not_get_it_twice(case):
+    case.start(events()).expire()
+    case.promote(case.train(events(), k="category", x="number"))
+    assert case.predict().shared > 13
+    assert case.error(LATER) < 0.75
+
+
+def test_a_learner_waits_for_a_new_input_and_serves_callers_that_lack_it(silo, tmp_path):
+    def with_inputs(rows):
+        return rows.assign(z=np.linspace(-5, 5, 40)[rows.k.str[1:].astype(int)])
+
+    case = Case(silo, tmp_path, partitions=2).start(events())
+    status = case.promote(case.register(10, x=2, z=1))
+    assert (status["version"], status["keys"], status["dead"]) == (1, 40, 0)
+    assert "'z'" in status["heldBack"]
+    assert "stays on" in silo.oml("learner", "show", case.name, "own").stderr
+    assert b"stays on" in silo.http("GET", f"/console/topics/{case.name}/groups/own")[1]
+    assert case.learner.learn("u39", {"x": 0, "y": 15})["event"]["predicted"] == TRUTH
+
+    # The new input is each key's offset, and u39 has no event with it.
+    case.learn(with_inputs(events(200, seed=1).query("k != 'u39'")))
+    eventually(lambda: "heldBack" not in case.status())
+    assert case.predict(x=0, z=5)[["version", "value"]].tolist() == [2, TRUTH]
+    assert case.error(with_inputs(LATER)) < 0.56
+    assert case.predict(x=0)[["version", "value"]].tolist() == [1, TRUTH]
+    assert case.status()["heldBack"].endswith("z.")
+
+    case.promote(case.register(11, x=2))
+    eventually(lambda: case.predict().version == 3)
+    assert case.error(LATER) < 0.56
+
+
+@pytest.mark.parametrize(("name", "factor"), [("renamed", 1), ("x", 100), ("x", 0.01)])
+def test_keys_follow_a_renamed_or_rescaled_input(case, name, factor):
+    def changed(rows):
+        return rows.drop(columns="x").assign(**{name: factor * rows.x})
+
+    case.start(events()).expire().promote(case.register(13, **{name: 2 / factor}))
+    for row in changed(events(120, seed=1)[::2]).to_dict("records"):
+        case.learner.learn(row["k"], row)
+    assert (case.status()["version"], case.status()["dead"]) == (2, 0)
+    assert case.error(changed(LATER)) < 0.62
+
+
+def test_a_classifiers_keys_follow_reordered_classes_but_not_a_third_one(case):
+    rows = events().assign(y=lambda rows: np.where(rows.y > 10, "high", "low"))
+    case.client.set_alias(case.register_classifier(low=0.0, high=1.0))
+    case.save()
+    case.learn(rows)
+    before = case.expire().predict("u28", x=-0.7).value
+
+    case.promote(case.register_classifier(high=1.5, low=0.0))
+    after = case.predict("u28", x=-0.7).value
+    assert after == pytest.approx(1 - before, abs=0.1)
+    assert case.learner.learn("u28", {"x": -0.7, "y": "high"})["event"]["predicted"] == pytest.approx(after)
+    assert case.predict("u28", x=-0.7).value < after
+
+    assert "3 named classes" in case.promote(case.register_classifier(low=0.0, high=1.0, other=2.0))["heldBack"]
+    assert [case.predict(key).label for key in ("u0", "u39")] == ["low", "high"]
+    assert case.save() is None
+
+
+def test_keys_in_the_format_of_the_previous_release_follow_without_events(case):
+    case.start(events()).expire()
+    ((state,),) = case.sql("SELECT state FROM oml_learner_key")[:1]
+    length = 25
+    for _ in ("recent events", "sums"):
+        length += 2 + 8 * struct.unpack_from("<H", state, length)[0]
+    case.sql(f"UPDATE oml_learner_key SET state = substr(state, 1, {length + 1})")
+    case.sql("UPDATE oml_learner_range SET state = json_remove(state, '$.history', '$.definition', '$.keyField')")
+
+    for offset, slope in ((13, 3), (-5, 1), (11, 2)):
+        assert "heldBack" not in case.promote(case.register(offset, x=slope))
+        assert case.error(LATER) < 0.55
+
+
+def test_a_mistyped_target_sets_the_keys_aside(case):
+    case.start(events(1000)).expire().learn(events(1000, seed=1))
+    (effect,) = case.silo.http("POST", f"{case.path}/check", case.definition(target="yy"))[1]["effects"]
+    assert (effect["outcome"], "40 keys" in effect["message"], case.predict().events) == ("at_risk", True, 50)
+
+    assert case.save(target="yy") == [effect]
+    assert case.learn(events(40, seed=2))["keysSetAside"] == 40
+    case.learner.reset("u1")
+    case.expire().save()
+
+    eventually(lambda: case.status()["dead"] == 0)
+    assert case.predict()[["events", "value"]].tolist() == [51, TRUTH]
+    assert (case.predict("u1").events, case.status()["keysSetAside"]) == (0, 0)
+
+
+def test_a_detectors_keys_survive_a_mistyped_field_but_not_an_erasure(case):
+    def save(key, value):
+        case.save(model=None, online={"per_key": key}, anomalies={"value": value})
+
+    save("sensor", "y")
+    case.learn({"sensor": [1, 2] * 100, "y": 15})
+    case.expire()
+    save("sensr", "y")
+    save("sensr", "yy")
+    assert case.client.erase("sensor", [1]).complete
+    save("sensor", "y")
+    assert [case.predict(key).events for key in (1, 2)] == [0, 100]
+
+
+def test_an_erasure_removes_the_sampled_events_of_other_keys(case):
+    def is_stored():
+        return any(b"ann@example.org" in state for (state,) in case.sql("SELECT state FROM oml_learner_key"))
+
+    case.start(events()).learner.learn("u39", {"x": 0, "y": 15, "seller": "ann@example.org"})
+    case.expire()
+    assert is_stored()
+    assert case.client.erase("seller", ["ann@example.org"]).complete
+    assert case.learner.learn("u39", {"x": 0, "y": 15})["event"]["predicted"] == TRUTH
+    case.expire()
+    assert not is_stored()
+
+
+def test_a_reset_discards_the_keys_earlier_dead_letters(case):
+    case.start(events(), max_keys=40).learn({"k": ["new", "other"] * 10, "x": 0, "y": 20})
+    case.learner.reset("new")
+    case.save()
+    case.silo.http("POST", f"{case.group}/dead/retry", {})
+    eventually(lambda: case.predict("other").events == 10)
+    assert case.predict("new")[["events", "value"]].tolist() == [0, 10]
+
+
+@pytest.mark.parametrize("bad", [{"x": 0, "y": -9999}, {"x": -9999, "y": 15}], ids=json.dumps)
+def test_a_sentinel_is_limited_and_counted(case, bad):
+    status = case.start(events()).learn([{"k": "u39"} | bad] * 5)
+    assert (status["limited"], case.predict().value) == (5, TRUTH)
+    assert "limited 5 events" in status["warnings"][0]
+    assert case.learn(events(seed=1))["warnings"] == []
+
+
+def test_a_sentinel_as_the_first_event_spoils_no_scale(case):
+    rows = events(4000)
+    rows["y"] += np.where(rows.index % 2, 3, -3) * rows.x
+    status = case.start([{"k": "other", "x": 999999, "y": 10}]).learn(rows)
+    assert case.predict(x=1).value == pytest.approx(20, abs=0.2)
+    assert (case.predict("other").value, status["limited"] > 0) == (10, True)
+
+
+@pytest.mark.parametrize("position", [3, 20])
+def test_a_sentinel_before_the_noise_is_known_spoils_no_key(case, position):
+    rows = events()
+    rows.loc[[position, 100], "y"] = -9999
+    assert case.start(rows).error(LATER) < 0.55
+
+
+def test_a_key_that_is_far_away_or_changes_is_learned(case):
+    own = events(seed=1).query("k == 'u39'")[:12]
+    case.start(events()).learn(pd.concat([own.assign(y=own.y + 50), own.assign(k="far", y=own.y + 5000)]))
+    assert [case.predict(key).value for key in ("u39", "far")] == pytest.approx([65, 5015], abs=1)
+
+
+def test_sentinels_and_a_bot_do_not_harm_the_other_events(silo, tmp_path):
+    rows = events(3000, 300)
+
+    def error_with(extra):
+        case = Case(silo, tmp_path).start(pd.concat([rows, extra]).sort_index(kind="stable"))
+        scored = pd.concat(case.learner.history(f"u{key}")[-8:] for key in range(300))
+        scored = scored[(scored.actual > -9000) & (scored.shared > -9000)]
+        return np.sqrt(np.mean((scored.actual - scored.predicted) ** 2))
+
+    limit = 1.03 * error_with(rows[:0])
+    picked = rows.sample(frac=0.01, random_state=0)
+    assert error_with(pd.concat([picked[::2].assign(y=-9999), picked[1::2].assign(x=-9999)])) < limit
+    assert error_with(pd.concat([rows.assign(k="bot", x=0, y=10)] * 5)) < limit
