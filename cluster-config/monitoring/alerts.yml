@@ -128,7 +128,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The database may have lost commits within the last day.'
-          action: 'oml status names the period. Repeat its key revocations and erasures, restart the silos of your own applications, and decide whether to resume private federated jobs.'
+          action: 'oml status names the period. Repeat its key revocations and erasures, and decide whether to resume private federated jobs.'
       - alert: InferenceThreadsBusy
         expr: avg_over_time(oml_serving_threads_utilization[15m]) > 0.9
         labels: { severity: warning }

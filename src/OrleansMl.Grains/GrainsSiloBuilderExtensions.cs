@@ -325,7 +325,8 @@ public static class GrainsSiloBuilderExtensions
         services.AddCheckedOptions<EventConsumerOptions>(EventConsumerOptions.Section);
         services.AddSingleton<IEventHandler, InferenceEventHandler>();
         services.AddSingleton<IEventHandler, FlowEventHandler>();
-        services.AddHostedService<EventConsumers>();
+        services.AddSingleton<EventConsumers>();
+        services.AddHostedService(p => p.GetRequiredService<EventConsumers>());
 
         services.AddSingleton<RangeServices>();
         services.AddSingleton<KeyRanges>();

@@ -38,6 +38,7 @@ using OrleansMl.Storage.Federated;
 using OrleansMl.Storage.History;
 using OrleansMl.Storage.Maintenance;
 using OrleansMl.Storage.Operations;
+using OrleansMl.Storage.Operations.Failovers;
 using OrleansMl.Storage.Registry;
 using OrleansMl.Storage.Security;
 using OrleansMl.Storage.Serving;
@@ -84,7 +85,6 @@ public static class StorageServiceCollectionExtensions
                 .AddHostedService<OutageThreads>()
                 .AddSingleton(provider => new RollbackDetector(
                     (PostgreSqlDatabase)provider.GetRequiredService<Database>(),
-                    provider.GetService<ClusterLinks>()?.IsSuspendable is not true,
                     TimeProvider.System
                 ))
                 .AddSingleton<IRollbackDetector>(provider =>

@@ -41,7 +41,7 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_shop_learns_on_two_silos_and_outlasts_a_lost_database_link()
+    public async Task The_shop_learns_on_two_silos_and_outlasts_a_lost_database_link_and_a_lossy_failover()
     {
         Packages.RequireMachines();
         var port = ShopSilo.FindFreePort();
@@ -73,6 +73,7 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
         await other.WaitForAsync("GET /ml/api/v1/models/late-orders/watch", "accuracy");
 
         await CheckOutageAsync(link, victim, other);
+        await CheckLossyFailoverAsync(port, victim, other);
     }
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
@@ -199,6 +200,78 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
         await DeliverAsync(victim);
         await victim.WaitForAsync("GET /ml/api/v1/models/late-orders", "\"latestVersion\":5");
         Assert.Equal(activations, await LocateAsync(victim, first));
+    }
+
+    private async Task CheckLossyFailoverAsync(int port, ShopSilo first, ShopSilo second)
+    {
+        const string Model = "GET /ml/api/v1/models/late-orders";
+        var activations = await LocateAsync(first, 0);
+        var revoked = await CreateKeyAsync("revoked");
+        await AdministerAsync("""pg_basebackup -D "$0.replica" -c fast --no-sync""");
+        var lost = await CreateKeyAsync("lost");
+        await DeliverAsync(first);
+        await first.WaitForAsync(Model, "\"latestVersion\":6");
+
+        await AdministerAsync(
+            """
+            scripts/postgres stop "$0"
+            touch "$0.replica/standby.signal"
+            chown -R --reference="$0" "$0.replica"
+            rm -r "$0"
+            mv "$0.replica" "$0"
+            scripts/postgres start "$0" "$PGPORT"
+            psql -c 'SELECT pg_promote()'
+            """
+        );
+        var promoted = Stopwatch.StartNew();
+        foreach (var silo in new[] { first, second })
+        {
+            await silo.WaitForAsync("GET /ml/api/v1/status", "\"isCertain\":true");
+            await silo.WaitForAsync(Ready, "200 ");
+        }
+        output.WriteLine(
+            $"The silos recovered {promoted.Elapsed.TotalSeconds:0} s after the failover"
+        );
+
+        await first.WaitForAsync(Model, "\"latestVersion\":5");
+        Assert.StartsWith("200 ", await UseAsync(second, revoked));
+        await first.WaitForAsync(
+            $"DELETE /ml/api/v1/keys/{revoked.GetProperty("key").GetProperty("id")}",
+            "200 "
+        );
+        foreach (var silo in new[] { first, second })
+        {
+            Assert.StartsWith("401 ", await UseAsync(silo, revoked));
+            Assert.StartsWith("401 ", await UseAsync(silo, lost));
+        }
+
+        await DeliverAsync(second);
+        await second.WaitForAsync(Model, "\"latestVersion\":6");
+        Assert.Equal(activations, await LocateAsync(first, 0));
+
+        Task AdministerAsync(string script) =>
+            Shell.CheckAsync(
+                "env",
+                "PGHOST=127.0.0.1",
+                $"PGPORT={port}",
+                "PGUSER=oml",
+                "bash",
+                "-ec",
+                script,
+                DatabaseFolder
+            );
+
+        async Task<JsonElement> CreateKeyAsync(string name)
+        {
+            var created = await first.SendAsync(
+                "POST /ml/api/v1/keys",
+                json: $$"""{"name": "{{name}}", "roles": ["reader"]}"""
+            );
+            return JsonElement.Parse(created.Split(' ', 2)[1]);
+        }
+
+        static Task<string> UseAsync(ShopSilo silo, JsonElement key) =>
+            silo.SendAsync(Model, key: key.GetProperty("secret").GetString());
     }
 
     private async Task DeliverAsync(ShopSilo silo)

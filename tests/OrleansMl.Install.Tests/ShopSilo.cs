@@ -83,14 +83,19 @@ internal sealed partial class ShopSilo : IDisposable
     }
 
     /// <summary>Sends a request such as <c>GET /path</c>, and returns the status code followed by the redirect or the body.</summary>
-    public async Task<string> SendAsync(string line, bool withKey = true, string? json = null)
+    public async Task<string> SendAsync(
+        string line,
+        bool withKey = true,
+        string? json = null,
+        string? key = null
+    )
     {
         var parts = line.Split(' ');
         using var request = new HttpRequestMessage(new(parts[0]), Url + parts[1]);
         if (json is not null)
             request.Content = new StringContent(json, Encoding.UTF8, "application/json");
         if (withKey)
-            request.Headers.Add("X-Api-Key", Key);
+            request.Headers.Add("X-Api-Key", key ?? Key);
 
         using var response = await _http.SendAsync(request, Cancel);
         return $"{response.StatusCode:D} {response.Headers.Location?.OriginalString ?? await response.Content.ReadAsStringAsync(Cancel)}";

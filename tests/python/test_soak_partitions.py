@@ -173,7 +173,7 @@ def test_a_seed_determines_a_schedule_with_overlapping_faults():
     plans = [schedule.plan(seed, 135) for seed in range(1, 11)]
 
     assert plans[0] == schedule.plan(1, 135) != plans[1]
-    assert {fault.kind for faults in plans for fault in faults} == {*schedule.KINDS, "skew"}
+    assert {fault.kind for faults in plans for fault in faults} == {*schedule.KINDS, "skew", "replica"}
     for faults in plans:
         pairs = itertools.combinations([fault for fault in faults if fault.kind != "skew"], 2)
         assert any(first.kind != second.kind and second.start <= first.end for first, second in pairs)

@@ -13,7 +13,7 @@ public sealed record DatabaseRollback
     [Id(1)]
     public required DateTimeOffset To { get; init; }
 
-    /// <summary>Whether a heartbeat was lost. Otherwise an asynchronous replica was promoted, which may lack the last second or two.</summary>
+    /// <summary>Whether a commit is known to be lost. Otherwise an asynchronous replica was promoted, which may lack the last second or two of a silo that died.</summary>
     [Id(2)]
     public bool IsCertain { get; init; }
 

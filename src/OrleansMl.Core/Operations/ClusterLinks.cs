@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Core.Operations;
 
@@ -19,6 +20,9 @@ public sealed class ClusterLinks
 
     /// <summary>Whether this silo is suspended instead of removed when it is half-connected.</summary>
     public bool IsSuspendable { get; init; }
+
+    /// <summary>The latest rollback that this silo has found recorded in the database, or null.</summary>
+    public DatabaseRollback? Rollback { get; set; }
 
     /// <summary>Starts an operation, and abandons it if this silo is suspended meanwhile.</summary>
     /// <exception cref="UnavailableException">The silo is suspended. The operation may still be running.</exception>

@@ -3,8 +3,11 @@ namespace OrleansMl.Core.Operations;
 /// <summary>Revokes the write access of silos that have left the cluster. A silo is identified by its Orleans address.</summary>
 public interface ISiloFence
 {
-    /// <summary>The reason why this silo stays fenced until it restarts: it holds state that the database has lost. Otherwise null.</summary>
+    /// <summary>The reason why this silo counts as fenced: it holds state that the database has lost. Otherwise null.</summary>
     string? Outdated => null;
+
+    /// <summary>The reason why a database that responds to probes commits nothing, or null.</summary>
+    string? WriteProblem => null;
 
     /// <summary>Returns once the silos' writes in progress have ended and the database rejects all further ones. Idempotent.</summary>
     Task FenceAsync(IReadOnlyCollection<string> silos, CancellationToken cancellationToken);

@@ -64,6 +64,13 @@ public sealed class KeyRing(TimeProvider time, IOptions<KeyRingOptions> options)
         }
     }
 
+    /// <summary>Marks the copy as stale, and lets the next one replace it whatever its revision.</summary>
+    public void Invalidate()
+    {
+        lock (_gate)
+            Volatile.Write(ref _copy, _copy with { Revision = -1 });
+    }
+
     /// <summary>Returns the entry for a secret's SHA-256, or null.</summary>
     public KeyRingEntry? Find(ReadOnlySpan<byte> digest)
     {

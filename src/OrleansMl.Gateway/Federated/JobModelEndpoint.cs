@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
@@ -19,7 +20,7 @@ internal sealed class JobModelEndpoint(
     IProjects projects,
     ILocalArtifacts artifacts,
     TimeProvider time
-)
+) : IDatabaseCache
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
@@ -84,6 +85,9 @@ internal sealed class JobModelEndpoint(
             return false;
         }
     }
+
+    /// <inheritdoc/>
+    public void DropCached() => _labelSets = [];
 
     private Task<PublishedModel?> FindAsync(string job, CancellationToken cancellationToken) =>
         _jobs.GetAsync(

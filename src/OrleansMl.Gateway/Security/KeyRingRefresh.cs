@@ -16,7 +16,7 @@ internal sealed partial class KeyRingRefresh(
     IOptions<KeyRingOptions> options,
     IOptions<SecurityOptions> security,
     ILogger<KeyRingRefresh> logger
-) : BackgroundService
+) : BackgroundService, IDatabaseCache
 {
     // The silo is not ready without the keys, so a failure is retried soon.
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
@@ -25,6 +25,7 @@ internal sealed partial class KeyRingRefresh(
     private readonly TaskCompletionSource _firstAttempt = new(
         TaskCreationOptions.RunContinuationsAsynchronously
     );
+    private volatile PeriodicTimer? _timer;
     private bool _hasWarned;
     private bool _isFailing;
 
@@ -46,6 +47,7 @@ internal sealed partial class KeyRingRefresh(
     {
         var period = TimeSpan.FromSeconds(options.Value.RefreshSeconds);
         using var timer = new PeriodicTimer(period, time);
+        _timer = timer;
         try
         {
             do
@@ -61,6 +63,10 @@ internal sealed partial class KeyRingRefresh(
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
             LogStopped();
+        }
+        finally
+        {
+            _timer = null;
         }
     }
 
@@ -85,6 +91,14 @@ internal sealed partial class KeyRingRefresh(
                 LogFailed(error);
             _isFailing = true;
         }
+    }
+
+    /// <inheritdoc/>
+    public void DropCached()
+    {
+        ring.Invalidate();
+        _timer?.Period = RetryDelay;
+        _ = RefreshAsync(CancellationToken.None);
     }
 
     // Only the configuration makes keys mandatory, and a restored backup does not include it.

@@ -49,6 +49,7 @@ internal static class DatabaseProviders
             silo.AddLinkMonitoring(
                 TimeSpan.FromSeconds(configuration.Membership.LinkTimeoutSeconds)
             );
+            silo.Services.AddSingleton(provider => new DatabaseCaches(silo.Services, provider));
             silo.Services.AddHostedService<LinkTelemetry>().AddHostedService<RollbackRecovery>();
         }
 

@@ -48,7 +48,10 @@ internal sealed class GroupedReminderTable(
 
     public Task<bool> RemoveRow(GrainId grainId, string reminderName, string eTag) =>
         RunAsync(
-            () => table.RemoveRow(grainId, reminderName, eTag, CancellationToken.None),
+            () =>
+                database.ConfirmAsync(() =>
+                    table.RemoveRow(grainId, reminderName, eTag, CancellationToken.None)
+                ),
             peer => peer.RemoveAsync(grainId, reminderName, eTag, CancellationToken.None)
         );
 
@@ -61,7 +64,7 @@ internal sealed class GroupedReminderTable(
             entry.ReminderName,
             entry.StartAt,
             entry.Period
-        ) ?? await table.UpsertRow(entry, CancellationToken.None);
+        ) ?? await database.ConfirmAsync(() => table.UpsertRow(entry, CancellationToken.None));
 
     private Task<T> RunAsync<T>(Func<Task<T>> here, Func<IRelayService, Task<T>> elsewhere) =>
         relay?.Value.RunAsync(here, elsewhere) ?? here();

@@ -1,47 +1,108 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
-using OrleansMl.Storage.Operations;
+using OrleansMl.Services.Membership;
+using OrleansMl.Storage.Operations.Failovers;
 
 namespace OrleansMl.Hosting.Operations;
 
 /// <summary>
-/// Reports a rollback of the database, and ends the silo that saw it. Only a restart drops every grain, cache and loaded model that is
-/// newer than the database. An application's process is never ended; its silo stays suspended.
+/// Reports a rollback of the database, and rids the silo of newer state. After a certain loss, a standalone silo exits, and an application's
+/// silo is suspended until it has dropped its grains and caches. A possible loss concerns only a dead silo's grains, so caches suffice.
 /// </summary>
 internal sealed partial class RollbackRecovery(
     IRollbackDetector detector,
     IAuditLog audit,
+    ICatalog catalog,
+    IGrainFactory grains,
     IFatalErrorHandler fatal,
     ClusterLinks links,
+    Lazy<LinkMonitor> monitor,
+    IClusterMembershipService membership,
+    DatabaseCaches caches,
     ILogger<RollbackRecovery> logger
 ) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
+    private List<SiloAddress> _members = [];
+    private DatabaseRollback? _recovering;
+    private long _recordedAt;
     private DatabaseRollback? _audited;
     private Task _auditing = Task.CompletedTask;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(Period, TimeProvider.System);
-        string? outdated = null;
-        while (outdated is null && await timer.WaitForNextTickAsync(stoppingToken))
+        while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            outdated = await TryUpdateAsync(stoppingToken);
+            WatchMembers();
+            var rollback = await TryUpdateAsync(stoppingToken);
             Report(stoppingToken);
-        }
 
-        SiloTelemetry.Rollback.Record(1);
-        LogOutdated(outdated);
-        if (!links.IsSuspendable)
-            fatal.OnFatalException(this, outdated);
+            if (rollback is { IsCertain: true } && !links.IsSuspendable)
+            {
+                Exit(rollback);
+                return;
+            }
+
+            if (rollback is not null)
+                Recover(rollback);
+        }
     }
 
-    private async Task<string?> TryUpdateAsync(CancellationToken stop)
+    private void WatchMembers()
+    {
+        var snapshot = membership.CurrentSnapshot;
+        if (
+            _members.Exists(silo =>
+                snapshot.GetSiloStatus(silo) is SiloStatus.Dead or SiloStatus.None
+            )
+        )
+            detector.NoteDeadSilo();
+
+        _members =
+        [
+            .. snapshot
+                .Members.Values.Where(member => member.Status == SiloStatus.Active)
+                .Select(member => member.SiloAddress),
+        ];
+    }
+
+    private void Exit(DatabaseRollback rollback)
+    {
+        var reason =
+            $"{rollback.Description} This silo may hold state that the database lacks, so it must restart.";
+        SiloTelemetry.Rollback.Record(1);
+        LogOutdated(reason);
+        fatal.OnFatalException(this, reason);
+    }
+
+    private void Recover(DatabaseRollback rollback)
+    {
+        if (rollback != _recovering)
+        {
+            _recovering = rollback;
+            _recordedAt = TimeProvider.System.GetTimestamp();
+        }
+
+        // Until the peers' reports are newer than the record, a peer's grain could fill the caches with lost state again.
+        if (TimeProvider.System.GetElapsedTime(_recordedAt) < LinkView.BrokenAfter)
+            return;
+        if (rollback.IsCertain && !monitor.Value.IsQuiesced)
+            return;
+
+        foreach (var cache in caches.All)
+            cache.DropCached();
+        detector.NoteRecovery(rollback);
+        LogRecovered();
+    }
+
+    private async Task<DatabaseRollback?> TryUpdateAsync(CancellationToken stop)
     {
         try
         {
@@ -59,6 +120,7 @@ internal sealed partial class RollbackRecovery(
         if (detector.Latest is not { } rollback)
             return;
 
+        links.Rollback = rollback;
         var isRecent = rollback.IsRecent(TimeProvider.System);
         SiloTelemetry.Rollback.Record(isRecent ? 1 : 0);
         if (isRecent && rollback != _audited && _auditing.IsCompleted)
@@ -79,15 +141,33 @@ internal sealed partial class RollbackRecovery(
             ),
             stop
         );
+        await WakeJobsAsync(stop);
         _audited = rollback;
         LogRollback(rollback.Description);
+    }
+
+    // Otherwise a private job would pause, and any other continue, only at its next reminder.
+    private async Task WakeJobsAsync(CancellationToken stop)
+    {
+        var running = new CatalogQuery(
+            CatalogKinds.FederatedJob,
+            [nameof(FederatedJobPhase.Running)]
+        );
+        foreach (var job in await catalog.ListAsync(running, stop))
+            await grains.GetGrain<IFederatedJobGrain>(job.Key).GetAsync(stop);
     }
 
     [LoggerMessage(LogLevel.Warning, "{Description}")]
     private partial void LogRollback(string description);
 
     [LoggerMessage(LogLevel.Critical, "{Reason}")]
-    private partial void LogOutdated(string? reason);
+    private partial void LogOutdated(string reason);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "This silo has dropped its state from before the database's rollback"
+    )]
+    private partial void LogRecovered();
 
     [LoggerMessage(LogLevel.Warning, "The database's rollback is not recorded yet: {Error}")]
     private partial void LogUnrecorded(string error);

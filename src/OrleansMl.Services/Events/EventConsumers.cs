@@ -15,7 +15,7 @@ namespace OrleansMl.Services.Events;
 /// Runs the cluster's built-in consumer groups on this silo: renews leases, balances partitions with other silos, and keeps one
 /// <see cref="IPartitionConsumer"/> per lease. While nothing changes, the number of its statements does not depend on the number of groups.
 /// </summary>
-internal sealed partial class EventConsumers : BackgroundService
+internal sealed partial class EventConsumers : BackgroundService, IDatabaseCache
 {
     private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(5);
 
@@ -65,6 +65,14 @@ internal sealed partial class EventConsumers : BackgroundService
             _services.Time.RepeatAsync(_services.Options.PollPeriod, PollAsync, stoppingToken)
         );
         await LeaveAsync();
+    }
+
+    /// <inheritdoc/>
+    public void DropCached()
+    {
+        // The next refresh starts new consumers, which read their positions and state again.
+        foreach (var lease in _running.Keys)
+            Remove(lease);
     }
 
     private async Task KeepLeasesAsync(CancellationToken stoppingToken)
@@ -156,9 +164,7 @@ internal sealed partial class EventConsumers : BackgroundService
                 && (now.Group.CreatedAt, now.Group.Revision) == running.Revision;
             if (isCurrent && !running.Work.IsCompleted)
                 continue;
-            // Not awaited: a hung call would let the other leases expire. Late commits are rejected.
-            _ = StopAsync(running);
-            _running.TryRemove(lease, out _);
+            Remove(lease);
         }
         foreach (var (lease, (group, handler)) in wanted)
         {
@@ -171,6 +177,13 @@ internal sealed partial class EventConsumers : BackgroundService
             var work = Task.Run(() => consumer.RunAsync(stop.Token), CancellationToken.None);
             _running[lease] = new Running((group.CreatedAt, group.Revision), consumer, stop, work);
         }
+    }
+
+    private void Remove(PartitionLease lease)
+    {
+        // Not awaited: a hung call would let the other leases expire. Late commits are rejected.
+        if (_running.TryRemove(lease, out var running))
+            _ = StopAsync(running);
     }
 
     // Releases this silo's partitions immediately, instead of at lease expiry.

@@ -9,6 +9,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Features;
@@ -29,7 +30,7 @@ public sealed partial class FeatureStore(
     IHostApplicationLifetime lifetime,
     TimeProvider time,
     ILogger<FeatureStore> logger
-)
+) : IDatabaseCache
 {
     // Maximum number of entities per request.
     private const int MaxRows = 10_000;
@@ -118,14 +119,28 @@ public sealed partial class FeatureStore(
         return served;
     }
 
+    /// <inheritdoc/>
+    public void DropCached()
+    {
+        lock (_lock)
+        {
+            _first = null;
+            _current = null;
+        }
+    }
+
     // Read-your-writes: a view reported as published must be visible on every silo.
     private async Task<ServedFeatures> CatchUpAsync(CancellationToken cancellationToken)
     {
         var there = await Snapshots.GetAsync();
         var began = time.GetTimestamp();
-        while (_current!.Number < there.Number && time.GetElapsedTime(began) < MaxSnapshotLag)
+        var served = await GetAsync(cancellationToken);
+        while (served.Number < there.Number && time.GetElapsedTime(began) < MaxSnapshotLag)
+        {
             await Task.Delay(Tick, time, cancellationToken);
-        return _current;
+            served = await GetAsync(cancellationToken);
+        }
+        return served;
     }
 
     private async Task<ServedFeatures> BeginAsync(CancellationToken cancellationToken)
@@ -144,42 +159,43 @@ public sealed partial class FeatureStore(
     private async Task<ServedFeatures> FirstAsync()
     {
         var snapshot = await Snapshots.GetAsync();
-        _current = await LoadAsync(snapshot, null);
-        _ = FollowAsync();
-        return _current;
+        var served = await LoadAsync(snapshot, null);
+        _current = served;
+        _ = FollowAsync(served);
+        return served;
     }
 
     private IFeatureSnapshotGrain Snapshots =>
         grains.GetGrain<IFeatureSnapshotGrain>(IFeatureSnapshotGrain.Key);
 
-    private async Task FollowAsync()
+    private async Task FollowAsync(ServedFeatures now)
     {
         var stop = lifetime.ApplicationStopping;
-        while (!stop.IsCancellationRequested)
+        while (!stop.IsCancellationRequested && _current == now)
         {
             try
             {
-                var now = _current!;
                 var snapshot = await Snapshots.WaitAsync(now.Number, stop);
                 if (snapshot.Number == now.Number)
                     continue;
                 var next = await LoadAsync(snapshot, now);
-                _current = next;
+                Interlocked.CompareExchange(ref _current, next, now);
                 // Readers of the previous snapshot are unaffected: files stay mapped and tails stay readable.
                 foreach (var view in now.Views.Except(next.Views))
                     view.Dispose();
+                now = next;
                 LogServes(next.Number, next.Views.Count);
             }
             catch (Exception error)
             {
                 if (stop.IsCancellationRequested)
                     break;
-                LogBehind(error, _current!.Number);
+                LogBehind(error, now.Number);
                 await Task.Delay(Pause, time, stop)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
-        foreach (var view in _current!.Views)
+        foreach (var view in now.Views)
             view.Dispose();
     }
 

@@ -12,7 +12,7 @@ internal sealed class LearnerDirectory(
     IConsumerGroups groups,
     IOptions<EventConsumerOptions> options,
     TimeProvider time
-)
+) : IDatabaseCache
 {
     // While the database does not respond, callers continue with the owners that they know.
     private static readonly TimeSpan RefreshWait = TimeSpan.FromSeconds(1);
@@ -92,4 +92,7 @@ internal sealed class LearnerDirectory(
             }
         }
     }
+
+    /// <inheritdoc/>
+    public void DropCached() => _entries.Clear();
 }

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Limits;
 using OrleansMl.Core.Limits;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Limits;
 
@@ -13,7 +14,7 @@ public sealed class LimitRegistry(
     ILimitSource source,
     IOptions<LimitOptions> options,
     TimeProvider time
-) : IDisposable
+) : IDisposable, IDatabaseCache
 {
     private const int MaxAttempts = 8;
     private const int Parallel = 16;
@@ -125,6 +126,13 @@ public sealed class LimitRegistry(
     {
         foreach (var subject in _subjects.Values)
             subject.Dispose();
+    }
+
+    /// <inheritdoc/>
+    public void DropCached()
+    {
+        foreach (var subject in _subjects.Values)
+            subject.ForgetRevision();
     }
 
     private Task ForEachAsync(

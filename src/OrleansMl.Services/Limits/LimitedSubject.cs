@@ -61,6 +61,13 @@ public sealed partial class LimitedSubject : IDisposable
     /// <summary>The number of in-flight requests, if concurrency is tracked.</summary>
     public long InFlight => Volatile.Read(ref _inFlight);
 
+    /// <summary>Lets the next policy apply even if its revision is lower.</summary>
+    internal void ForgetRevision()
+    {
+        lock (_gate)
+            _revision = 0;
+    }
+
     /// <summary>Replaces the limits; an older revision changes nothing.</summary>
     public void SetPolicy(LimitPolicy policy, long revision)
     {

@@ -9,7 +9,7 @@ internal sealed partial class DeadSiloFencing(
     ILocalSiloDetails here,
     ISiloFence fence,
     ILogger<DeadSiloFencing> logger
-)
+) : IDatabaseCache
 {
     private readonly Lock _lock = new();
     private readonly HashSet<SiloAddress> _liveSilos = [];
@@ -44,6 +44,17 @@ internal sealed partial class DeadSiloFencing(
     {
         await foreach (var _ in membership.MembershipUpdates.WithCancellation(stop))
             EnsureAsync().Ignore();
+    }
+
+    /// <inheritdoc/>
+    public void DropCached()
+    {
+        // The database may have lost fences.
+        lock (_lock)
+        {
+            _unfenced.UnionWith(_dead);
+            _pass = null;
+        }
     }
 
     private void RecordDeadSilos(ClusterMembershipSnapshot snapshot)

@@ -42,6 +42,18 @@ internal sealed partial class LinkMonitor(
     /// <summary>Whether the membership was confirmed so recently that calls need not wait for another confirmation.</summary>
     public bool IsConfirmed => time.GetTimestamp() < Volatile.Read(ref _confirmedUntil);
 
+    /// <summary>Whether this silo has given up its grains, and no peer can still serve it state from before a rollback.</summary>
+    public bool IsQuiesced
+    {
+        get
+        {
+            lock (_lock)
+                return _tracker.Suspensions.IsSuspended
+                    && _tracker.ArePeersInformed
+                    && activations.AreGone;
+        }
+    }
+
     /// <summary>Runs until canceled; never throws.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
@@ -97,7 +109,10 @@ internal sealed partial class LinkMonitor(
         {
             var sentAt = time.GetTimestamp();
             var isFenced = await fence.ProbeAsync(stop);
-            Update(() => _tracker.RecordDatabase(sentAt, isFenced, fence.Outdated), stop);
+            Update(
+                () => _tracker.RecordDatabase(sentAt, isFenced, fence.Outdated, fence.WriteProblem),
+                stop
+            );
             if (isFenced is true && _refresh.IsCompleted)
                 _refresh = TryAsync(() => peers.RefreshAsync(stop));
             if (isFenced is not null && links.IsSuspendable)

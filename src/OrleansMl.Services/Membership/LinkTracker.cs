@@ -31,6 +31,7 @@ internal sealed class LinkTracker(
     private bool _isRemoved;
     private bool _isFenced;
     private string? _outdated;
+    private string? _writeProblem;
     private string? _cutOff;
 
     public Suspensions Suspensions { get; } = new(self, isSuspendable);
@@ -39,10 +40,21 @@ internal sealed class LinkTracker(
     public bool MayResume =>
         Suspensions.IsSuspended
         && !_isRemoved
+        && _outdated is null
         && _database.Up >= LinkView.BrokenAfter
         && _peers.Values.All(peer =>
             peer.Link.Up >= LinkView.BrokenAfter
             && peer.Report?.Unreachable.ContainsKey(self) is false
+        );
+
+    /// <summary>Whether every peer has either just probed the database, and so knows of an earlier rollback, or is cut off for lacking it.</summary>
+    public bool ArePeersInformed =>
+        _peers.Values.All(peer =>
+            peer.Link.IsCurrent
+            && (
+                peer.Report!.DatabaseUp > TimeSpan.Zero
+                || peer.Report.DatabaseDown >= LinkView.BrokenAfter
+            )
         );
 
     /// <summary>When the last database probe that found this silo unfenced was sent.</summary>
@@ -137,11 +149,18 @@ internal sealed class LinkTracker(
     }
 
     /// <summary>Records a database probe's outcome, which is null if there was no response.</summary>
-    /// <param name="outdated">The reason why this silo must restart after a rollback of the database, or null.</param>
-    public void RecordDatabase(long sentAt, bool? isFenced, string? outdated = null)
+    /// <param name="outdated">The reason why this silo must drop its state after a rollback of the database, or null.</param>
+    /// <param name="writeProblem">The reason why the database commits nothing, or null.</param>
+    public void RecordDatabase(
+        long sentAt,
+        bool? isFenced,
+        string? outdated = null,
+        string? writeProblem = null
+    )
     {
         _outdated = outdated;
-        _isRemoved |= outdated is not null || (isFenced is true && !isSuspendable);
+        _writeProblem = writeProblem;
+        _isRemoved |= isFenced is true && !isSuspendable;
         _isFenced = isFenced ?? _isFenced;
         _database.Record(sentAt, isFenced is not null);
     }
@@ -257,6 +276,8 @@ internal sealed class LinkTracker(
     {
         if (broken.Count > 0)
             return string.Join(' ', broken.Select(fault => Describe(fault).Description));
+        if (_writeProblem is not null)
+            return _writeProblem;
         if (Find(report => report.IsDatabaseFlapping) is { } flapping)
             return $"Silo {_names[flapping]} keeps losing the database.";
         if ((IsReconnecting ? self : Find(report => report.IsReconnecting)) is { } reconnecting)
@@ -275,8 +296,10 @@ internal sealed class LinkTracker(
 
     private string? ExplainCutOff(LinkView view, LinkReport own)
     {
+        if (_outdated is not null)
+            return _outdated;
         if (_isRemoved)
-            return _outdated ?? $"Silo {_names[self]} was removed from the cluster.";
+            return $"Silo {_names[self]} was removed from the cluster.";
         if (_isFenced || Suspensions.IsSuspended)
             return $"OrleansMl is suspended on silo {_names[self]} until that silo reaches the database and all other silos.";
         if (_halfConnected.Find(fault => fault.Silo.Equals(self)) is { } fault)

@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Descriptors;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Prediction;
@@ -26,7 +27,7 @@ internal sealed partial class CallWatcher(
     IOptions<WatchOptions> options,
     TimeProvider time,
     ILogger<CallWatcher> logger
-) : IInferenceObserver, IDisposable
+) : IInferenceObserver, IDisposable, IDatabaseCache
 {
     private readonly WatchOptions _options = options.Value;
     private readonly string _prefix =
@@ -111,6 +112,9 @@ internal sealed partial class CallWatcher(
                 _wake.Dispose();
         }
     }
+
+    /// <inheritdoc/>
+    public void DropCached() => _versions.Clear();
 
     private void Copy(
         in InferenceRoute route,

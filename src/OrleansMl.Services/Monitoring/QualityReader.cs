@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Training.Evaluators;
@@ -10,7 +11,7 @@ using OrleansMl.Core.Training.Evaluators;
 namespace OrleansMl.Services.Monitoring;
 
 /// <summary>Reads stored quality statistics together with their versions' evaluators. Deleted versions are left out. Thread-safe.</summary>
-internal sealed class QualityReader(IQualityStore store, IModelSource models)
+internal sealed class QualityReader(IQualityStore store, IModelSource models) : IDatabaseCache
 {
     private const int MaxCached = 256;
     private readonly ConcurrentDictionary<ModelVersionId, LiveTask> _tasks = new();
@@ -107,6 +108,9 @@ internal sealed class QualityReader(IQualityStore store, IModelSource models)
             cancellationToken
         );
     }
+
+    /// <inheritdoc/>
+    public void DropCached() => _tasks.Clear();
 
     private async Task<Dictionary<int, ArmQuality>> ToArmsAsync(
         string model,

@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Services.Projects;
@@ -21,7 +22,7 @@ internal sealed class WatchProfiles(
     IGrainFactory grains,
     IProjects projects,
     ILocalArtifacts? artifacts = null
-) : IExplanationReferences
+) : IExplanationReferences, IDatabaseCache
 {
     private static readonly WatchPolicy Unwatched = new();
     private const int MaxCached = 1_024;
@@ -81,6 +82,9 @@ internal sealed class WatchProfiles(
 
     /// <summary>Forgets the profiles, because an erasure may have changed their reference datasets.</summary>
     public void Clear() => _profiles.Clear();
+
+    /// <inheritdoc/>
+    public void DropCached() => _profiles.Clear();
 
     private async Task<VersionProfile> BuildBundledAsync(
         ModelVersionSnapshot version,

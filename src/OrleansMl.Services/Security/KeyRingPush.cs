@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Operations;
 
@@ -14,9 +15,13 @@ internal sealed partial class KeyRingPush(
     ISiloMetadataCache metadata,
     TimeProvider time,
     IOptions<KeyRingOptions> options,
-    ILogger<KeyRingPush> logger
+    ILogger<KeyRingPush> logger,
+    ClusterLinks? links = null
 )
 {
+    // A silo that has resumed serves requests before this silo's next probe learns so.
+    private static readonly TimeSpan ResumptionLag = TimeSpan.FromSeconds(2);
+
     public async Task<(
         IReadOnlyList<string> Confirmed,
         IReadOnlyList<string> Unconfirmed
@@ -52,6 +57,9 @@ internal sealed partial class KeyRingPush(
     {
         try
         {
+            if (links?.Status.Suspended.Any(address => metadata.NameOf(address) == silo) is true)
+                await Task.Delay(ResumptionLag, TimeProvider.System, cancellationToken);
+
             await grains
                 .GetGrain<IKeyRingReplicaGrain>(silo)
                 .ApplyAsync(ring, cancellationToken)

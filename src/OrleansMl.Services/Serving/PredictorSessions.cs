@@ -21,7 +21,7 @@ namespace OrleansMl.Services.Serving;
 /// in the background, and concurrent requests wait for the same load. A failed load fails all of them, and is retried by the first
 /// request after a backoff delay. Thread-safe.
 /// </summary>
-internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
+internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable, IDatabaseCache
 {
     private static readonly TimeSpan PolicyRefreshInterval = TimeSpan.FromSeconds(1);
 
@@ -218,6 +218,13 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         }
         _instruments.Dispose();
         _gpuInstruments.Dispose();
+    }
+
+    /// <inheritdoc/>
+    public void DropCached()
+    {
+        foreach (var residence in Index())
+            UnloadAsync(residence.Version).Ignore();
     }
 
     // Counts a load failure as a failed request, since no batcher exists yet to record it.

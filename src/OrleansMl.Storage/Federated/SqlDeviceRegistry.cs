@@ -4,6 +4,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Federated;
@@ -13,7 +14,7 @@ internal sealed partial class SqlDeviceRegistry(
     Database database,
     TimeProvider time,
     FederatedStorageOptions options
-) : IDeviceRegistry, IKnownDevices, IDisposable
+) : IDeviceRegistry, IKnownDevices, IDisposable, IDatabaseCache
 {
     private const int SecretHashBytes = 16;
     private const int MaxRegistrations = 10_000;
@@ -117,6 +118,9 @@ internal sealed partial class SqlDeviceRegistry(
         );
 
     public void Dispose() => _counting.Dispose();
+
+    /// <inheritdoc/>
+    public void DropCached() => _labelSets.Clear();
 
     private async Task<DeviceRow?> FindAsync(
         string column,

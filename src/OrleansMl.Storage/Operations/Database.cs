@@ -1,6 +1,7 @@
 using System.Data;
 using System.Data.Common;
 using OrleansMl.Contracts;
+using OrleansMl.Storage.Operations.Failovers;
 
 namespace OrleansMl.Storage.Operations;
 
@@ -33,6 +34,9 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
 
     /// <summary>The same database through a small pool of its own, for membership and health checks, which must not wait behind requests.</summary>
     public virtual Database Reserved => this;
+
+    /// <summary>This process's confirmed commits; null for a database without replicas.</summary>
+    public virtual CommitLedger? Commits => null;
 
     /// <summary>The database's location for messages, without secrets.</summary>
     public abstract string Location { get; }
@@ -118,30 +122,16 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
         CancellationToken cancellationToken
     ) => DatabaseDeadline.RunAsync(retry.Links, work, cancellationToken);
 
+    /// <summary>Starts watching an operation's commits; null for a database without replicas.</summary>
+    public CommitWatch? Watch(DbConnection connection) =>
+        Commits is { } ledger ? new CommitWatch(ledger).Attach(connection) : null;
+
     /// <summary>Runs idempotent work on a connection, with retries.</summary>
     public Task<T> ExecuteAsync<T>(
         string what,
         Func<DbConnection, CancellationToken, Task<T>> work,
         CancellationToken cancellationToken
-    ) =>
-        retry.ExecuteAsync(
-            what,
-            Location,
-            async token =>
-            {
-                try
-                {
-                    await using var connection = await DataSource.OpenConnectionAsync(token);
-                    return await work(connection, token);
-                }
-                catch (DbException e) when (DatabaseRetry.IsTransient(e))
-                {
-                    OnFailed(e);
-                    throw;
-                }
-            },
-            cancellationToken
-        );
+    ) => RetryAsync(what, isCommand: false, work, cancellationToken);
 
     /// <summary>Runs one idempotent statement.</summary>
     /// <returns>Rows changed.</returns>
@@ -201,8 +191,9 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
         Func<DbConnection, CancellationToken, Task<T>> work,
         CancellationToken cancellationToken
     ) =>
-        ExecuteAsync(
+        RetryAsync(
             what,
+            isCommand: true,
             async (connection, token) =>
             {
                 await using var transaction = await BeginAsync(connection, token);
@@ -220,6 +211,35 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
         CancellationToken cancellationToken
     ) => LimitAsync(token => RunOnceAsync(what, work, token), cancellationToken);
 
+    private Task<T> RetryAsync<T>(
+        string what,
+        bool isCommand,
+        Func<DbConnection, CancellationToken, Task<T>> work,
+        CancellationToken cancellationToken
+    ) =>
+        retry.ExecuteAsync(
+            what,
+            Location,
+            async token =>
+            {
+                try
+                {
+                    await using var connection = await DataSource.OpenConnectionAsync(token);
+                    var watch = Watch(connection);
+                    var result = await work(connection, token);
+                    if (watch is not null)
+                        await watch.ConfirmAsync(connection, isCommand, token);
+                    return result;
+                }
+                catch (DbException e) when (DatabaseRetry.IsTransient(e))
+                {
+                    OnFailed(e);
+                    throw;
+                }
+            },
+            cancellationToken
+        );
+
     private async Task<T> RunOnceAsync<T>(
         string what,
         Func<DbConnection, CancellationToken, Task<T>> work,
@@ -234,9 +254,12 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
         );
         try
         {
+            var watch = Watch(connection);
             await using var transaction = await BeginAsync(connection, cancellationToken);
             var result = await work(connection, cancellationToken);
             await transaction.CommitAsync(cancellationToken);
+            if (watch is not null)
+                await watch.ConfirmAsync(connection, isCommand: true, cancellationToken);
             return result;
         }
         catch (DbException e) when (DatabaseRetry.IsDiskFault(e))

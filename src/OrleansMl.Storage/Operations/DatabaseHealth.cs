@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Microsoft.Extensions.Options;
+using OrleansMl.Storage.Operations.Failovers;
 
 namespace OrleansMl.Storage.Operations;
 
@@ -7,11 +8,15 @@ namespace OrleansMl.Storage.Operations;
 internal sealed class DatabaseHealth(
     Database database,
     IOptions<DatabaseOptions> options,
-    TimeProvider time
+    TimeProvider time,
+    RollbackDetector? probes = null
 ) : IDatabaseHealth
 {
     public async Task<DatabaseStatus> CheckAsync(CancellationToken cancellationToken)
     {
+        if (probes?.WriteProblem is { } problem)
+            return new(false, $"{problem} Writes to {database.Location} fail until that ends.");
+
         var limit = TimeSpan.FromSeconds(options.Value.HealthTimeoutSeconds);
         using var deadline = new CancellationTokenSource(limit, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(

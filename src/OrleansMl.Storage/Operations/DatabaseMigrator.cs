@@ -14,7 +14,7 @@ internal sealed partial class DatabaseMigrator(
     TimeProvider time,
     ILogger<DatabaseMigrator> logger,
     IReadOnlyList<SqlMigration>? migrations = null
-) : IDatabaseMigrator, IClusterUpgrade
+) : IDatabaseMigrator, IClusterUpgrade, IDatabaseCache
 {
     /// <summary>The timeout per migration. Indexing a large table is slow.</summary>
     private const int MigrationTimeoutSeconds = 600;
@@ -53,6 +53,9 @@ internal sealed partial class DatabaseMigrator(
 
     public Task FinishAsync(CancellationToken cancellationToken) =>
         MigrateAsync(finish: true, DefaultHeartbeatTimeout, cancellationToken);
+
+    /// <inheritdoc/>
+    public void DropCached() => _finishedThrough = 0;
 
     private async Task<bool> IsUnfinishedAsync(int through, CancellationToken cancellationToken)
     {

@@ -23,7 +23,10 @@ internal sealed class GroupSession(Database database) : IDisposable
             if (!_connection.CanCreateBatch)
                 return CommitPrepared(_connection, group);
 
+            var watch = database.Watch(_connection);
             var changed = CommitBatch(_connection, group);
+            watch?.Confirm();
+
             // A server's connections are limited, so they return to the pool between groups.
             Dispose();
             return changed;

@@ -22,6 +22,9 @@ public interface IOrleansDatabase
         string serviceId
     );
 
+    /// <summary>Runs a provider's write through <see cref="DataSource"/>, and fails unless a synchronous replica has confirmed it.</summary>
+    Task<T> ConfirmAsync<T>(Func<Task<T>> write);
+
     /// <summary>Adds a row to Orleans' reminder table, committed together with concurrent writes.</summary>
     /// <returns>The row's ETag; null if the reminder exists or the write failed, in which case Orleans' provider must write it.</returns>
     Task<string?> TryAddReminderAsync(

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Orleans.Storage;
+using OrleansMl.Storage.Operations.Failovers;
 
 namespace OrleansMl.Storage.Operations;
 
@@ -21,7 +22,20 @@ internal sealed class OrleansDatabase(
         IGrainStorage provider,
         IGrainStorageSerializer serializer,
         string serviceId
-    ) => new GroupedGrainStorage(provider, database, serializer, serviceId);
+    ) =>
+        new GroupedGrainStorage(
+            database.Commits is { } ledger ? new ConfirmedGrainStorage(provider, ledger) : provider,
+            database,
+            serializer,
+            serviceId
+        );
+
+    public async Task<T> ConfirmAsync<T>(Func<Task<T>> write)
+    {
+        Task<T>? writing = null;
+        await CommitWatch.RunAsync(database.Commits, () => writing = write());
+        return await writing!;
+    }
 
     public async Task<string?> TryAddReminderAsync(
         string serviceId,

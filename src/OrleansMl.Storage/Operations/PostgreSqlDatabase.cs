@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Npgsql;
 using OrleansMl.Contracts;
+using OrleansMl.Storage.Operations.Failovers;
 
 namespace OrleansMl.Storage.Operations;
 
@@ -41,7 +42,7 @@ internal sealed class PostgreSqlDatabase : Database
         DatabaseRetry retry,
         string schema = "",
         string? silo = null,
-        bool isReserved = false
+        PostgreSqlDatabase? reservedFor = null
     )
         : base(retry)
     {
@@ -58,10 +59,11 @@ internal sealed class PostgreSqlDatabase : Database
             }.ContainsKey("Maximum Pool Size")
         )
             builder.MaxPoolSize = Math.Max(DefaultPoolSize, builder.MinPoolSize);
-        if (isReserved)
+        if (reservedFor is not null)
             (builder.MinPoolSize, builder.MaxPoolSize) = (0, ReservedPoolSize);
         PoolSize = builder.MaxPoolSize;
-        _reserved = new(() => new(login, idleTransaction, retry, schema, silo, isReserved: true));
+        _reserved = new(() => new(login, idleTransaction, retry, schema, silo, reservedFor: this));
+        Commits = reservedFor?.Commits ?? new(TimeProvider.System);
 
         if (silo is not null)
         {
@@ -77,18 +79,13 @@ internal sealed class PostgreSqlDatabase : Database
             : $"{IdleLimit} = {idleTransaction.TotalMilliseconds:F0}";
         Location = $"{builder.Host}:{builder.Port}/{builder.Database}";
         (_login, _settings) = (login, builder);
-        var source = login.CreateBuilder(builder);
-        if (_limitIdle is not null)
-            source.UsePhysicalConnectionInitializer(
-                connection =>
-                {
-                    using var command = connection.CreateCommand();
-                    command.CommandText = $"SET {_limitIdle}";
-                    command.ExecuteNonQuery();
-                },
-                connection => connection.RunAsync($"SET {_limitIdle}", CancellationToken.None)
-            );
-        _dataSource = source.Build();
+
+        // An outdated silo remains a member, so the reserved pool stays open to it.
+        var sessions = new SessionInitializer(_limitIdle, reservedFor is null ? Commits : null);
+        _dataSource = login
+            .CreateBuilder(builder)
+            .UsePhysicalConnectionInitializer(sessions.Initialize, sessions.InitializeAsync)
+            .Build();
     }
 
     /// <summary>Whether a pooler shares server sessions between connections. Detected when listening starts.</summary>
@@ -108,6 +105,8 @@ internal sealed class PostgreSqlDatabase : Database
     public override DbDataSource DataSource => _dataSource;
 
     public override int PoolSize { get; }
+
+    public override CommitLedger Commits { get; }
 
     public override Database Reserved => _reserved.Value;
 
@@ -270,6 +269,9 @@ internal sealed class PostgreSqlDatabase : Database
 
     protected internal override void OnFailed(DbException error)
     {
+        // A commit that lost its session, or its server, no longer waits for the replica.
+        Commits.Doubt();
+
         // These errors concern all pooled connections. A timeout may only mean that the pool is busy.
         if (
             error

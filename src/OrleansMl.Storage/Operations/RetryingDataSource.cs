@@ -1,4 +1,5 @@
 using System.Data.Common;
+using OrleansMl.Storage.Operations.Failovers;
 
 namespace OrleansMl.Storage.Operations;
 
@@ -11,11 +12,15 @@ internal sealed class RetryingDataSource(Database database, DatabaseRetry retry)
 
     protected override async ValueTask<DbConnection> OpenDbConnectionAsync(
         CancellationToken cancellationToken = default
-    ) =>
-        await retry.ExecuteAsync(
+    )
+    {
+        var connection = await retry.ExecuteAsync(
             "open a connection",
             database.Location,
             database.OpenAsync,
             cancellationToken
         );
+        CommitWatch.Current?.Attach(connection);
+        return connection;
+    }
 }

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Npgsql;
 using OrleansMl.Core.Operations;
+using OrleansMl.Storage.Operations.Failovers;
 
 namespace OrleansMl.Storage.Operations;
 
@@ -37,6 +38,8 @@ internal sealed class SqlSiloFence(
     private NpgsqlConnection? _probe;
 
     public string? Outdated => rollbacks.Outdated;
+
+    public string? WriteProblem => rollbacks.WriteProblem;
 
     /// <summary>Adds the trigger to each table that lacks it, so that no migration can forget it.</summary>
     public static async Task GuardTablesAsync(DbConnection connection, CancellationToken token)
@@ -182,13 +185,18 @@ internal sealed class SqlSiloFence(
         ).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (probe.IsCompletedSuccessfully)
         {
-            _probe = connection;
             var (isFenced, position) = await probe;
-            if (position is not null)
-                rollbacks.Observe(position);
+            rollbacks.Observe(position);
+
+            // A session can stay read-only after the database has stopped being so, or after another server took over.
+            if (position is { IsReadOnly: false })
+                _probe = connection;
+            else
+                _ = CloseAsync(connection, probe);
             return isFenced || Outdated is not null;
         }
 
+        rollbacks.ObserveFailure(probe.Exception?.InnerException);
         PostgreSqlDatabase.RecheckHosts(_probes, probe.Exception?.InnerException);
         _ = CloseAsync(connection, probe);
         cancellationToken.ThrowIfCancellationRequested();

@@ -184,7 +184,7 @@ public sealed class LinkTrackerTests
     }
 
     [Fact]
-    public void A_guest_that_saw_a_rollback_stays_suspended_and_says_why()
+    public void A_guest_that_saw_a_rollback_stays_suspended_until_it_has_dropped_its_state()
     {
         var time = new FakeTimeProvider();
         var self = SiloAddress.New(IPAddress.Loopback, 11_111, 1);
@@ -199,9 +199,12 @@ public sealed class LinkTrackerTests
         }
         Assert.True(tracker.MayResume);
 
-        tracker.RecordDatabase(time.GetTimestamp(), isFenced: true, outdated: "It must restart.");
+        tracker.RecordDatabase(time.GetTimestamp(), isFenced: true, outdated: "It is outdated.");
         Assert.False(tracker.MayResume);
-        Assert.Equal("It must restart.", tracker.Evaluate().CutOff);
+        Assert.Equal("It is outdated.", tracker.Evaluate().CutOff);
+
+        tracker.RecordDatabase(time.GetTimestamp(), isFenced: false);
+        Assert.True(tracker.MayResume);
     }
 
     [Theory]

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Operations;
-using OrleansMl.Storage.Operations;
+using OrleansMl.Storage.Operations.Failovers;
 
 namespace OrleansMl.Storage.Tests.Operations;
 
@@ -8,25 +8,26 @@ public sealed class DatabasePositionTests
     private static readonly DateTimeOffset Noon = new(2026, 1, 1, 12, 0, 0, TimeSpan.Zero);
 
     [Theory]
-    [InlineData(11, "1", false, null)]
-    [InlineData(10, "2", true, null)]
-    [InlineData(10, null, false, null)]
-    [InlineData(10, "2", false, false)]
-    [InlineData(9, "2", true, true)]
-    [InlineData(9, "1", false, true)]
-    public void A_lost_heartbeat_proves_a_rollback_and_an_asynchronous_promotion_suggests_one(
+    [InlineData(11, false, false, null)]
+    [InlineData(9, false, true, null)]
+    [InlineData(9, false, false, true)]
+    [InlineData(10, true, true, true)]
+    public void Only_a_lost_receipt_or_confirmed_heartbeat_makes_a_promotion_a_rollback(
         long beat,
-        string? timeline,
+        bool lacksCommits,
         bool wasSynchronous,
         bool? isCertain
     )
     {
         var earlier = At(10) with { IsSynchronous = wasSynchronous };
 
-        var rollback = (At(beat) with { Timeline = timeline }).FindRollbackSince(
-            earlier,
-            Noon.AddMinutes(1)
-        );
+        var rollback = (
+            At(beat) with
+            {
+                Timeline = "2",
+                LacksCommits = lacksCommits,
+            }
+        ).FindRollbackSince(earlier, Noon.AddMinutes(1));
 
         Assert.Equal(isCertain, rollback?.IsCertain);
         Assert.Equal(isCertain is null ? null : Noon.AddSeconds(beat), rollback?.From);

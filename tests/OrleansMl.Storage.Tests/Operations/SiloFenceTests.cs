@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime;
 using Orleans.Storage;
@@ -25,8 +24,8 @@ public sealed class SiloFenceTests(PostgresServer postgres)
             : await PgBouncer.StartAsync(Db.Options.Database.ConnectionString, pooling);
         Db.Options.Database.ConnectionString =
             $"{bouncer?.ConnectionString ?? Db.Options.Database.ConnectionString};Application Name={new string('ü', 70)}";
-        await using var zombie = BuildSilo(1);
-        await using var successor = BuildSilo(2);
+        await using var zombie = Db.BuildSilo(1);
+        await using var successor = Db.BuildSilo(2);
         await WriteAsync(zombie, "before");
         Assert.False(await zombie.GetRequiredService<ISiloFence>().ProbeAsync(Token));
         var connection = await zombie.GetRequiredService<Database>().OpenAsync(Token);
@@ -59,8 +58,8 @@ public sealed class SiloFenceTests(PostgresServer postgres)
     [Fact]
     public async Task A_suspended_silo_can_lift_its_fence_unless_it_was_also_declared_dead()
     {
-        await using var guest = BuildSilo(1);
-        await using var witness = BuildSilo(2);
+        await using var guest = Db.BuildSilo(1);
+        await using var witness = Db.BuildSilo(2);
         var address = guest.GetRequiredService<ILocalSiloDetails>().SiloAddress.ToParsableString();
         var (own, other) = (
             guest.GetRequiredService<ISiloFence>(),
@@ -89,7 +88,7 @@ public sealed class SiloFenceTests(PostgresServer postgres)
             "application_name_add_host = 1"
         );
         Db.Options.Database.ConnectionString = bouncer.ConnectionString;
-        await using var silo = BuildSilo(1);
+        await using var silo = Db.BuildSilo(1);
 
         var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
             silo.GetRequiredService<IDatabaseMigrator>().MigrateAsync(Token)
@@ -145,7 +144,7 @@ public sealed class SiloFenceTests(PostgresServer postgres)
     public async Task A_dead_silo_cannot_create_change_or_claim_a_state()
     {
         await using var zombie = await TestSilo.StartAsync("a", Db.Options);
-        await using var successor = BuildSilo(2);
+        await using var successor = Db.BuildSilo(2);
         await zombie.Grain("old").SetAsync("one", Token);
         await zombie.Grain("new").GetAsync(Token);
 
@@ -179,24 +178,4 @@ public sealed class SiloFenceTests(PostgresServer postgres)
     private static Task WriteAsync(IServiceProvider silo, string key) =>
         silo.GetRequiredService<ICatalog>()
             .UpsertAsync(new(CatalogKinds.Model, key, "", DateTimeOffset.UnixEpoch, "{}"), Token);
-
-    private ServiceProvider BuildSilo(int generation) =>
-        new ServiceCollection()
-            .AddLogging()
-            .AddSingleton<ILocalSiloDetails>(
-                new SiloDetails(SiloAddress.New(IPAddress.Loopback, 11_111, generation))
-            )
-            .AddOrleansMlStorage(Db.Options)
-            .BuildServiceProvider();
-
-    private sealed record SiloDetails(SiloAddress SiloAddress) : ILocalSiloDetails
-    {
-        public string Name => "silo";
-
-        public string ClusterId => "test";
-
-        public string DnsHostName => "localhost";
-
-        public SiloAddress GatewayAddress => SiloAddress;
-    }
 }

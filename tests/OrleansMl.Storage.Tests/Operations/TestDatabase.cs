@@ -1,4 +1,6 @@
+using System.Net;
 using Microsoft.Extensions.DependencyInjection;
+using Orleans.Runtime;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Tests.Operations;
@@ -63,9 +65,30 @@ public sealed class TestDatabase : IAsyncDisposable
     public ServiceProvider Build() =>
         new ServiceCollection().AddLogging().AddOrleansMlStorage(Options).BuildServiceProvider();
 
+    /// <summary>Builds services whose sessions carry the tag of a silo.</summary>
+    public ServiceProvider BuildSilo(int generation) =>
+        new ServiceCollection()
+            .AddLogging()
+            .AddSingleton<ILocalSiloDetails>(
+                new SiloDetails(SiloAddress.New(IPAddress.Loopback, 11_111, generation))
+            )
+            .AddOrleansMlStorage(Options)
+            .BuildServiceProvider();
+
     public async ValueTask DisposeAsync()
     {
         await _services.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
+    }
+
+    private sealed record SiloDetails(SiloAddress SiloAddress) : ILocalSiloDetails
+    {
+        public string Name => "silo";
+
+        public string ClusterId => "test";
+
+        public string DnsHostName => "localhost";
+
+        public SiloAddress GatewayAddress => SiloAddress;
     }
 }

@@ -155,7 +155,12 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
         foreach (var migration in SqlResources.Migrations(folder))
         {
             // The fence ignores sessions without a tag, such as the last release's (SiloFenceTests).
-            if (migration.Version <= Released || migration.Finishing || migration.Name == "fencing")
+            // Receipts only add rows to a table of their own, and notices that the last release ignores.
+            if (
+                migration.Version <= Released
+                || migration.Finishing
+                || migration.Name is "fencing" or "commit-receipts"
+            )
                 continue;
             foreach (var statement in Statements(RemoveHarmlessTriggers(migration.Sql)))
                 Assert.True(

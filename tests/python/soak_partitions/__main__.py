@@ -12,6 +12,7 @@ from pathlib import Path
 from .history import Request, SetupError, Verdict, clock, now
 from .links import Links
 from .soak import Soak
+from .switchovers import Switchovers
 
 ROOT = Path(__file__).resolve().parents[3]
 SHOWN_VIOLATIONS = 4
@@ -33,13 +34,13 @@ def save_history(path: Path, requests: list[Request]) -> None:
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="scripts/soak", description=__doc__)
-    parser.add_argument("test", choices=["partitions", "links"])
+    parser.add_argument("test", choices=["partitions", "links", "patroni"])
     parser.add_argument("--seed", type=int, required=True)
     parser.add_argument("--minutes", type=int, default=3)
     parser.add_argument("--checkout", type=Path, default=ROOT)
     parser.add_argument("silo_arguments", nargs="*")
     options = parser.parse_args()
-    if os.geteuid() != 0:
+    if os.geteuid() != 0 and options.test != "patroni":
         parser.error("only root can create network namespaces")
     if options.minutes < 2:
         parser.error("--minutes: expected at least 2")
@@ -52,7 +53,11 @@ def main() -> int:
     print(f"{clock(now())} UTC: seed {options.seed}; logs and history in {folder}")
 
     setup = options.checkout.resolve(), folder, options.silo_arguments
-    soak = Links(*setup) if options.test == "links" else Soak(options.seed, options.minutes, *setup)
+    soak: Soak | Links | Switchovers
+    if options.test == "partitions":
+        soak = Soak(options.seed, options.minutes, *setup)
+    else:
+        soak = Links(*setup) if options.test == "links" else Switchovers(*setup)
     try:
         verdicts = soak.run()
     finally:

@@ -3,6 +3,7 @@
 import math
 import signal
 import time
+from contextlib import ExitStack
 from dataclasses import dataclass
 
 from . import network
@@ -37,6 +38,7 @@ class Faults:
         self.disturbances: list[Disturbance] = []
         self._cluster, self._files = cluster, files
         self._active: dict[Fault, Disturbance] = {}
+        self._replica_cut = ExitStack()
 
     def follow(self, schedule: list[Fault]) -> None:
         origin = now()
@@ -63,6 +65,9 @@ class Faults:
             self._files.fail_store(fault.variant)
         elif fault.kind == "flip":
             self._files.flip(fault)
+        elif fault.kind == "replica":
+            self._cluster.database.cut_replica()
+            self._replica_cut.enter_context(self._cluster.database.canceling_waits())
 
     def end(self, fault: Fault) -> None:
         disturbance = self._active.pop(fault)
@@ -73,6 +78,8 @@ class Faults:
             self._cluster.signal(fault.silos[0], signal.SIGCONT)
         elif fault.kind == "store":
             self._files.fail_store(None)
+        elif fault.kind == "replica":
+            self._end_replica_cut(fault)
 
         disturbance.end = now()
         if fault.kind not in ("kill", "flip"):
@@ -86,12 +93,21 @@ class Faults:
             if code != -signal.SIGKILL
         ]
 
+    def _end_replica_cut(self, fault: Fault) -> None:
+        self._replica_cut.close()
+        if fault.variant == "failover":
+            self._fail_over(fault.gap_seconds)
+        else:
+            self._cluster.database.reconnect_replica()
+
     def _fail_over(self, gap_seconds: float) -> None:
         database = self._cluster.database
         database.crash()
         time.sleep(gap_seconds)
         database.promote()
         database.add_replica()
+        # The end of a store fault is lost if the replica was cut off at the time.
+        self._files.fail_store(next((fault.variant for fault in self._active if fault.kind == "store"), None))
 
     def _update_links(self, changed: Fault) -> None:
         links = {link for fault in self._active for link in fault.links}

@@ -82,9 +82,8 @@ class Files:
 
     def fail_store(self, condition: str | None) -> None:
         """Makes every write to the store fail with a PostgreSQL condition, or work again."""
-        self._cluster.database.sql(
-            f"INSERT INTO soak.fault VALUES ('{condition}')" if condition else "DELETE FROM soak.fault"
-        )
+        insert = f"INSERT INTO soak.fault VALUES ('{condition}')" if condition else ""
+        self._cluster.database.sql(f"DELETE FROM soak.fault; {insert}")
 
     def flip(self, fault: Fault) -> None:
         """Flips a bit of the factor, so that the file still loads and predicts something else."""

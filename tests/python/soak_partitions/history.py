@@ -113,7 +113,7 @@ class Api:
         """Sends one request. A relative path is below /api/v1, and `before_body` runs once the headers are sent."""
         request = Request(silo, method, path, now())
         content = b"" if body is None else body if isinstance(body, bytes) else json.dumps(body).encode()
-        connection = http.client.HTTPConnection(self._addresses[silo], 8080, timeout=timeout)
+        connection = http.client.HTTPConnection(self._addresses[silo], timeout=timeout)
         try:
             connection.connect()
             request.status = NO_RESPONSE

@@ -10,8 +10,7 @@ from collections import Counter
 from contextlib import ExitStack
 from pathlib import Path
 
-from .cluster import SILO_PORT, Cluster
-from .database import HOST, PORTS
+from .cluster import DATABASE_PORTS, SILO_PORT, Cluster
 from .faults import MEMBERSHIP_SECONDS, Faults
 from .files import Files
 from .history import Api, Verdict, now, wait_until
@@ -59,7 +58,7 @@ def measure(silos: int) -> Counter[str]:
             ports, payload = struct.unpack_from(">HH", segment), segment[(segment[12] >> 4) * 4 :]
             if SILO_PORT in ports:
                 sizes += split_messages(payload)
-            elif PORTS[0] in ports and socket.inet_aton(HOST) in (packet[12:16], packet[16:20]):
+            elif DATABASE_PORTS[0] in ports and socket.inet_aton(ADDRESSES[DATABASE]) in (packet[12:16], packet[16:20]):
                 sizes[STATEMENTS] += len(payload)
     return Counter({kind: round(size / silos / WINDOW_SECONDS) for kind, size in sizes.items()})
 
@@ -67,7 +66,7 @@ def measure(silos: int) -> Counter[str]:
 class Links:
     def __init__(self, checkout: Path, folder: Path, silo_arguments: list[str]) -> None:
         self._cluster = Cluster(checkout, folder, silo_arguments, skewed=set())
-        self.api = Api({silo: ADDRESSES[silo] for silo in ALL_SILOS}, self._cluster.key)
+        self.api = Api({silo: self._cluster.address_of(silo) for silo in ALL_SILOS}, self._cluster.key)
         self._faults = Faults(self._cluster, Files(self.api, self._cluster))
 
     def run(self) -> list[Verdict]:
@@ -85,7 +84,9 @@ class Links:
 
             sizes = measure(count)
             query = "SELECT count(*) FROM pg_stat_activity WHERE datname = 'oml' AND pid <> pg_backend_pid()"
-            print(f"{count} silos, bytes per silo and second: {dict(sizes)}; {self._cluster.database.sql(query)} connections")
+            print(
+                f"{count} silos, bytes per silo and second: {dict(sizes)}; {self._cluster.database.sql(query)} connections"
+            )
             ours.append(sizes[OURS])
 
         verdict.summary = f"our calls take {ours[1] / ours[0]:.2f} times as much per silo at eight silos as at four"

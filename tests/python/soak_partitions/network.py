@@ -2,9 +2,10 @@
 
 import ctypes
 import os
+import socket
 import subprocess
 from collections.abc import Iterable
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from pathlib import Path
 from typing import Any
 
@@ -15,6 +16,9 @@ SILOS = ALL_SILOS[:3]
 DATABASE = "database"
 CLIENT_ADDRESS = "10.59.0.1"
 ADDRESSES = {host: f"10.59.0.{10 + index}" for index, host in enumerate([DATABASE, *ALL_SILOS])}
+LOOPBACK = "127.0.0.1"
+# Below the ephemeral range, so that no outgoing connection takes the port of a server that is down.
+_PORTS = iter(range(12_000 + os.getpid() % 200 * 50, 32_000))
 _CLONE_NEWNET = 0x40000000
 
 # A sender and a receiver.
@@ -32,6 +36,13 @@ def find_installed(package: str, folder: str, pattern: str) -> Path:
     if not (found := sorted(Path(folder).glob(pattern))):
         raise SetupError(f"{folder}/{pattern} does not exist. Install the package {package}.")
     return found[-1]
+
+
+def free_port() -> int:
+    for port in _PORTS:
+        with suppress(OSError), socket.create_server((LOOPBACK, port)):
+            return port
+    raise SetupError("No port is free.")
 
 
 def between(host: str, peers: Iterable[str]) -> frozenset[Link]:

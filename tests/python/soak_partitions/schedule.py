@@ -9,6 +9,9 @@ KINDS = [
     *("database", "peers", "island", "one-way", "all-database", "flapping", "staggered", "pause", "kill"),
     *("failover", "store", "flip"),
 ]
+REPLICA_SECONDS = (10, 20)
+# Only a failover reveals a commit that was acknowledged without the replica.
+REPLICA_ENDINGS = ["failover", "failover", "failover", "reconnection"]
 
 
 @dataclass(frozen=True)
@@ -23,7 +26,7 @@ class Fault:
     skew_seconds: int = 0
     # How long a failover has no primary.
     gap_seconds: float = 0
-    # The store's error, or the copy that gets a flipped bit.
+    # The store's error, the copy that gets a flipped bit, or how the replica's cut ends.
     variant: str = ""
 
     def __str__(self) -> str:
@@ -31,6 +34,8 @@ class Fault:
             return f"skew of {self.silos[0]} by {self.skew_seconds:+} s"
         if self.kind == "failover":
             return f"failover after {self.gap_seconds:.1f} s"
+        if self.kind == "replica":
+            return f"cut of the replica until a {self.variant}"
         if self.variant:
             return f"{self.kind}: {self.variant}"
         cuts = [
@@ -50,7 +55,7 @@ class Rollback:
 
 
 def plan(seed: int, seconds: float) -> list[Fault]:
-    """Returns episodes of one or two faults. Clock skew comes on top, and lasts across episodes."""
+    """Returns episodes of one or two faults. Clock skew and a cut of the replica come on top."""
     generator = random.Random(seed)
     faults: list[Fault] = []
     kinds: list[str] = []
@@ -67,6 +72,10 @@ def plan(seed: int, seconds: float) -> list[Fault]:
         begin = half + generator.uniform(0, seconds / 6)
         offset = generator.choice([-1, 1]) * generator.randint(3, 40)
         faults.append(Fault("skew", (silo,), begin, begin + seconds / 4, skew_seconds=offset))
+
+    begin = generator.uniform(0, seconds - REPLICA_SECONDS[1])
+    end = begin + generator.uniform(*REPLICA_SECONDS)
+    faults.append(Fault("replica", tuple(SILOS), begin, end, variant=generator.choice(REPLICA_ENDINGS)))
     return sorted(faults, key=lambda fault: fault.start)
 
 

@@ -12,16 +12,17 @@ from pathlib import Path
 
 from . import schedule
 from .budgets import Budgets
-from .cluster import START_SECONDS, Cluster
+from .cluster import Cluster
 from .faults import MEMBERSHIP_SECONDS, Faults, stale_since
 from .federated import DEVICES, Federation
 from .files import Files
 from .flows import Flows
 from .history import Api, SetupError, Verdict, now, wait_until
-from .network import ADDRESSES, SILOS
+from .network import SILOS
 from .registry import VERSIONS, Registry
 from .responses import check_responses
 from .rollback import Rollback
+from .silos import START_SECONDS
 from .zombie import Zombie
 
 MODELS = [f"model-{index}" for index in range(4)]
@@ -40,7 +41,7 @@ class Soak:
         self._schedule = schedule.plan(seed, self._seconds - ZOMBIE_SECONDS - 2 * CALM_SECONDS)
         skewed = {fault.silos[0] for fault in self._schedule if fault.kind == "skew"}
         self._cluster = Cluster(checkout, folder, silo_arguments, skewed)
-        self.api = api = Api({silo: ADDRESSES[silo] for silo in SILOS}, self._cluster.key)
+        self.api = api = Api({silo: self._cluster.address_of(silo) for silo in SILOS}, self._cluster.key)
         self._files = Files(api, self._cluster)
         self._faults = Faults(self._cluster, self._files)
         self._registry, self._budgets, self._flows = Registry(api), Budgets(api), Flows(api)

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Services.Scoring;
 
@@ -17,7 +18,7 @@ internal sealed class TrainingMissingWords(
     IGrainFactory grains,
     TimeProvider time,
     ILocalArtifacts? artifacts = null
-)
+) : IDatabaseCache
 {
     private const int MaxCached = 256;
 
@@ -62,6 +63,9 @@ internal sealed class TrainingMissingWords(
         _cache[version] = import;
         return import;
     }
+
+    /// <inheritdoc/>
+    public void DropCached() => _cache.Clear();
 
     private async Task<TrainingImport> FetchAsync(
         ModelVersionId version,

@@ -5,8 +5,8 @@ using OrleansMl.Core.Operations;
 namespace OrleansMl.Grains.Federated.Jobs;
 
 /// <summary>
-/// Pauses a private job after a rollback of the database, because lost rounds may have spent budget that its ε does not include. One
-/// check per activation suffices, because a rollback restarts the silos.
+/// Pauses a private job after a rollback of the database, because lost rounds may have spent budget that its ε does not include. It
+/// reads the catalog once per activation, and again whenever the silo learns of a rollback.
 /// </summary>
 /// <param name="abortRound">Returns the state after the round in progress has failed for a reason.</param>
 internal sealed class RollbackPause(
@@ -16,10 +16,15 @@ internal sealed class RollbackPause(
 )
 {
     private bool _hasChecked;
+    private DatabaseRollback? _checked;
 
     public async Task PauseIfNeededAsync(CancellationToken cancellationToken)
     {
-        if (_hasChecked || host.State is not { Spec.Privacy: not null, EndedAt: null })
+        var known = services.Links?.Rollback;
+        if (
+            (_hasChecked && known == _checked)
+            || host.State is not { Spec.Privacy: not null, EndedAt: null }
+        )
             return;
 
         var rollback = await services.Catalog.FindRollbackAsync(cancellationToken);
@@ -32,6 +37,7 @@ internal sealed class RollbackPause(
         }
 
         _hasChecked = true;
+        _checked = known;
     }
 
     // A job that is still being prepared pauses before its first round.

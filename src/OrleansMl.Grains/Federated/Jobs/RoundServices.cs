@@ -20,7 +20,8 @@ internal sealed record RoundServices(
     ICatalog Catalog,
     [FromKeyedServices(ParticipatingSilos.Key)] IClusterMembershipService Membership,
     IOptions<FederatedOptions> Configured,
-    TimeProvider Time
+    TimeProvider Time,
+    ClusterLinks? Links = null
 )
 {
     public FederatedOptions Options => Configured.Value;

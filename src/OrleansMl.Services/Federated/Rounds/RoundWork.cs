@@ -16,7 +16,7 @@ internal sealed partial class RoundWork(
     RoundFinalizer ending,
     CustomStrategies strategies,
     ILogger<RoundWork> logger
-) : IRoundWork, IDisposable
+) : IRoundWork, IDisposable, IDatabaseCache
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<(string Job, int Round), CancellationTokenSource> _running = [];
@@ -78,6 +78,17 @@ internal sealed partial class RoundWork(
         {
             _stopped = true;
             foreach (var cancellation in _running.Values)
+                cancellation.Cancel();
+        }
+    }
+
+    /// <inheritdoc/>
+    public void DropCached()
+    {
+        lock (_gate)
+        {
+            // Round 0 is the preparation, which depends on no round.
+            foreach (var (_, cancellation) in _running.Where(work => work.Key.Round > 0).ToList())
                 cancellation.Cancel();
         }
     }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Selection;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Services.Federated.Updates;
 
@@ -11,7 +12,7 @@ namespace OrleansMl.Services.Federated.Selection;
 /// Selects devices for federated rounds locally on this silo. A check-in only reads the latest snapshot of open rounds, with no
 /// remote call, storage write or lock. Thread-safe.
 /// </summary>
-public sealed class DeviceSelector : IOfferSink
+public sealed class DeviceSelector : IOfferSink, IDatabaseCache
 {
     private const string NoRound = "No job has an open round.";
     private const string NoSuchRound = "The job has no open round.";
@@ -52,6 +53,13 @@ public sealed class DeviceSelector : IOfferSink
 
     /// <summary>The number of devices waiting for a task.</summary>
     public int Waiting => _waiting.Count;
+
+    /// <inheritdoc/>
+    public void DropCached()
+    {
+        lock (_applyLock)
+            Volatile.Write(ref _book, SelectorSnapshot.Empty);
+    }
 
     private SelectorSnapshot Book => Volatile.Read(ref _book);
 

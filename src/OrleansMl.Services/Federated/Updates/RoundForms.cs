@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Federated.Rounds;
 
 namespace OrleansMl.Services.Federated.Updates;
 
 /// <summary>Caches round settings for this silo's gateway and leaves. Each round is fetched once, since it is immutable. Thread-safe.</summary>
-internal sealed class RoundForms(IGrainFactory grains)
+internal sealed class RoundForms(IGrainFactory grains) : IDatabaseCache
 {
     /// <summary>Far more than a silo's concurrent rounds. The cache is cleared when full.</summary>
     private const int MaxEntries = 1_000;
@@ -39,6 +40,9 @@ internal sealed class RoundForms(IGrainFactory grains)
             : _known.TryGetValue((job, brief.Plan.Round), out var known) ? known
             : Keep(brief);
     }
+
+    /// <inheritdoc/>
+    public void DropCached() => _known.Clear();
 
     private RoundForm Keep(RoundBrief brief)
     {

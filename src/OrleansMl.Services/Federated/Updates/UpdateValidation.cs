@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Core.Federated.Rounds.Robust;
 using OrleansMl.Core.Federated.Rounds.Strategies;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Submission;
@@ -18,7 +19,7 @@ internal sealed class UpdateValidation(
     RoundFiles files,
     StartModel models,
     RoundEvaluation evaluation
-) : IDisposable
+) : IDisposable, IDatabaseCache
 {
     /// <summary>Capacity of the per-round baseline loss cache, which is cleared when full.</summary>
     private const int MaxEntries = 1_000;
@@ -63,6 +64,9 @@ internal sealed class UpdateValidation(
     }
 
     public void Dispose() => _turns.Dispose();
+
+    /// <inheritdoc/>
+    public void DropCached() => _losses.Clear();
 
     private async Task<double> ScoreAsync(
         RoundForm form,

@@ -1,11 +1,12 @@
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Labeling.Manual;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Labeling.Manual;
 
 /// <summary>This silo's replicas of manual labels. Each use first replays what any silo has logged since, so it sees every acknowledged label.</summary>
-internal sealed class LabelLedgers(ILabelLog log) : IManualLabels
+internal sealed class LabelLedgers(ILabelLog log) : IManualLabels, IDatabaseCache
 {
     private const int MaxCached = 16;
 
@@ -78,6 +79,9 @@ internal sealed class LabelLedgers(ILabelLog log) : IManualLabels
 
     public Task DeleteAsync(string labeling, CancellationToken cancellationToken) =>
         log.DeleteAsync(labeling, cancellationToken);
+
+    /// <inheritdoc/>
+    public void DropCached() => _replicas.Clear();
 
     private sealed class Replica
     {

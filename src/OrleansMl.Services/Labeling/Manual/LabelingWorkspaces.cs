@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Labeling.Manual;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Scoring;
 
@@ -13,7 +14,7 @@ internal sealed class LabelingWorkspaces(
     LabelingRowReader reader,
     LabelLedgers ledgers,
     AccessPolicy policy
-)
+) : IDatabaseCache
 {
     private const int MaxCached = 8;
 
@@ -66,6 +67,9 @@ internal sealed class LabelingWorkspaces(
             ledger => new EntryLabels(workspace.Index, workspace.Labeling.Classes, ledger),
             cancellationToken
         );
+
+    /// <inheritdoc/>
+    public void DropCached() => _cached.Clear();
 
     private async Task<LabelingWorkspace> BuildAsync(ResolvedLabeling resolved)
     {

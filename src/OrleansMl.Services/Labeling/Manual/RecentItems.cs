@@ -18,4 +18,10 @@ internal sealed class RecentItems<T>(int capacity)
             return _items[name] = item;
         }
     }
+
+    public void Clear()
+    {
+        lock (_items)
+            _items.Clear();
+    }
 }

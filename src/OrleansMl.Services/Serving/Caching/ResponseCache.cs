@@ -2,6 +2,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Caching;
 using OrleansMl.Core.Serving.Statistics;
@@ -13,7 +14,7 @@ namespace OrleansMl.Services.Serving.Caching;
 /// This silo's response cache. Concurrent identical requests share one run. If that run fails, each waiter runs its own request, so failures
 /// are not shared. Thread-safe.
 /// </summary>
-public sealed class ResponseCache : IDisposable
+public sealed class ResponseCache : IDisposable, IDatabaseCache
 {
     private readonly ServingCounters _counters;
     private readonly TimeProvider _time;
@@ -126,6 +127,16 @@ public sealed class ResponseCache : IDisposable
         _instruments.Dispose();
         lock (_gate)
             _store.Clear();
+    }
+
+    /// <inheritdoc/>
+    public void DropCached()
+    {
+        lock (_gate)
+        {
+            _drops++;
+            _store.Clear();
+        }
     }
 
     private void Store(

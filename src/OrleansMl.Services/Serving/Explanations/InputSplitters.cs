@@ -2,12 +2,13 @@ using System.Collections.Concurrent;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Explanations.Perturbation;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Explanations;
 
 /// <summary>Reads and caches the preprocessing of versions whose predictions are explained. Thread-safe.</summary>
-public sealed class InputSplitters(IModelSource source, ILocalArtifacts artifacts)
+public sealed class InputSplitters(IModelSource source, ILocalArtifacts artifacts) : IDatabaseCache
 {
     // Each may hold a tokenizer's vocabulary.
     private const int MaxCached = 8;
@@ -48,4 +49,7 @@ public sealed class InputSplitters(IModelSource source, ILocalArtifacts artifact
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default
         );
+
+    /// <inheritdoc/>
+    public void DropCached() => _cached.Clear();
 }

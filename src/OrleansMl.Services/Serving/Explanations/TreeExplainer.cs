@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Explanations.Perturbation;
 using OrleansMl.Core.Explanations.Trees;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Trees;
@@ -12,7 +13,7 @@ using OrleansMl.Updates.Safetensors;
 namespace OrleansMl.Services.Serving.Explanations;
 
 /// <summary>Loads versions' trees for explanations. Thread-safe.</summary>
-public sealed class TreeExplainer(IModelSource source, ILocalArtifacts artifacts)
+public sealed class TreeExplainer(IModelSource source, ILocalArtifacts artifacts) : IDatabaseCache
 {
     private const int MaxCached = 16;
     private readonly ConcurrentDictionary<ModelVersionId, ExplainedTrees> _known = new();
@@ -46,6 +47,9 @@ public sealed class TreeExplainer(IModelSource source, ILocalArtifacts artifacts
             )
         );
     }
+
+    /// <inheritdoc/>
+    public void DropCached() => _known.Clear();
 
     private async Task<ModelPlan?> ReadPlanAsync(
         ModelVersionSnapshot version,

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Forecasts;
 using OrleansMl.Core.Serving.Routing;
@@ -23,7 +24,7 @@ public sealed class SeriesHistories(
     IDatasetShards shards,
     IProjects projects,
     TimeProvider time
-)
+) : IDatabaseCache
 {
     private const int MaxVersions = 32;
     private const int MaxPreviewNotes = 5;
@@ -196,6 +197,13 @@ public sealed class SeriesHistories(
         {
             return null;
         }
+    }
+
+    /// <inheritdoc/>
+    public void DropCached()
+    {
+        lock (_lock)
+            _entries.Clear();
     }
 
     private async Task<ChosenHistory> GetHistoryAsync(

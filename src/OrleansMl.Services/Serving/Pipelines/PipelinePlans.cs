@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Services.Serving.Routing;
@@ -9,7 +10,7 @@ using OrleansMl.Services.Serving.Routing;
 namespace OrleansMl.Services.Serving.Pipelines;
 
 /// <summary>Caches pipeline plans, and which versions are not pipelines. Versions are immutable, so entries need no revalidation. Thread-safe.</summary>
-public sealed class PipelinePlans(IModelSource source)
+public sealed class PipelinePlans(IModelSource source) : IDatabaseCache
 {
     private const int MaxCached = 16_384;
     private readonly ConcurrentDictionary<ModelVersionId, PipelinePlan?> _plans = new();
@@ -63,6 +64,9 @@ public sealed class PipelinePlans(IModelSource source)
             signatures[model] = await FindAsync(model, cancellationToken);
         return signatures;
     }
+
+    /// <inheritdoc/>
+    public void DropCached() => _plans.Clear();
 
     private async Task<ModelSignature?> FindAsync(
         ModelStepReference model,

@@ -21,7 +21,7 @@ public sealed partial class ModelRoutes(
     TimeProvider time,
     ILogger<ModelRoutes> logger,
     Lazy<IVersionPredictor>? predictor = null
-)
+) : IDatabaseCache
 {
     private readonly ConcurrentDictionary<string, ModelRoute> _routes = new();
     private readonly TimeSpan _refresh = TimeSpan.FromSeconds(options.Value.RefreshSeconds);
@@ -113,6 +113,9 @@ public sealed partial class ModelRoutes(
                 $"Model '{model.Name}' has no version or alias '{reference}'. Available aliases: {(model.Aliases.Count == 0 ? "none" : string.Join(", ", model.Aliases.Keys.Order()))}."
             );
     }
+
+    /// <inheritdoc/>
+    public void DropCached() => _routes.Clear();
 
     private async Task<RouteSnapshot> FetchAsync(string model, CancellationToken cancellationToken)
     {

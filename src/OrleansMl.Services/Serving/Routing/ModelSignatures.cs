@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Tensors;
@@ -13,8 +14,10 @@ namespace OrleansMl.Services.Serving.Routing;
 
 /// <summary>Caches registered model signatures. They are immutable, so entries need no revalidation. Thread-safe.</summary>
 public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? features = null)
+    : IDatabaseCache
 {
     private const int MaxCached = 4096;
+    private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<ModelVersionId, ModelSignature> _signatures = new();
     private readonly ConcurrentDictionary<ModelVersionId, bool> _featured = new();
     private readonly ConcurrentDictionary<ModelVersionId, bool> _prepared = new();
@@ -94,6 +97,17 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
     /// <summary>Whether a version whose signature was fetched takes image files or a series' history.</summary>
     internal bool NeedsPreparation(ModelVersionId version) => _prepared.ContainsKey(version);
 
+    /// <inheritdoc/>
+    public void DropCached()
+    {
+        lock (_lock)
+        {
+            _signatures.Clear();
+            _featured.Clear();
+            _prepared.Clear();
+        }
+    }
+
     private bool UsesFeatures(ModelVersionId version) =>
         features is not null && _featured.ContainsKey(version);
 
@@ -108,13 +122,16 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
         if (_signatures.Count >= MaxCached)
             _signatures.Clear();
         var signature = TrainedColumns.SignatureOf(record);
-        if (signature.Inputs.Any(input => input.Feature is not null))
-            _featured[version] = true;
-        if (
-            TaskRegistry.Of(signature).ReadsHistory
-            || signature.Inputs.Any(input => input.Kind is ColumnKind.ImageFile)
-        )
-            _prepared[version] = true;
-        return _signatures[version] = signature;
+        lock (_lock)
+        {
+            if (signature.Inputs.Any(input => input.Feature is not null))
+                _featured[version] = true;
+            if (
+                TaskRegistry.Of(signature).ReadsHistory
+                || signature.Inputs.Any(input => input.Kind is ColumnKind.ImageFile)
+            )
+                _prepared[version] = true;
+            return _signatures[version] = signature;
+        }
     }
 }

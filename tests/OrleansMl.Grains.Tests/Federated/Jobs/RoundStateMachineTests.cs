@@ -141,9 +141,13 @@ public sealed class RoundStateMachineTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_rollback_of_the_database_pauses_a_private_job_once(bool isPrivate)
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task A_rollback_of_the_database_pauses_a_private_job_once(
+        bool isPrivate,
+        bool restarts
+    )
     {
         var privacy = new PrivacySpec
         {
@@ -161,7 +165,10 @@ public sealed class RoundStateMachineTests
             Token
         );
 
-        _host.Restart();
+        if (restarts)
+            _host.Restart();
+        else
+            _host.Links.Rollback = rollback;
         await _host.Machine.AdvanceAsync(Token);
 
         var job = _host.Machine.CreateSnapshot();

@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Grains.Federated.Jobs;
 using OrleansMl.Services.Federated;
@@ -53,7 +54,8 @@ internal sealed class ScriptedJobHost
             Catalog = new(faults),
             this,
             Options.Create(new FederatedOptions()),
-            Time
+            Time,
+            Links
         );
         State = new() { Spec = spec };
         Machine = new(this, this, _services, NullLogger.Instance);
@@ -62,6 +64,8 @@ internal sealed class ScriptedJobHost
     public FakeTimeProvider Time { get; } = new();
 
     public MemoryCatalog Catalog { get; }
+
+    public ClusterLinks Links { get; } = new();
 
     public RoundStateMachine Machine { get; private set; }
 

@@ -1,0 +1,49 @@
+using Npgsql;
+
+namespace OrleansMl.Storage.Operations.Failovers;
+
+/// <summary>
+/// Prepares a pool's new connection, and rejects one to a database that lacks this silo's commits. Otherwise the writes that waited for
+/// a failover would reach the new primary before the next probe does, although they follow from lost state.
+/// </summary>
+/// <param name="setting">An assignment for SET, or null.</param>
+/// <param name="ledger">Null to accept any database.</param>
+internal sealed class SessionInitializer(string? setting, CommitLedger? ledger)
+{
+    public void Initialize(NpgsqlConnection connection)
+    {
+        if (setting is not null)
+        {
+            using var set = connection.CreateCommand($"SET {setting}");
+            set.ExecuteNonQuery();
+        }
+
+        if (ledger is not null)
+        {
+            using var check = PositionReader.CreateCheck(connection, ledger.List());
+            ThrowIfOutdated(check.ExecuteScalar());
+        }
+    }
+
+    public async Task InitializeAsync(NpgsqlConnection connection)
+    {
+        if (setting is not null)
+            await connection.RunAsync($"SET {setting}", CancellationToken.None);
+
+        if (ledger is not null)
+        {
+            await using var check = PositionReader.CreateCheck(connection, ledger.List());
+            ThrowIfOutdated(await check.ExecuteScalarAsync(CancellationToken.None));
+        }
+    }
+
+    // The inner exception makes the error transient.
+    private void ThrowIfOutdated(object? lacksCommits)
+    {
+        if (lacksCommits is true || ledger!.IsOutdated)
+            throw new NpgsqlException(
+                "The database went back in time, and this silo has yet to drop its newer state.",
+                new TimeoutException()
+            );
+    }
+}
