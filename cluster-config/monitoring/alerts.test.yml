@@ -181,6 +181,8 @@ tests:
         values: 0+1x40
       - series: oml_events_dead_total{instance="b",topic="clicks",group="score"}
         values: 0x30 1x10
+      - series: oml_stream_lost_total{instance="b",topic="clicks",cause="evicted"}
+        values: _x30 1x10
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 15m
@@ -193,4 +195,5 @@ tests:
           - { labels: '{alertname="LinkBroken"}', value: 1 }
           - { labels: '{alertname="SiloDown"}', value: 1 }
           - { labels: '{alertname="SiloHasProblem"}', value: 1 }
+          - { labels: '{alertname="StreamItemsLost"}', value: 1 }
           - { labels: '{alertname="TrainingWorkersDie"}', value: 1 }

@@ -161,3 +161,11 @@ groups:
         annotations:
           summary: 'Consumer group {{ $labels.group }} could not process events of topic {{ $labels.topic }} and stored them as dead letters.'
           action: 'oml topic dead {{ $labels.topic }} {{ $labels.group }} lists them with their errors; add --retry to process them again.'
+      - alert: StreamItemsLost
+        expr: >-
+          increase(oml_stream_lost_total[15m]) > 0
+          or (oml_stream_lost_total unless oml_stream_lost_total offset 15m) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'An Orleans stream into topic {{ $labels.topic }} may have lost items ({{ $labels.cause }}).'
+          action: 'Send the items again; the topic discards those that it has. The log names the cause. For long outages, raise the provider''s DataMaxAgeInCache, StreamInactivityPeriod or MaxEventDeliveryTime.'

@@ -2,7 +2,9 @@ using OrleansMl.Console;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway;
 using OrleansMl.Hosting.Artifacts;
+using OrleansMl.Hosting.Events;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Hosting;
 
@@ -18,6 +20,22 @@ internal static class SiloRoutes
         services.AddRouting();
         services.AddGatewayHttp();
         services.AddSiloHealth();
+        services
+            .AddHealthChecks()
+            .Add(
+                ResourceCheck.Of<LoadQuarantine>(
+                    "quarantine",
+                    quarantine => quarantine.Problems,
+                    "A model version is quarantined on this silo. Once it is requested, the silo's log names it."
+                )
+            )
+            .Add(
+                ResourceCheck.Of<StreamHealth>(
+                    "streams",
+                    streams => streams.Problems,
+                    "An Orleans stream is waiting for its topic, or has lost items. The silo's log has the details."
+                )
+            );
         if (withConsole)
             services.AddOrleansMlConsole(options =>
                 configuration.Fill(ConsoleOptions.Section, options)

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Options;
 using OrleansMl.Bridges;
 using OrleansMl.Bridges.Events;
 using OrleansMl.Connectors;
@@ -8,6 +9,7 @@ using OrleansMl.Grains.Deletion;
 using OrleansMl.Hosting.Artifacts;
 using OrleansMl.Hosting.Code;
 using OrleansMl.Hosting.Datasets;
+using OrleansMl.Hosting.Events;
 using OrleansMl.Hosting.Federated;
 using OrleansMl.Hosting.Flows;
 using OrleansMl.Hosting.History;
@@ -57,7 +59,12 @@ internal static class SiloServices
     )
     {
         var roles = configuration.Silo.Roles;
-        services.AddSingleton(new LoadQuarantine(Path.Combine(dataPath, "loads")));
+        services.AddSingleton(provider => new LoadQuarantine(
+            Path.Combine(dataPath, "loads"),
+            provider.GetRequiredService<IOptions<PredictorOptions>>().Value.QuarantineDuration,
+            provider.GetRequiredService<TimeProvider>()
+        ));
+        services.AddSingleton<StreamHealth>();
         services.AddWorkerSupervision(configuration, dataPath);
         services.AddOrleansMlCode(configuration, dataPath);
         services.AddHistorySampling(configuration.Silo.Name, dataPath);

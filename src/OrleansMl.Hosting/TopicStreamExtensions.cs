@@ -1,4 +1,5 @@
 using OrleansMl.Client.Typed;
+using OrleansMl.Hosting.Events;
 
 namespace Orleans.Streams;
 
@@ -7,7 +8,8 @@ public static class TopicStreamExtensions
 {
     /// <summary>
     /// Returns an observer that publishes each item to a topic. Pass it to <c>SubscribeAsync</c> or <c>ResumeAsync</c>. An item is
-    /// acknowledged only once it is durable; otherwise the stream delivers it again.
+    /// acknowledged once it is durable. While the topic is unavailable, the stream waits, for as long as its provider keeps the items:
+    /// by default 30 minutes for memory streams. The metric <c>oml.stream.lost</c> counts losses, including items that the topic rejects as invalid.
     /// </summary>
     /// <param name="topic">The topic, which must exist.</param>
     /// <param name="id">Returns an item's unique ID, by which the topic discards repeated deliveries.</param>
@@ -18,16 +20,6 @@ public static class TopicStreamExtensions
     {
         ArgumentNullException.ThrowIfNull(topic);
         ArgumentNullException.ThrowIfNull(id);
-        return new Observer<TRow>(topic, id);
-    }
-
-    private sealed class Observer<TRow>(ITopic<TRow> topic, Func<TRow, string> id)
-        : IAsyncObserver<TRow>
-    {
-        public Task OnNextAsync(TRow item, StreamSequenceToken? token = null) =>
-            topic.PublishAsync(item, id(item));
-
-        // Orleans has given up on an item. Failing makes it log that.
-        public Task OnErrorAsync(Exception ex) => Task.FromException(ex);
+        return new TopicObserver<TRow>(topic, id);
     }
 }

@@ -2,6 +2,7 @@ using OrleansMl.Grains.Tests.Work;
 using OrleansMl.Platform;
 using OrleansMl.Silo;
 using OrleansMl.Silo.Tests;
+using OrleansMl.Silo.Tests.Parsers;
 using OrleansMl.Silo.Tests.Serving.Fuzzing;
 using OrleansMl.Silo.Tests.Training;
 using OrleansMl.Worker.Training;
@@ -22,6 +23,8 @@ if (args is ["silo", ..])
     return await SiloProgram.RunAsync(args[1..], builder => CountWork.Register(builder.Services));
 
 // By scripts/fuzz.
+if (args is ["fuzz", "parsers", ..])
+    return ParserFuzz.Run(args[2..]);
 if (args is ["fuzz", ..])
     return await FuzzCommand.RunAsync(args[1..]);
 return await Xunit.MicrosoftTestingPlatform.TestPlatformTestFramework.RunAsync(

@@ -1,7 +1,9 @@
 """Real silos whose database goes back in time, whose files rot, and whose models need too much memory."""
 
 import hashlib
+import os
 import subprocess
+import time
 
 import numpy as np
 import onnx
@@ -171,6 +173,51 @@ def test_a_request_or_model_beyond_the_memory_limit_is_rejected(small_silo, tmp_
     file = save(tmp_path / "packed.onnx", body, **weights, mean=np.ones((width, 1), np.float32))
     done = small_silo.oml("model", "import", "packed", file, check=False)
     assert (done.returncode, "Onnx:MaxMemoryBytes" in done.stderr) == (2, True)
+
+
+def test_growing_batches_do_not_exhaust_the_memory_limit(small_silo, tmp_path):
+    body = "s = Mul(x, w) y = ReduceMax<axes = [1]>(s)"
+    small_silo.oml("model", "import", "scorer", save(tmp_path / "scorer.onnx", body, w=np.ones((1, 8_000), np.float32)))
+
+    # The last request fits only without the free blocks that the small ones leave.
+    for rows in [*range(1, 200), *range(1, 12), 2_080]:
+        assert predict(small_silo, "scorer", rows) == (200, 0), rows
+
+
+def test_results_that_fit_only_separately_are_rejected(small_silo, tmp_path):
+    body = "t = Transpose(x) s = MatMul(x, t) p = Softmax(s) r = Add(s, p) y = MatMul(r, x)"
+    small_silo.oml("model", "import", "residual", save(tmp_path / "residual.onnx", body))
+
+    status, error = predict(small_silo, "residual", rows=3_500)
+    assert (status, "Onnx:MaxMemoryBytes" in error) == (400, True)
+    assert predict(small_silo, "residual", rows=2_000) == (200, 0)
+
+
+def test_peers_serve_a_quarantined_version_until_the_quarantine_expires(start_member, tmp_path):
+    def interrupt(silo, model, loads, minutes_ago):
+        marks = tmp_path / silo / "loads" / hashlib.sha256(f"{model}@1".encode()).hexdigest()
+        marks.parent.mkdir(parents=True, exist_ok=True)
+        marks.write_text("!" * loads)
+        marks.with_suffix(".name").write_text(f"{model}@1")
+        os.utime(marks, (time.time() - 60 * minutes_ago,) * 2)
+        return marks
+
+    expired = interrupt("first", "expired", loads=2, minutes_ago=6)
+    held = [interrupt(silo, "held", loads=4, minutes_ago=6) for silo in ("first", "second")]
+    first, second = (start_member(name, data=tmp_path / name) for name in ("first", "second"))
+    problem = until(lambda: first.http("GET", "/health")[1]["problems"].get("quarantine"), "the health check")
+    assert ("held@1" in problem, "expired@1" in problem) == (True, False)
+
+    for model in ("expired", "held"):
+        first.oml("model", "import", model, adder(tmp_path, 7))
+    assert predict(first, "expired") == (200, 7)
+    assert not expired.exists()
+    assert predict(first, "held")[0] == 503
+
+    start_member("third")
+    for silo in (first, second):
+        until(lambda silo=silo: predict(silo, "held") == (200, 7), "a prediction by the third silo")
+    assert all(marks.exists() for marks in held)
 
 
 def test_a_version_whose_loads_were_interrupted_is_quarantined_until_it_is_unloaded(small_silo, tmp_path):

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Preprocessing.Jinja;
@@ -18,6 +19,9 @@ public sealed record ChatTemplate(string Source, IReadOnlyDictionary<string, str
     private const int MaxMessages = 1_000;
 
     private const int MaxRange = 100_000;
+
+    /// <summary>A template chooses the text of its own errors.</summary>
+    private const int MaxErrorLength = 500;
 
     private static readonly (string Code, string Text)[] FixedDate =
     [
@@ -117,18 +121,23 @@ public sealed record ChatTemplate(string Source, IReadOnlyDictionary<string, str
                 $"expected a conversation of at most {MaxMessages:N0} messages, got {count:N0}."
             );
 
-        var scope = CreateScope();
-        scope["messages"] = messages.Take(count).Select(ToVariable).ToList();
-        scope["add_generation_prompt"] = addsPrompt;
+        var variables = ToVariables(messages.Take(count));
+        var bytes = messages
+            .Take(count)
+            .Sum(message => (long)JsonMarshal.GetRawUtf8Value(message).Length);
         try
         {
-            Compiled(scope);
+            var template = Compiled;
+            var scope = CreateScope(new TemplateBudget(count, bytes));
+            scope["messages"] = variables;
+            scope["add_generation_prompt"] = addsPrompt;
+            template(scope);
             return scope.Output.ToString();
         }
         catch (FormatException error)
         {
             throw new InvalidInputException(
-                $"the model's chat template cannot be applied: {error.Message}.",
+                $"the model's chat template cannot be applied: {string.Concat(error.Message.EnumerateRunes().Take(MaxErrorLength))}.",
                 error
             );
         }
@@ -142,6 +151,21 @@ public sealed record ChatTemplate(string Source, IReadOnlyDictionary<string, str
         {
             throw new InvalidInputException(
                 "the model's chat template cannot be applied: it uses a value of the wrong type, or nests too deeply.",
+                error
+            );
+        }
+    }
+
+    private static List<object?> ToVariables(IEnumerable<JsonElement> messages)
+    {
+        try
+        {
+            return [.. messages.Select(ToVariable)];
+        }
+        catch (InvalidOperationException error)
+        {
+            throw new InvalidInputException(
+                $"expected a conversation of valid Unicode text: {error.Message}",
                 error
             );
         }
@@ -165,9 +189,9 @@ public sealed record ChatTemplate(string Source, IReadOnlyDictionary<string, str
             ),
         ]);
 
-    private TemplateScope CreateScope()
+    private TemplateScope CreateScope(TemplateBudget budget)
     {
-        var scope = new TemplateScope(parent: null);
+        var scope = new TemplateScope(budget);
         foreach (var (name, token) in SpecialTokens)
             scope[name] = token;
 
@@ -179,7 +203,11 @@ public sealed record ChatTemplate(string Source, IReadOnlyDictionary<string, str
         scope[DateFunction] = object? (TemplateArguments arguments) =>
             FixedDate.Aggregate(
                 TemplateValues.ToText(arguments.Get(0)),
-                (text, part) => text.Replace(part.Code, part.Text, StringComparison.Ordinal)
+                (text, part) =>
+                {
+                    scope.Spend((long)text.Length * part.Text.Length);
+                    return text.Replace(part.Code, part.Text, StringComparison.Ordinal);
+                }
             );
         scope["range"] = object? (TemplateArguments arguments) =>
         {
@@ -188,7 +216,7 @@ public sealed record ChatTemplate(string Source, IReadOnlyDictionary<string, str
                 : ((long)arguments.Get(0)!, (long)arguments.Get(1)!);
             var step = (long)arguments.Get(2, otherwise: 1L)!;
             var count = Math.Max(0, (stop - start + step - Math.Sign(step)) / step);
-            scope.Spend(Math.Min(count, int.MaxValue) * TemplateScope.OperationCost);
+            scope.SpendOnItems(Math.Min(count, MaxRange));
             return count <= MaxRange
                 ? Enumerable.Range(0, (int)count).Select(object? (i) => start + (i * step)).ToList()
                 : throw new FormatException($"a range has more than {MaxRange:N0} numbers");

@@ -12,10 +12,13 @@ public static class InferenceVolume
         ArgumentNullException.ThrowIfNull(signature);
         ArgumentNullException.ThrowIfNull(inputs);
         var largest = 1L;
-        foreach (var tensor in inputs)
+        // Indexes spare each prediction the enumerators.
+        for (var i = 0; i < inputs.Count; i++)
         {
-            foreach (var input in signature.Inputs)
+            var tensor = inputs[i];
+            for (var j = 0; j < signature.Inputs.Count; j++)
             {
+                var input = signature.Inputs[j];
                 if (input.Name == tensor.Name)
                     largest = Math.Max(largest, VariableElements(input.Shape, tensor.Shape));
             }

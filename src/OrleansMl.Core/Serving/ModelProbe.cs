@@ -43,6 +43,9 @@ public sealed record ModelProbe(
     // Enough for an image; larger probes would make each attempt slow.
     private const int MaxBytes = 32 << 20;
 
+    // A file of a few bytes can declare inputs of gigabytes.
+    private const int MaxTotalBytes = 64 << 20;
+
     /// <summary>Probes the model with zeros, ones and values from its graph, at increasing sizes.</summary>
     /// <param name="rejection">The engine's error for the first attempt: one row, with all other variable dimensions 1.</param>
     /// <returns>Null if the model rejected every probe.</returns>
@@ -70,6 +73,20 @@ public sealed record ModelProbe(
                     && inputs.Zip(sizes).Any(i => BlankTensor.Bytes(i.First, i.Second) > MaxBytes)
                 )
                     continue;
+
+                var bytes = inputs
+                    .Zip(sizes, (input, size) => (double)BlankTensor.Bytes(input, size))
+                    .Sum();
+                if (bytes > MaxTotalBytes)
+                {
+                    foreach (var (input, size) in inputs.Zip(sizes))
+                        BlankTensor.CheckSize(input, size);
+                    rejection ??= new(
+                        $"its smallest inputs have {bytes:N0} bytes, but synthetic inputs are limited to {MaxTotalBytes:N0}."
+                    );
+                    continue;
+                }
+
                 foreach (var call in Calls(inputs, sizes, known, rows))
                 {
                     try
@@ -92,7 +109,8 @@ public sealed record ModelProbe(
         ArgumentNullException.ThrowIfNull(session);
         var values = new ProbeValues(metadata, seed: 2);
         List<ModelProbe> runs = [this];
-        for (var i = 0; i < Variations; i++)
+        var bytes = Inputs.Concat(Outputs).Sum(tensor => (long)tensor.Data.Length);
+        for (var i = 0; i < Variations && i * bytes <= MaxTotalBytes; i++)
         {
             var kind = i % 2 == 0 ? ProbeKind.Rows : ProbeKind.Known;
             var scale = Math.Pow(10, i % 3);

@@ -15,14 +15,7 @@ public static class BlankTensor
     /// <exception cref="InvalidInputException">The tensor exceeds the size limit.</exception>
     public static InferenceTensor Of(TensorSignature input, IReadOnlyList<long> shape)
     {
-        ArgumentNullException.ThrowIfNull(input);
-        ArgumentNullException.ThrowIfNull(shape);
-        var bytes = Bytes(input, shape);
-        if (bytes > int.MaxValue)
-            throw new InvalidInputException(
-                $"the input '{input.Name}' with shape [{string.Join(", ", shape)}] has more than {int.MaxValue:N0} bytes."
-            );
-        var data = new byte[(int)bytes];
+        var data = new byte[CheckSize(input, shape)];
         if (input.Datatype == TensorDatatypes.Bytes)
         {
             for (var at = 0; at < data.Length; at += Zero.Length)
@@ -35,6 +28,18 @@ public static class BlankTensor
             Shape = shape,
             Data = data,
         };
+    }
+
+    /// <summary>Returns a tensor's size in bytes.</summary>
+    /// <exception cref="InvalidInputException">No request can hold the tensor.</exception>
+    public static int CheckSize(TensorSignature input, IReadOnlyList<long> shape)
+    {
+        var bytes = Bytes(input, shape);
+        return bytes <= int.MaxValue
+            ? (int)bytes
+            : throw new InvalidInputException(
+                $"the input '{input.Name}' with shape [{string.Join(", ", shape)}] has more than {int.MaxValue:N0} bytes."
+            );
     }
 
     public static BigInteger Bytes(TensorSignature input, IReadOnlyList<long> shape)

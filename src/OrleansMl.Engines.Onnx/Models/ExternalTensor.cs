@@ -14,8 +14,18 @@ internal sealed record ExternalTensor(string Name, string Location, long Offset,
 {
     /// <summary>Lists a model's external tensors in file order.</summary>
     /// <exception cref="InvalidDataException">The file is malformed.</exception>
-    public static List<ExternalTensor> Find(OnnxField model) =>
-        [.. model.Tensors().Select(Read).OfType<ExternalTensor>()];
+    public static List<ExternalTensor> Find(OnnxField model)
+    {
+        var budget = new OutlineBudget();
+        List<ExternalTensor> found = [];
+        foreach (var tensor in model.Tensors().Select(Read).OfType<ExternalTensor>())
+        {
+            budget.CountObject();
+            found.Add(tensor);
+        }
+
+        return found;
+    }
 
     /// <exception cref="InvalidInputException">The model has external tensors.</exception>
     /// <exception cref="InvalidDataException">The file is malformed.</exception>

@@ -10,15 +10,15 @@ internal sealed class GraphNode
     private const int MaxKnown = 200;
 
     /// <exception cref="InvalidDataException">The message is malformed.</exception>
-    public GraphNode(OnnxField source)
+    public GraphNode(OnnxField source, OutlineBudget budget)
     {
         Source = source;
         Type = source[NodeProto.OpTypeFieldNumber].ReadText();
-        Inputs = [.. source.ReadTexts(NodeProto.InputFieldNumber)];
-        Outputs = [.. source.ReadTexts(NodeProto.OutputFieldNumber)];
+        Inputs = [.. source.ReadTexts(NodeProto.InputFieldNumber).Select(budget.Keep)];
+        Outputs = [.. source.ReadTexts(NodeProto.OutputFieldNumber).Select(budget.Keep)];
         TakesMissing = Type is "IsNaN" or "Imputer";
         foreach (var attribute in source.Fields(NodeProto.AttributeFieldNumber))
-            ReadAttribute(attribute);
+            ReadAttribute(attribute, budget);
     }
 
     /// <summary>The node in its file, which can be read only while the file is open.</summary>
@@ -71,9 +71,9 @@ internal sealed class GraphNode
                 or "ArrayFeatureExtractor"
                 or "FeatureVectorizer";
 
-    private void ReadAttribute(OnnxField attribute)
+    private void ReadAttribute(OnnxField attribute, OutlineBudget budget)
     {
-        var texts = attribute.ReadTexts(AttributeProto.StringsFieldNumber);
+        var texts = attribute.ReadTexts(AttributeProto.StringsFieldNumber).Select(budget.Keep);
         var integers = attribute.ReadIntegers(AttributeProto.IntsFieldNumber);
         switch (attribute[AttributeProto.NameFieldNumber].ReadText())
         {
@@ -86,10 +86,10 @@ internal sealed class GraphNode
                 HasStringClasses |= Classes.Count > before;
                 break;
             case "classlabels_ints" or "classlabels_int64s":
-                Classes.AddRange(integers.Select(label => $"{label}"));
+                Classes.AddRange(integers.Select(label => budget.Keep($"{label}")));
                 break;
             case "keys_int64s" or "cats_int64s":
-                Integers.AddRange(integers.Take(MaxKnown));
+                Integers.AddRange(integers.Take(MaxKnown - Integers.Count));
                 break;
             case "nodes_missing_value_tracks_true":
                 // Converters write all zeros for trees that never saw a missing value.

@@ -16,6 +16,8 @@ internal sealed class GraphOutline
     private readonly Dictionary<string, GraphNode> _producers = [];
     private readonly Dictionary<string, long> _growths = [];
     private readonly Dictionary<string, OnnxTensor> _initializers = [];
+    private readonly Dictionary<string, string> _sources = [];
+    private readonly OutlineBudget _budget = new();
     private bool _importsMlOperators;
 
     private GraphOutline(OnnxField model) => Model = model;
@@ -74,14 +76,19 @@ internal sealed class GraphOutline
     /// <summary>Returns the tensor whose values another one holds, in whatever shape or type.</summary>
     public string SourceOf(string tensor)
     {
-        // The bound ends the cycle of a malformed graph.
-        for (
-            var steps = 0;
-            steps < _nodes.Count && ProducerOf(tensor) is { KeepsValues: true } node;
-            steps++
+        // The set ends the cycle of a malformed graph. Remembering the results keeps a long chain linear.
+        HashSet<string> path = [];
+        while (
+            !_sources.ContainsKey(tensor)
+            && ProducerOf(tensor) is { KeepsValues: true } node
+            && path.Add(tensor)
         )
             tensor = node.Inputs[0];
-        return tensor;
+
+        var source = _sources.GetValueOrDefault(tensor, tensor);
+        foreach (var step in path)
+            _sources[step] = source;
+        return source;
     }
 
     /// <summary>Returns the node that computes a tensor; null for an input or a constant.</summary>
@@ -161,8 +168,11 @@ internal sealed class GraphOutline
     {
         foreach (var field in graph.Fields())
         {
+            if (field.Number != GraphProto.ValueInfoFieldNumber)
+                _budget.CountObject();
+
             if (field.Message is OnnxMessage.Node)
-                _nodes.Add(new GraphNode(field));
+                _nodes.Add(new GraphNode(field, _budget));
             else if (field.Message is OnnxMessage.Tensor)
                 ReadInitializer(new OnnxTensor(field));
             else if (field.Number == GraphProto.InputFieldNumber)

@@ -23,11 +23,15 @@ internal sealed class GraphRewrite
     private const int ValueField = 2;
 
     private readonly GraphOutline _graph;
+    private readonly ILookup<string, ZipMapOutput> _zipMapsByName;
+    private readonly HashSet<GraphNode> _zipMapNodes;
 
     public GraphRewrite(GraphOutline graph)
     {
         _graph = graph;
         ZipMaps = ZipMapOutput.Find(graph);
+        _zipMapsByName = ZipMaps.ToLookup(zipMap => zipMap.Name);
+        _zipMapNodes = [.. ZipMaps.Select(zipMap => zipMap.Node)];
         Locale = graph
             .Nodes.Where(NeedsLocale)
             .Select(node => node.Locale ?? DefaultLocale)
@@ -78,14 +82,14 @@ internal sealed class GraphRewrite
     private ZipMapOutput? FindZipMap(OnnxField value)
     {
         var name = value[ValueInfoProto.NameFieldNumber].ReadText();
-        return ZipMaps.FirstOrDefault(zipMap => zipMap.Name == name);
+        return _zipMapsByName[name].FirstOrDefault();
     }
 
     private FilePiece? RewriteNode(GraphNode node, bool keepZipMaps)
     {
         if (NeedsLocale(node))
             return WithPortableLocale(node.Source).In(GraphProto.NodeFieldNumber);
-        if (!ZipMaps.Any(zipMap => zipMap.Node == node))
+        if (!_zipMapNodes.Contains(node))
             return null;
         if (!keepZipMaps)
             return ToFloat(node.Inputs[0], node.Outputs[0]);

@@ -74,7 +74,14 @@ internal static class OnnxErrors
 
     /// <summary>Returns the size of an allocation that exceeded an arena's limit; null for any other error.</summary>
     public static long? FindRejectedBytes(Exception error) =>
-        error.Message.Split("is smaller than requested bytes of ") is [_, var rest, ..]
+        FindNumber(error, "is smaller than requested bytes of ");
+
+    /// <summary>Returns by how much an allocation exceeded an arena's limit; null for any other error.</summary>
+    public static long? FindMissingBytes(Exception error) =>
+        FindRejectedBytes(error) - FindNumber(error, "Available memory of ");
+
+    private static long? FindNumber(Exception error, string prefix) =>
+        error.Message.Split(prefix) is [_, var rest, ..]
         && long.TryParse(
             string.Concat(rest.TakeWhile(char.IsAsciiDigit)),
             CultureInfo.InvariantCulture,

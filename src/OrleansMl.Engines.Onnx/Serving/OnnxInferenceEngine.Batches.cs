@@ -82,7 +82,10 @@ internal sealed partial class OnnxInferenceEngine
     {
         using var opened = Open(path, name, out var outline);
         var signature = OnnxSignature.Of(opened, outline);
-        using var session = new OnnxInferenceSession(opened, signature, _options.MaxOutputBytes);
+        using var session = new OnnxInferenceSession(opened, signature, _options.MaxOutputBytes)
+        {
+            Arena = ArenaOf(outline),
+        };
         using var limit = new Deadline(_time, _options.LoadTimeout, session.Terminate);
         return use(session);
     }

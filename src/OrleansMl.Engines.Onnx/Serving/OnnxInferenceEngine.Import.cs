@@ -19,12 +19,22 @@ internal sealed partial class OnnxInferenceEngine
         var rewrite = new GraphRewrite(graph);
         var isRewritten = target.Length > 0 && rewrite.IsNeeded;
         var path = isRewritten ? $"{target}.rewritten" : original;
-        if (isRewritten)
-            rewrite.Write(path, keepZipMaps: false);
+        try
+        {
+            if (isRewritten)
+                rewrite.Write(path, keepZipMaps: false);
+        }
+        catch (InvalidDataException error)
+        {
+            throw OnnxErrors.InvalidModel(name, error.Message, error);
+        }
 
         using var opened = Open(path, name, out var outline);
         var signature = OnnxSignature.Of(opened, outline);
-        using var session = new OnnxInferenceSession(opened, signature, _options.MaxOutputBytes);
+        using var session = new OnnxInferenceSession(opened, signature, _options.MaxOutputBytes)
+        {
+            Arena = ArenaOf(outline),
+        };
         using var limit = new Deadline(_time, _options.LoadTimeout, session.Terminate);
         var metadata = outline.Facts;
         var probe = ModelProbe.Find(session, metadata, out var rejection);

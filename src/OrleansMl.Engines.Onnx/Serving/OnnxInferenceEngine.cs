@@ -94,12 +94,12 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
     public IInferenceSession LoadForOneRun(string path, ModelSignature signature) =>
         LoadingThread.Run(() =>
             new OnnxInferenceSession(
-                Open(path, Path.GetFileName(path), out _, AvoidCopies),
+                Open(path, Path.GetFileName(path), out var outline, AvoidCopies),
                 signature,
                 _options.MaxOutputBytes
             )
             {
-                UsesArena = _memory is not null,
+                Arena = ArenaOf(outline),
             }
         );
 
@@ -135,7 +135,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
             loaded = new OnnxInferenceSession(session, signature, _options.MaxOutputBytes)
             {
                 Shared = shared,
-                UsesArena = _memory is not null,
+                Arena = ArenaOf(outline),
             };
         }
         catch
@@ -168,6 +168,9 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
             throw;
         }
     }
+
+    private (NativeMemoryLimit, long)? ArenaOf(GraphOutline outline) =>
+        _memory is null ? null : (_memory.Value, outline.Model.Length + outline.Expansion);
 
     private void CheckSize(string name, FileInfo file)
     {

@@ -43,14 +43,19 @@ internal sealed partial class OnnxInferenceSession(
     /// <summary>The shared weights, which this instance releases.</summary>
     public WeightGroupLease? Shared { get; init; }
 
-    /// <summary>Whether the session allocates from the arena of the <see cref="NativeMemoryLimit"/>.</summary>
-    public bool UsesArena
+    /// <summary>The limit from whose arena the session allocates, if any, and the estimated size of its weights there.</summary>
+    public (NativeMemoryLimit Limit, long Weights)? Arena
     {
-        get => _shrinking is not null;
+        get;
         init
         {
-            if (value)
-                NativeMemoryLimit.Shrink(_shrinking = CreateRunOptions());
+            field = value;
+            if (value is not { } arena)
+                return;
+
+            arena.Limit.AddWeights(arena.Weights);
+            _shrinking = CreateRunOptions();
+            NativeMemoryLimit.Shrink(_shrinking);
         }
     }
 
@@ -101,6 +106,7 @@ internal sealed partial class OnnxInferenceSession(
                 session.Dispose();
         }
         Shared?.Dispose();
+        Arena?.Limit.AddWeights(-Arena.Value.Weights);
         _options.Dispose();
         _shrinking?.Dispose();
         _gate.Dispose();
@@ -113,16 +119,12 @@ internal sealed partial class OnnxInferenceSession(
     // (https://github.com/microsoft/onnxruntime/issues/15174). The handle keeps the finalizer from trying.
     private static void Abandon(InferenceSession lost) => GCHandle.Alloc(lost);
 
-    // Small calls of a fast model reuse the arena's blocks, because returning them would cost as much as the call.
-    private RunOptions OptionsFor(IReadOnlyList<InferenceTensor> inputs)
+    private static bool IsSmall(IReadOnlyList<InferenceTensor> inputs)
     {
-        if (_shrinking is null)
-            return _options;
-
         long bytes = 0;
         for (var i = 0; i < inputs.Count; i++)
             bytes += inputs[i].Data.Length;
-        return InlineVolume > 0 && bytes <= SmallCallBytes ? _options : _shrinking;
+        return bytes <= SmallCallBytes;
     }
 
     private static int ReadRowsPerRun(InferenceSession session) =>
@@ -193,24 +195,11 @@ internal sealed partial class OnnxInferenceSession(
         TensorMemory? memory
     )
     {
-        var names = new nint[inputs.Count + outputs.Count];
-        using var call = new OnnxCall(inputs.Count, outputs.Count);
         try
         {
-            for (var i = 0; i < inputs.Count; i++)
-            {
-                names[i] = _names[inputs[i].Name];
-                call.SetInput(i, inputs[i]);
-            }
-            for (var i = 0; i < outputs.Count; i++)
-                names[inputs.Count + i] = _names[outputs[i]];
-
-            call.Run(session, OptionsFor(inputs), names);
-
-            var tensors = new InferenceTensor[outputs.Count];
-            for (var i = 0; i < tensors.Length; i++)
-                tensors[i] = call.ReadOutput(i, outputs[i], maxOutputBytes, memory);
-            return tensors;
+            return Arena is null
+                ? RunOnce(inputs, outputs, memory, _options)
+                : RunInArena(inputs, outputs, memory);
         }
         catch (OnnxRuntimeException e)
         {
@@ -221,6 +210,78 @@ internal sealed partial class OnnxInferenceSession(
                 throw failure;
             throw OnnxErrors.OfRun(e);
         }
+    }
+
+    private InferenceTensor[] RunInArena(
+        IReadOnlyList<InferenceTensor> inputs,
+        IReadOnlyList<string> outputs,
+        TensorMemory? memory
+    )
+    {
+        // A fast call has no time to fill much memory. It may be on the thread pool, so it never waits.
+        var isFast = InlineVolume > 0 && InferenceVolume.Of(signature, inputs) <= InlineVolume;
+        if (!isFast)
+            NativeMemoryLimit.EnterSlowCall();
+        try
+        {
+            // Small, fast calls reuse the arena's blocks, because returning them would cost as much as the call.
+            return RunOnce(
+                inputs,
+                outputs,
+                memory,
+                isFast && IsSmall(inputs) ? _options : _shrinking!
+            );
+        }
+        catch (OnnxRuntimeException error)
+            when (OnnxErrors.FindRejectedBytes(error) <= Arena!.Value.Limit.Bytes)
+        {
+            // The retry must not count this call as running.
+        }
+        finally
+        {
+            if (!isFast)
+                NativeMemoryLimit.ExitSlowCall();
+        }
+
+        return Retry(inputs, outputs, memory, mayWait: !isFast);
+    }
+
+    // A method of its own, so that other calls do not allocate the closure.
+    private InferenceTensor[] Retry(
+        IReadOnlyList<InferenceTensor> inputs,
+        IReadOnlyList<string> outputs,
+        TensorMemory? memory,
+        bool mayWait
+    ) =>
+        Arena!.Value.Limit.Retry(
+            () => RunOnce(inputs, outputs, memory, _shrinking!),
+            Arena.Value.Weights,
+            mayWait
+        );
+
+    private InferenceTensor[] RunOnce(
+        IReadOnlyList<InferenceTensor> inputs,
+        IReadOnlyList<string> outputs,
+        TensorMemory? memory,
+        RunOptions options
+    )
+    {
+        var names = new nint[inputs.Count + outputs.Count];
+        using var call = new OnnxCall(inputs.Count, outputs.Count);
+        for (var i = 0; i < inputs.Count; i++)
+        {
+            names[i] = _names[inputs[i].Name];
+            call.SetInput(i, inputs[i]);
+        }
+        for (var i = 0; i < outputs.Count; i++)
+            names[inputs.Count + i] = _names[outputs[i]];
+
+        call.Run(session, options, names);
+
+        var tensors = new InferenceTensor[outputs.Count];
+        for (var i = 0; i < tensors.Length; i++)
+            tensors[i] = call.ReadOutput(i, outputs[i], maxOutputBytes, memory);
+        return tensors;
     }
 
     private void CheckNames(IReadOnlyList<InferenceTensor> inputs, IReadOnlyList<string> outputs)

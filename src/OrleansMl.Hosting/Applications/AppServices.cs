@@ -7,6 +7,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Grains;
 using OrleansMl.Grains.Security;
+using OrleansMl.Hosting.Events;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Security;
@@ -98,6 +99,7 @@ internal static class AppServices
         services.AddSingleton<GrainCallGuard>();
         silo.AddIncomingGrainCallFilter<AppGrainCalls>();
         silo.AddOutgoingGrainCallFilter<AppProofFilter>();
+        silo.AddOutgoingGrainCallFilter<StreamRedelivery>();
     }
 
     private static void AddMetadata(ISiloBuilder silo)

@@ -21,6 +21,13 @@ internal static class SiloTelemetry
             description: "Attempts that ended on this silo, by outcome"
         );
 
+    /// <summary>Losses between an Orleans stream and a topic, by <c>topic</c> and <c>cause</c>.</summary>
+    public static Counter<long> StreamLosses { get; } =
+        Meter.CreateCounter<long>(
+            "oml.stream.lost",
+            description: "Items of Orleans streams that did not reach their topic; a gap of unknown length counts once"
+        );
+
     /// <summary>Bytes of checkpoints stored.</summary>
     public static Counter<long> CheckpointBytes { get; } =
         Meter.CreateCounter<long>(

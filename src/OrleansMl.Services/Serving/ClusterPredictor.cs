@@ -13,13 +13,15 @@ namespace OrleansMl.Services.Serving;
 /// <summary>
 /// Runs a version locally on a serving silo, or else forwards to one, preferring silos that have it loaded. A version that requests a GPU goes
 /// to a silo that has one. If that silo fails, the request is retried once on another, since predictions have no side effects.
+/// If a silo has quarantined the version, the others are tried in turn.
 /// </summary>
 internal sealed class ClusterPredictor(
     ILocalPredictor local,
     ServingSilos silos,
     ServingGpus gpus,
     ModelRoutes routes,
-    ClusterLinks? links = null
+    ClusterLinks? links = null,
+    LoadQuarantine? quarantine = null
 ) : IVersionPredictor
 {
     // A suspended silo cannot load models.
@@ -31,11 +33,82 @@ internal sealed class ClusterPredictor(
         InferenceRequest request,
         CancellationToken cancellationToken
     ) =>
-        ServesHere && !silos.HaveGpus
+        ServesHere && !silos.HaveGpus && quarantine?.Contains(version) is not true
             ? local.PredictAsync(version, request, cancellationToken)
-            : RouteAsync(version, request, cancellationToken);
+            : PredictAnywhereAsync(version, request, cancellationToken);
 
     public async ValueTask LoadAsync(ModelVersionId version, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await LoadOnChosenSiloAsync(version, cancellationToken);
+        }
+        catch (Exception error) when (LoadQuarantine.Caused(error))
+        {
+            if (
+                await TryPeersAsync(
+                    version,
+                    service => service.LoadAsync(version, cancellationToken)
+                )
+                is null
+            )
+                throw;
+        }
+    }
+
+    private async ValueTask<InferenceResponse> PredictAnywhereAsync(
+        ModelVersionId version,
+        InferenceRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await RouteAsync(version, request, cancellationToken);
+        }
+        catch (Exception error)
+            when (LoadQuarantine.Caused(error) && MessageSizeFilter.Fits(request))
+        {
+            if (
+                await TryPeersAsync(
+                    version,
+                    service => service.PredictAsync(version, request, cancellationToken)
+                ) is
+                { } response
+            )
+                return response;
+            throw;
+        }
+    }
+
+    /// <summary>Returns null if every other silo is down or has quarantined the version.</summary>
+    private async Task<T?> TryPeersAsync<T>(
+        ModelVersionId version,
+        Func<IServingSiloService, Task<T>> call
+    )
+        where T : class
+    {
+        List<ServingSilo> tried = [];
+        while (silos.ChoosePeer(version, tried) is { } peer)
+        {
+            try
+            {
+                return await OnAsync(peer, version, call);
+            }
+            catch (Exception error)
+                when (error is OrleansMessageRejectionException || LoadQuarantine.Caused(error))
+            {
+                tried.Add(peer);
+            }
+        }
+
+        return null;
+    }
+
+    private async ValueTask LoadOnChosenSiloAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    )
     {
         var requested = await GetRequestAsync(version, cancellationToken);
         if (Choose(version, requested, but: null) is { } silo)

@@ -134,6 +134,9 @@ internal sealed partial class ModelLoader(
         );
     }
 
+    public void ThrowIfQuarantined(ModelVersionId version) =>
+        quarantine?.ThrowIfQuarantined(version);
+
     public void LiftQuarantine(ModelVersionId version) => quarantine?.Release(version);
 
     public void Dispose() => _loads.Dispose();

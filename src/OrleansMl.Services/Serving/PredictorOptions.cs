@@ -96,6 +96,13 @@ public sealed class PredictorOptions : ICheckedOptions
     [Range(0, 3_600)]
     public TimeSpan MaxRetryDelay { get; set; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>
+    /// How long a silo leaves a model version to other silos after its process ended during two loads of it in a row. Each further
+    /// interrupted load doubles the time, up to eight times. Default 5 min.
+    /// </summary>
+    [Range(1, 86_400)]
+    public TimeSpan QuarantineDuration { get; set; } = TimeSpan.FromMinutes(5);
+
     IEnumerable<string> ICheckedOptions.Problems()
     {
         if (MaxRetryDelay < RetryDelay)

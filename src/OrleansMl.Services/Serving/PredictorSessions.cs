@@ -227,7 +227,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable, 
             UnloadAsync(residence.Version).Ignore();
     }
 
-    // Counts a load failure as a failed request, since no batcher exists yet to record it.
+    // Counts a load failure as a failed request, since no batcher exists yet to record it. After a quarantine error, another silo gets the request.
     private async Task<LoadedModel> LoadForRequestAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
@@ -238,7 +238,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable, 
         {
             return await LoadAndEnterAsync(version, cancellationToken);
         }
-        catch (UnavailableException)
+        catch (UnavailableException error) when (!LoadQuarantine.Caused(error))
         {
             _counters.Of(version).RecordFailure(_time.GetTimestamp() - started);
             throw;
@@ -288,7 +288,9 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable, 
 
                 if (entry.Load is { IsFaulted: true } failed)
                 {
-                    if (now < entry.RetryAt)
+                    if (LoadQuarantine.Caused(failed.Exception!.InnerException!))
+                        _loader.ThrowIfQuarantined(version);
+                    else if (now < entry.RetryAt)
                         throw CreateBackoffError(
                             version,
                             failed.Exception!.InnerException!,

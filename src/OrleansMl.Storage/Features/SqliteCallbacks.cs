@@ -25,11 +25,11 @@ internal static class SqliteCallbacks
             null,
             (context, _, arguments) =>
             {
-                for (var i = 0; i < values.Length; i++)
-                    values[i] = Read(arguments[i]);
-
                 try
                 {
+                    for (var i = 0; i < values.Length; i++)
+                        values[i] = Read(arguments[i]);
+
                     Write(context, callback.Invoke(values));
                 }
                 // An exception that unwinds through SQLite's native frames would end the process.
@@ -42,6 +42,10 @@ internal static class SqliteCallbacks
                             ? error.Message
                             : $"{error.GetType().Name}: {error.Message}"
                     );
+                }
+                finally
+                {
+                    Array.Clear(values);
                 }
             }
         );

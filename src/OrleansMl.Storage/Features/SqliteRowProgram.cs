@@ -18,10 +18,19 @@ internal sealed class SqliteRowProgram : IRowProgram
     // printf() or zeroblob() could otherwise build a gigabyte per row.
     private const int MaxValueBytes = 16 << 20;
 
+    // SQLite keeps every operation's result until the row ends, so the operations share this many bytes.
+    private const int SharedValueBytes = 128 << 20;
+    private const int MinValueBytes = 64 << 10;
+
+    // Whatever its share, a value may be a few times as long as the row's own text.
+    private const int ValueBytesPerCharacter = 8;
+
     private readonly SqliteConnection _database = new("Data Source=:memory:");
     private readonly sqlite3_stmt _statement;
     private readonly (int Index, DatasetColumn Column)[] _inputs;
     private readonly RowExpression[] _expressions;
+    private readonly int _valueBytes;
+    private long _rowCharacters;
     private RowExpression? _failed;
 
     /// <exception cref="SqlExpressionException">SQLite rejects an expression.</exception>
@@ -34,7 +43,7 @@ internal sealed class SqliteRowProgram : IRowProgram
         try
         {
             _database.Open();
-            raw.sqlite3_limit(_database.Handle, raw.SQLITE_LIMIT_LENGTH, MaxValueBytes);
+            LimitValues(MaxValueBytes);
 
             var writer = new SqliteWriter();
             List<string> outputs =
@@ -42,6 +51,8 @@ internal sealed class SqliteRowProgram : IRowProgram
                 .. expressions.Select(each => Write(each.Source, each.Sql, writer)),
             ];
             _inputs = [.. writer.Columns.Select(index => (index, columns[index]))];
+            var operations = outputs.Sum(sql => sql.AsSpan().Count('('));
+            _valueBytes = Math.Max(MinValueBytes, SharedValueBytes / Math.Max(1, operations));
             Validate(outputs);
             _statement = PrepareQuery(outputs);
         }
@@ -68,6 +79,8 @@ internal sealed class SqliteRowProgram : IRowProgram
         ];
         for (var row = 0; row < rows; row++)
         {
+            _rowCharacters = 0;
+            LimitValues(_valueBytes);
             for (var i = 0; i < _inputs.Length; i++)
             {
                 if (Bind(i + 1, _inputs[i].Column, columns[_inputs[i].Index], row) != raw.SQLITE_OK)
@@ -151,13 +164,11 @@ internal sealed class SqliteRowProgram : IRowProgram
     private int Bind(int parameter, DatasetColumn column, ColumnBatch values, int row) =>
         column.Kind switch
         {
-            ColumnKind.Vector => raw.sqlite3_bind_text(
-                _statement,
+            ColumnKind.Vector => BindText(parameter, JsonArray(column, values, row)),
+            ColumnKind.Text or ColumnKind.ImageFile when values.Texts![row] is { } text => BindText(
                 parameter,
-                JsonArray(column, values, row)
+                text
             ),
-            ColumnKind.Text or ColumnKind.ImageFile when values.Texts![row] is { } text =>
-                raw.sqlite3_bind_text(_statement, parameter, text),
             ColumnKind.Number when !double.IsNaN(values.Numbers![row]) => raw.sqlite3_bind_double(
                 _statement,
                 parameter,
@@ -175,6 +186,21 @@ internal sealed class SqliteRowProgram : IRowProgram
             ),
             _ => raw.sqlite3_bind_int64(_statement, parameter, values.Integers![row]),
         };
+
+    private int BindText(int parameter, string text)
+    {
+        _rowCharacters += text.Length;
+        if (_rowCharacters * ValueBytesPerCharacter > _valueBytes)
+            LimitValues(_rowCharacters * ValueBytesPerCharacter);
+        return raw.sqlite3_bind_text(_statement, parameter, text);
+    }
+
+    private void LimitValues(long bytes) =>
+        raw.sqlite3_limit(
+            _database.Handle,
+            raw.SQLITE_LIMIT_LENGTH,
+            (int)Math.Min(bytes, MaxValueBytes)
+        );
 
     private void Read(int column, ColumnBatch results, int row)
     {

@@ -22,7 +22,8 @@ public static class Conversation
             var messages = JsonElement.Parse(value).EnumerateArray().ToList();
             return messages.TrueForAll(message => RoleOf(message) is not null) ? messages : null;
         }
-        catch (JsonException)
+        // A name or role with half a surrogate pair cannot be read as a string.
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
             return null;
         }

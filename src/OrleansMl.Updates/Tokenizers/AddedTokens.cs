@@ -5,6 +5,9 @@ namespace OrleansMl.Updates.Tokenizers;
 /// <summary>Finds the tokens that are never split, such as <c>[MASK]</c>, in a text.</summary>
 internal sealed class AddedTokens
 {
+    // Each character of a normalized token takes memory for as long as the model is loaded.
+    private const int MaxGrowth = 1 << 20;
+
     private static readonly TextPattern WordCharacter = new($"[{PreTokenizers.WordCharacters}]");
 
     private readonly PrefixTree _contents = new();
@@ -12,9 +15,20 @@ internal sealed class AddedTokens
 
     public AddedTokens(IEnumerable<JsonElement> tokens, Func<CodePoint[], CodePoint[]> normalize)
     {
+        var growth = 0;
         foreach (var token in tokens)
         {
-            _contents.Add(normalize(CodePoint.Decode(token.Text("content"))), _tokens.Count);
+            var content = CodePoint.Decode(token.Text("content"));
+            var normalized = normalize(content);
+            growth += normalized.Length - content.Length;
+            if (growth > MaxGrowth)
+            {
+                throw new FormatException(
+                    $"Normalization lengthens the added tokens by more than {MaxGrowth:N0} characters."
+                );
+            }
+
+            _contents.Add(normalized, _tokens.Count);
             _tokens.Add(
                 (
                     token.Required("id").GetInt32(),
@@ -32,6 +46,7 @@ internal sealed class AddedTokens
         var done = 0;
         for (var next = 0; next < text.Length && _tokens.Count > 0; )
         {
+            TokenizerDeadline.Check();
             var start = next;
             (var index, next) = LongestAt(text, start);
             if (

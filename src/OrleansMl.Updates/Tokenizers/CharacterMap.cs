@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
+using OrleansMl.Contracts;
 
 namespace OrleansMl.Updates.Tokenizers;
 
@@ -79,7 +80,15 @@ internal sealed class CharacterMap
             position ^= label ^ OffsetOf(unit);
             if ((unit & 0x100) != 0)
             {
-                var replacement = _replacements.AsSpan((int)(UnitAt(position) & 0x7FFFFFFF));
+                var offset = (int)(UnitAt(position) & 0x7FFFFFFF);
+                if (offset >= _replacements.Length)
+                {
+                    throw new InvalidInputException(
+                        "tokenizer.json: precompiled_charsmap is damaged, because a rule points beyond its end."
+                    );
+                }
+
+                var replacement = _replacements.AsSpan(offset);
                 return Encoding.UTF8.GetString(replacement[..replacement.IndexOf((byte)0)]);
             }
         }

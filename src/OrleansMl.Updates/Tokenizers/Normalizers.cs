@@ -17,6 +17,7 @@ internal static class Normalizers
         {
             for (var i = 0; i < steps.Length && text.Length > 0; i++)
             {
+                TokenizerDeadline.Check();
                 text = steps[i](text);
                 CheckLength(text.Length);
             }
@@ -41,11 +42,10 @@ internal static class Normalizers
             "BertNormalizer" => Bert(step),
             "Lowercase" => Lowercase,
             "NFD" => text => UnicodeTables.Decompose(text, compatibility: false),
-            "NFKD" => text => UnicodeTables.Decompose(text, compatibility: true),
+            "NFKD" => text => Nfkd(text),
             "NFC" => text =>
                 UnicodeTables.Compose(UnicodeTables.Decompose(text, compatibility: false)),
-            "NFKC" => text =>
-                UnicodeTables.Compose(UnicodeTables.Decompose(text, compatibility: true)),
+            "NFKC" => text => UnicodeTables.Compose(Nfkd(text)),
             "StripAccents" => text =>
                 Array.FindAll(text, point => !UnicodeTables.Mark[point.Value]),
             "Strip" => Strip(step.Flag("strip_left"), step.Flag("strip_right")),
@@ -95,6 +95,23 @@ internal static class Normalizers
 
             return lowercase ? Lowercase(text) : text;
         };
+    }
+
+    private static CodePoint[] Nfkd(CodePoint[] text)
+    {
+        // One character can become 18, so a long text is measured in chunks first.
+        const int SafeLength = MaxLength / 18;
+        if (text.Length > SafeLength)
+        {
+            var length = 0;
+            foreach (var chunk in text.Chunk(SafeLength))
+            {
+                length += UnicodeTables.Decompose(chunk, compatibility: true).Length;
+                CheckLength(length);
+            }
+        }
+
+        return UnicodeTables.Decompose(text, compatibility: true);
     }
 
     private static bool IsIdeograph(int value) =>

@@ -64,7 +64,9 @@ internal sealed class PairTemplate
     {
         if (step.Text("type") == "TemplateProcessing")
             return step.Optional("pair") is { } pair
-                ? [.. pair.EnumerateArray().SelectMany(piece => Parse(step, piece))]
+                ? TokenizerJson.SpecialTokens(
+                    pair.EnumerateArray().SelectMany(piece => Parse(step, piece))
+                )
                 : [];
 
         var (start, end) = (step.Required("cls")[1].GetInt32(), step.Required("sep")[1].GetInt32());

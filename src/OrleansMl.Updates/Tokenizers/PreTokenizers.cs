@@ -157,6 +157,7 @@ internal static class PreTokenizers
 
         IEnumerable<CodePoint[]> Words(CodePoint[] text)
         {
+            TokenizerDeadline.Check();
             var segments = Segments(find(text), text.Length, invert);
             var start = 0;
             for (var i = 0; i < segments.Count; i++)

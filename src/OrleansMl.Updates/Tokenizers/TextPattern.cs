@@ -6,8 +6,11 @@ using System.Text.RegularExpressions;
 namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>A regular expression that matches code points, as the patterns in <c>tokenizer.json</c> expect.</summary>
-internal sealed class TextPattern
+internal sealed partial class TextPattern
 {
+    // Each required repetition of a group takes memory, even if it matches nothing.
+    private const int MaxRepetitions = 10_000;
+
     // .NET matches UTF-16 units, so \p{L} would miss letters above U+FFFF. Each is matched as a rare character of its category.
     private static readonly char[] Substitutes = FindSubstitutes();
 
@@ -29,10 +32,30 @@ internal sealed class TextPattern
             );
         }
 
+        var repetitions = RepeatedGroup()
+            .Matches(pattern)
+            .Aggregate(
+                1.0,
+                (product, match) =>
+                    product
+                    * Math.Max(
+                        1,
+                        double.Parse(match.Groups["count"].ValueSpan, CultureInfo.InvariantCulture)
+                    )
+            );
+        if (repetitions > MaxRepetitions)
+        {
+            throw TokenizerJson.Unsupported(
+                "pattern",
+                pattern,
+                $"patterns that require at most {MaxRepetitions:N0} repetitions of groups"
+            );
+        }
+
         _regex = new Regex(
             pattern,
             RegexOptions.Multiline | RegexOptions.CultureInvariant,
-            TimeSpan.FromSeconds(5)
+            TokenizerDeadline.Limit
         );
     }
 
@@ -41,6 +64,7 @@ internal sealed class TextPattern
 
     public List<(int Start, int End)> Matches(CodePoint[] text)
     {
+        TokenizerDeadline.Check();
         var characters = Array.ConvertAll(
             text,
             point =>
@@ -51,11 +75,15 @@ internal sealed class TextPattern
         var matches = new List<(int, int)>();
         foreach (var match in _regex.EnumerateMatches(characters))
         {
+            TokenizerDeadline.Check();
             matches.Add((match.Index, match.Index + match.Length));
         }
 
         return matches;
     }
+
+    [GeneratedRegex(@"\)\s*\{(?<count>[0-9]+)", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex RepeatedGroup();
 
     private static bool HasNestedClass(string pattern)
     {

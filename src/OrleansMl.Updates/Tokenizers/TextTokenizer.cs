@@ -55,6 +55,7 @@ public sealed class TextTokenizer
         _pair = new(() => Read(() => new PairTemplate(postProcessor)));
         _model = SubwordModel.Parse(file.Required("model"));
         var added = file.Optional("added_tokens")?.EnumerateArray().ToList() ?? [];
+        TokenizerDeadline.Start();
         _rawTokens = new AddedTokens(added.Where(token => !token.Flag("normalized")), text => text);
         _normalizedTokens = new AddedTokens(
             added.Where(token => token.Flag("normalized")),
@@ -182,6 +183,7 @@ public sealed class TextTokenizer
     private TextToken[] TokenizePlain(string prompt, string text, int limit)
     {
         var (prepared, shift) = Prepare(prompt, text);
+        TokenizerDeadline.Start();
         try
         {
             return
@@ -268,6 +270,7 @@ public sealed class TextTokenizer
 
             foreach (var word in _split(segment).TakeWhile(_ => tokens.Count < limit))
             {
+                TokenizerDeadline.Check();
                 _model.Append(word, tokens);
             }
         }

@@ -52,18 +52,24 @@ internal sealed class TokenTemplate
 
             if (special is { } token)
             {
-                sides[^1]
-                    .AddRange(
-                        step.Required("special_tokens")
-                            .Required(token.Text("id"))
-                            .Required("ids")
-                            .EnumerateArray()
-                            .Select(id => id.GetInt32())
-                    );
+                sides[^1] = TokenizerJson.SpecialTokens(
+                    sides[^1]
+                        .Concat(
+                            step.Required("special_tokens")
+                                .Required(token.Text("id"))
+                                .Required("ids")
+                                .EnumerateArray()
+                                .Select(id => id.GetInt32())
+                        )
+                );
             }
             else
             {
                 sides.Add([]);
+                if (sides.Count > 2)
+                {
+                    break;
+                }
             }
         }
 

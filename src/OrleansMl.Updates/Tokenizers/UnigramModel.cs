@@ -61,6 +61,7 @@ internal sealed class UnigramModel : SubwordModel
         var best = new (double Score, int Id, int Length)[word.Length + 1];
         for (var start = 0; start < word.Length; start++)
         {
+            TokenizerDeadline.Check();
             var (node, known) = (0, false);
             for (
                 var i = start;

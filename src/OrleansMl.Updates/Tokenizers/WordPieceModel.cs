@@ -1,12 +1,16 @@
 using System.Text;
 using System.Text.Json;
 using Microsoft.ML.Tokenizers;
+using OrleansMl.Contracts;
 
 namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>WordPiece, as in BERT.</summary>
 internal sealed class WordPieceModel : SubwordModel
 {
+    // The time to split a word grows with the cube of its length.
+    private const int MaxSplitLength = 1_000;
+
     private readonly WordPieceTokenizer _tokenizer;
     private readonly int _maxLength;
     private readonly int _unknown;
@@ -39,6 +43,12 @@ internal sealed class WordPieceModel : SubwordModel
         if (word.Length > _maxLength)
         {
             tokens.Add(TokenOf(_unknown, word));
+        }
+        else if (word.Length > MaxSplitLength)
+        {
+            throw new InvalidInputException(
+                $"Expected words of at most {MaxSplitLength:N0} characters, got one of {word.Length:N0}. To read it as unknown, lower max_input_chars_per_word in tokenizer.json."
+            );
         }
         else
         {

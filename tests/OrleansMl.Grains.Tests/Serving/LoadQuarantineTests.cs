@@ -27,5 +27,8 @@ public sealed class LoadQuarantineTests : IDisposable
     }
 
     private int Load(ModelVersionId version, Func<int> load) =>
-        new LoadQuarantine(_folder).Load(version, load);
+        new LoadQuarantine(_folder, TimeSpan.FromMinutes(5), TimeProvider.System).Load(
+            version,
+            load
+        );
 }

@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
+using System.Text;
 using static OrleansMl.Core.Preprocessing.Jinja.TemplateValues;
 using Arguments = System.Func<
     OrleansMl.Core.Preprocessing.Jinja.TemplateScope,
@@ -20,7 +20,9 @@ internal sealed class TemplateExpressions(TemplateLexer tokens)
         ["*", "/", "//", "%"],
     ];
 
-    public Expression Read()
+    public Expression Read() => tokens.Nest(ReadConditional);
+
+    private Expression ReadConditional()
     {
         var value = ReadUnconditional();
         if (!tokens.TryTake("if"))
@@ -48,13 +50,8 @@ internal sealed class TemplateExpressions(TemplateLexer tokens)
         return items;
     }
 
-    // A long chain of operators nests as deeply as brackets do, so each link checks the stack.
-    private static Expression Counted(Expression expression) =>
-        scope =>
-        {
-            scope.Spend(0);
-            return expression(scope);
-        };
+    // A long chain of operators nests as deeply as brackets do, so each link counts as a level.
+    private static Expression Counted(Expression expression) => scope => scope.Nest(expression);
 
     private static Expression Binary(string operation, Expression left, Expression right) =>
         Counted(scope => Apply(scope, operation, left(scope), right(scope)));
@@ -79,9 +76,8 @@ internal sealed class TemplateExpressions(TemplateLexer tokens)
 
     private Expression ReadNegation()
     {
-        RuntimeHelpers.EnsureSufficientExecutionStack();
         if (tokens.TryTake("not"))
-            return Not(ReadNegation());
+            return Not(tokens.Nest(ReadNegation));
 
         var left = ReadArithmetic(0);
         if (tokens.Peek(1) == "in" && tokens.TryTake("not"))
@@ -143,7 +139,10 @@ internal sealed class TemplateExpressions(TemplateLexer tokens)
     {
         var name = tokens.Take();
         if (!tokens.TryTake("("))
-            return scope => Item(owner(scope), long.TryParse(name, out var index) ? index : name);
+        {
+            object key = long.TryParse(name, out var index) ? index : name;
+            return scope => Item(scope, owner(scope), key);
+        }
 
         var arguments = ReadArguments();
         return scope => TemplateFunctions.Call(scope, name, owner(scope), arguments(scope));
@@ -159,10 +158,11 @@ internal sealed class TemplateExpressions(TemplateLexer tokens)
         return scope =>
         {
             var (value, keys) = (owner(scope), parts.ConvertAll(part => part(scope)));
-            scope.Spend(value is string || keys.Count > 1 ? SizeOf(value) : 0);
+            scope.SpendOnItems(keys.Count);
             return keys is [var key]
-                ? Item(value, key)
+                ? Item(scope, value, key)
                 : Slice(
+                    scope,
                     value,
                     (long?)keys[0],
                     (long?)keys[1],
@@ -175,14 +175,14 @@ internal sealed class TemplateExpressions(TemplateLexer tokens)
     {
         var all = ReadList(
             ")",
-            () => (Name: tokens.Peek(1) == "=" ? ReadKeyword() : null, Value: Read())
+            () => (Name: tokens.Peek(1) == "=" ? ReadKeyword() : null, Value: Counted(Read()))
         );
         return scope =>
             new(
                 [.. all.Where(each => each.Name is null).Select(each => each.Value(scope))],
                 ToMapping(
                     all.Where(each => each.Name is not null)
-                        .Select(each => (each.Name!, each.Value(scope)))
+                        .Select(each => (ToKey(scope, each.Name), each.Value(scope)))
                 )
             );
 
@@ -200,9 +200,11 @@ internal sealed class TemplateExpressions(TemplateLexer tokens)
         switch (token)
         {
             case ['"', .. var text]:
+                var joined = new StringBuilder(text);
                 while (tokens.Peek() is ['"', ..])
-                    text += tokens.Take()[1..];
-                return _ => text;
+                    joined.Append(tokens.Take().AsSpan(1));
+                var literal = joined.ToString();
+                return _ => literal;
             case [>= '0' and <= '9', ..]:
                 var number = long.TryParse(token, out var integer)
                     ? (object)integer
@@ -215,12 +217,14 @@ internal sealed class TemplateExpressions(TemplateLexer tokens)
                 var items = ReadList(token == "(" ? ")" : "]", Read);
                 return token == "(" && items is [var only]
                     ? only
-                    : Counted(scope => items.ConvertAll(item => item(scope)));
+                    : Counted(scope => items.ConvertAll(scope.Nest));
             case "{":
                 var entries = ReadList("}", ReadEntry);
                 return Counted(scope =>
                     ToMapping(
-                        entries.Select(entry => (ToText(entry.Key(scope)), entry.Value(scope)))
+                        entries.Select(entry =>
+                            (ToKey(scope, entry.Key(scope)), entry.Value(scope))
+                        )
                     )
                 );
             case [var first, ..] when char.IsAsciiLetter(first) || first == '_':

@@ -9,6 +9,9 @@ namespace OrleansMl.Core.Preprocessing.Jinja;
 /// <summary>The filters, tests and methods that chat templates use. Any other is an error when it is reached.</summary>
 internal static class TemplateFunctions
 {
+    /// <summary>The length of a character as a JSON escape.</summary>
+    private const int EscapeLength = 6;
+
     private static readonly JsonSerializerOptions Unescaped = new()
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
@@ -28,7 +31,7 @@ internal static class TemplateFunctions
             || (IsTrue(arguments.Get(1, "boolean")) && !IsTrue(value))
                 ? arguments.Get(0, "default_value", "")
                 : value,
-            "length" or "count" => (long)ToItems(value).Count,
+            "length" or "count" => (long)LengthOf(scope, value),
             "trim" => Call(scope, "strip", ToText(value), arguments),
             "upper" or "lower" or "capitalize" or "title" or "replace" => Call(
                 scope,
@@ -39,23 +42,23 @@ internal static class TemplateFunctions
             "string" or "safe" => ToText(value),
             "int" => value as long?
                 ?? (long.TryParse(ToText(value), out var integer) ? integer : 0),
-            "list" => ToItems(value),
+            "list" => ToItems(scope, value),
             "items" => value == Undefined ? [] : (Items)Call(scope, name, value, arguments)!,
-            "first" => Item(ToItems(value), 0L),
-            "last" => Item(ToItems(value), -1L),
-            "reverse" => Slice(value, null, null, -1),
-            "join" => Join(scope, ToText(arguments.Get(0, "d", "")), ToItems(value)),
-            "select" or "reject" => ToItems(value)
+            "first" => Item(scope, value as string ?? (object)ToItems(scope, value), 0L),
+            "last" => Item(scope, value as string ?? (object)ToItems(scope, value), -1L),
+            "reverse" => Slice(scope, value, null, null, -1),
+            "join" => Join(scope, ToText(arguments.Get(0, "d", "")), ToItems(scope, value)),
+            "select" or "reject" => ToItems(scope, value)
                 .FindAll(item => Passes(item, skip: 0) == (name is "select")),
-            "selectattr" or "rejectattr" => ToItems(value)
+            "selectattr" or "rejectattr" => ToItems(scope, value)
                 .FindAll(item =>
-                    Passes(Item(item, arguments.Get(0)), skip: 1) == (name is "selectattr")
+                    Passes(Item(scope, item, arguments.Get(0)), skip: 1) == (name is "selectattr")
                 ),
-            "map" => ToItems(value)
+            "map" => ToItems(scope, value)
                 .ConvertAll(item =>
                     arguments.Named.TryGetValue("attribute", out var key)
-                        ? Item(item, key)
-                        : Filter(scope, ToText(arguments.Get(0)), item, Rest(1))
+                        ? Item(scope, item, key)
+                        : scope.Nest(_ => Filter(scope, ToText(arguments.Get(0)), item, Rest(1)))
                 ),
             "tojson" when arguments.Get(1, "indent") is null => ToJson(scope, value),
             _ => throw new FormatException($"it uses the filter '{name}', which is not supported"),
@@ -66,7 +69,11 @@ internal static class TemplateFunctions
                 ? Test(scope, test, item, Rest(skip + 1))
                 : IsTrue(item);
 
-        TemplateArguments Rest(int skip) => TemplateArguments.Of(arguments.Positional.Skip(skip));
+        TemplateArguments Rest(int skip)
+        {
+            scope.SpendOnItems(arguments.Positional.Count);
+            return TemplateArguments.Of(arguments.Positional.Skip(skip));
+        }
     }
 
     public static bool Test(
@@ -103,13 +110,17 @@ internal static class TemplateFunctions
         TemplateArguments arguments
     )
     {
-        scope.Spend(SizeOf(value));
-        var (first, count) = (arguments.Get(0), arguments.Positional.Count);
+        var first = arguments.Get(0);
+        var count = arguments.Positional.Count;
+        scope.Spend(SizeOf(value) + SizeOf(first));
+        if (value is string subject)
+            SpendOnMethod(scope, name, subject, first as string);
+
         var letters = (first as string)?.ToCharArray();
         return (name, value) switch
         {
             ("get", Mapping mapping) => mapping.GetValueOrDefault(ToText(first), arguments.Get(1)),
-            ("keys", Mapping) => ToItems(value),
+            ("keys", Mapping) => ToItems(scope, value),
             ("values", Mapping mapping) => mapping.Values.ToList(),
             ("items", Mapping mapping) => mapping
                 .Select(object? (entry) => new Items { entry.Key, entry.Value })
@@ -136,8 +147,8 @@ internal static class TemplateFunctions
                 .ToList<object?>(),
             ("split", string text) => text.Split(
                     (string)first!,
-                    arguments.Get(1, "maxsplit") is long most and >= 0
-                        ? int.CreateSaturating(most + 1)
+                    arguments.Get(1, "maxsplit") is long most and >= 0 and < int.MaxValue
+                        ? (int)most + 1
                         : int.MaxValue
                 )
                 .ToList<object?>(),
@@ -146,11 +157,28 @@ internal static class TemplateFunctions
                 ToText(arguments.Get(1)),
                 [.. text.Split((string)first!)]
             ),
-            ("join", string text) => Join(scope, text, ToItems(first)),
+            ("join", string text) => Join(scope, text, ToItems(scope, first)),
             _ => throw new FormatException(
                 $"it calls the method '{name}', which is not supported for this value"
             ),
         };
+    }
+
+    private static void SpendOnMethod(
+        TemplateScope scope,
+        string name,
+        string text,
+        string? pattern
+    )
+    {
+        if (pattern is not null && name is "strip" or "lstrip" or "rstrip" or "split" or "replace")
+            scope.SpendOnSearch(text, pattern);
+        if (name is "split" or "replace" or "title")
+            scope.SpendOnItems(
+                pattern is null || name is "title"
+                    ? text.Count(char.IsWhiteSpace)
+                    : text.AsSpan().Count(pattern)
+            );
     }
 
     private static string Capitalize(string text) =>
@@ -165,14 +193,18 @@ internal static class TemplateFunctions
     }
 
     // Python's json.dumps puts a space after each separator.
-    private static string ToJson(TemplateScope scope, object? value)
+    private static string ToJson(TemplateScope scope, object? value) =>
+        scope.Nest(_ => WriteJson(scope, value));
+
+    private static string WriteJson(TemplateScope scope, object? value)
     {
-        scope.Spend(SizeOf(value));
+        scope.Spend(EscapeLength * SizeOf(value));
         return value switch
         {
             Items items => $"[{Join(scope, ", ", [.. items.Select(item => ToJson(scope, item))])}]",
             Mapping mapping =>
                 $"{{{Join(scope, ", ", [.. mapping.Select(entry => $"{ToJson(scope, entry.Key)}: {ToJson(scope, entry.Value)}")])}}}",
+            double number when !double.IsFinite(number) => ToText(number),
             null or string or bool or long or double => JsonSerializer.Serialize(value, Unescaped),
             _ => throw new FormatException("it writes an undefined value as JSON"),
         };

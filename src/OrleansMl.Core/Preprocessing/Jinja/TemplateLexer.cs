@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 
 namespace OrleansMl.Core.Preprocessing.Jinja;
@@ -12,11 +13,20 @@ internal sealed partial class TemplateLexer
     public const char Text = '\0';
     public const string End = "";
 
+    private const int MaxLength = 1 << 18;
+    private const int MaxDepth = 100;
+
     private readonly List<string> _tokens = [];
     private int _next;
+    private int _depth;
 
     public TemplateLexer(string source)
     {
+        if (source.Length > MaxLength)
+            throw new FormatException(
+                $"expected at most {MaxLength:N0} characters, got {source.Length:N0}"
+            );
+
         source = source.Replace("\r\n", "\n", StringComparison.Ordinal);
         source = source.EndsWith('\n') ? source[..^1] : source;
         for (var at = 0; at < source.Length; )
@@ -43,6 +53,20 @@ internal sealed partial class TemplateLexer
     {
         if (!TryTake(token))
             throw new FormatException($"expected '{token}', got '{Peek().TrimStart(Text)}'");
+    }
+
+    /// <summary>Reads something one level deeper. Every recursion of the parser goes through this method.</summary>
+    public T Nest<T>(Func<T> read)
+    {
+        RuntimeHelpers.EnsureSufficientExecutionStack();
+        if (++_depth > MaxDepth)
+            throw new FormatException(
+                $"its blocks and expressions are nested more than {MaxDepth} levels deep"
+            );
+
+        var result = read();
+        _depth--;
+        return result;
     }
 
     private static string TextBefore(Match tag, string source, int start)

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using static OrleansMl.Core.Preprocessing.Jinja.TemplateValues;
 using Mapping = System.Collections.Generic.OrderedDictionary<string, object?>;
 using Statement = System.Func<OrleansMl.Core.Preprocessing.Jinja.TemplateScope, string?>;
@@ -8,6 +7,8 @@ namespace OrleansMl.Core.Preprocessing.Jinja;
 /// <summary>Compiles Jinja's blocks to functions that write to a scope. A function returns <c>break</c>, <c>continue</c> or null.</summary>
 internal sealed class TemplateStatements
 {
+    private const int LoopVariables = 9;
+
     private readonly TemplateLexer _tokens;
     private readonly TemplateExpressions _expressions;
 
@@ -23,7 +24,6 @@ internal sealed class TemplateStatements
     /// <summary>Reads statements until one of some keywords, which it leaves; without keywords, until the template ends.</summary>
     private Statement ReadBlock(params string[] ends)
     {
-        RuntimeHelpers.EnsureSufficientExecutionStack();
         List<Statement> statements = [];
         while (ends.Length > 0 || _tokens.Peek() != TemplateLexer.End)
         {
@@ -34,20 +34,24 @@ internal sealed class TemplateStatements
             statements.Add(
                 token switch
                 {
-                    "{%" => ReadStatement(),
+                    "{%" => _tokens.Nest(ReadStatement),
                     "{{" => ReadOutput(),
                     _ => Run(scope => scope.Write(token[1..])),
                 }
             );
         }
 
-        return scope =>
+        Statement block = scope =>
         {
-            scope.Spend(statements.Count);
-            return statements
-                .Select(statement => statement(scope))
-                .FirstOrDefault(jump => jump is not null);
+            foreach (var statement in statements)
+            {
+                if (statement(scope) is { } jump)
+                    return jump;
+            }
+
+            return null;
         };
+        return scope => scope.Nest(block);
     }
 
     /// <summary>Reads the end of a block's opening tag, its statements, and its closing tag.</summary>
@@ -104,31 +108,30 @@ internal sealed class TemplateStatements
         var then = ReadBlock("elif", "else", "endif");
         var otherwise = _tokens.Take() switch
         {
-            "elif" => ReadIf(),
+            "elif" => _tokens.Nest(ReadIf),
             "else" => ReadBody("endif"),
             _ => Run(_ => { }),
         };
         _tokens.TryTake("%}");
-        return scope =>
-        {
-            scope.Spend(0);
-            return IsTrue(condition(scope)) ? then(scope) : otherwise(scope);
-        };
+        return scope => IsTrue(condition(scope)) ? then(scope) : scope.Nest(otherwise);
     }
 
     private Statement ReadFor()
     {
         var names = _expressions.ReadList("in", _tokens.Take);
         var source = _expressions.ReadUnconditional();
-        var condition = _tokens.TryTake("if") ? _expressions.Read() : _ => true;
+        var condition = _tokens.TryTake("if") ? _expressions.Read() : null;
         var body = ReadBody("endfor");
         return Run(scope =>
         {
-            var items = ToItems(source(scope))
-                .FindAll(item => IsTrue(condition(Bind(scope, item))));
+            var items = ToItems(scope, source(scope));
+            if (condition is not null)
+                items = items.FindAll(item => IsTrue(condition(Bind(scope, item))));
+
             for (var i = 0; i < items.Count; i++)
             {
                 var inner = Bind(scope, items[i]);
+                scope.SpendOnItems(LoopVariables);
                 inner["loop"] = DescribeLoop(items, i);
                 if (body(inner) == "break")
                     break;
@@ -140,13 +143,13 @@ internal sealed class TemplateStatements
             scope.Spend(names.Count);
             var inner = new TemplateScope(scope);
             foreach (var (i, name) in names.Index())
-                inner[name] = names.Count == 1 ? item : Item(item, (long)i);
+                inner[name] = names.Count == 1 ? item : Item(scope, item, (long)i);
             return inner;
         }
     }
 
     private static Mapping DescribeLoop(List<object?> items, long i) =>
-        new()
+        new(LoopVariables)
         {
             ["index0"] = i,
             ["index"] = i + 1,
@@ -156,7 +159,7 @@ internal sealed class TemplateStatements
             ["last"] = i == items.Count - 1,
             ["length"] = (long)items.Count,
             ["previtem"] = i == 0 ? Undefined : items[(int)i - 1],
-            ["nextitem"] = Item(items, i + 1),
+            ["nextitem"] = i == items.Count - 1 ? Undefined : items[(int)i + 1],
         };
 
     private Statement ReadSet()
@@ -175,7 +178,7 @@ internal sealed class TemplateStatements
             if (member is null)
                 scope[name] = result;
             else
-                ((Mapping)scope[name]!)[member] = result;
+                ((Mapping)scope[name]!)[ToKey(scope, member)] = result;
         });
     }
 

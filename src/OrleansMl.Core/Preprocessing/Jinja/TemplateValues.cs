@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using Items = System.Collections.Generic.List<object?>;
 using Mapping = System.Collections.Generic.OrderedDictionary<string, object?>;
@@ -59,44 +60,92 @@ internal static class TemplateValues
             ),
         };
 
-    public static Items ToItems(object? value) =>
-        value switch
+    /// <summary>Converts a value to a mapping's key, and counts the work of hashing it.</summary>
+    public static string ToKey(TemplateScope scope, object? value)
+    {
+        scope.Spend(SizeOf(value));
+        return ToText(value);
+    }
+
+    public static Items ToItems(TemplateScope scope, object? value)
+    {
+        if (value is Items items)
+            return items;
+
+        scope.SpendOnItems(LengthOf(scope, value));
+        return value switch
         {
-            Items items => items,
             Mapping mapping => [.. mapping.Keys],
             string text => [.. text.EnumerateRunes().Select(rune => rune.ToString())],
-            _ when value == Undefined => [],
+            _ => [],
+        };
+    }
+
+    public static int LengthOf(TemplateScope scope, object? value)
+    {
+        scope.Spend(value is string ? SizeOf(value) : 0);
+        return value switch
+        {
+            System.Collections.ICollection items => items.Count,
+            string text => HasSurrogates(text) ? text.EnumerateRunes().Count() : text.Length,
+            _ when value == Undefined => 0,
             _ => throw new FormatException($"it iterates over {ToText(value)}"),
         };
+    }
 
-    public static object? Item(object? value, object? key)
+    public static object? Item(TemplateScope scope, object? value, object? key)
     {
         if (value == Undefined)
             throw new FormatException($"it reads '{ToText(key)}' of an undefined value");
 
         if (value is Mapping mapping)
-            return mapping.GetValueOrDefault(ToText(key), Undefined);
+            return mapping.GetValueOrDefault(ToKey(scope, key), Undefined);
+        if (value is not (Items or string) || key is not long index)
+            return Undefined;
 
-        var items = value is Items or string && key is long ? ToItems(value) : [];
-        return key is long index && index >= -items.Count && index < items.Count
-            ? items[(int)(index < 0 ? index + items.Count : index)]
-            : Undefined;
+        var length = LengthOf(scope, value);
+        if (index < -length || index >= length)
+            return Undefined;
+
+        var position = (int)(index < 0 ? index + length : index);
+        return value is string text
+            ? text.EnumerateRunes().ElementAt(position).ToString()
+            : ((Items)value)[position];
     }
 
-    public static object Slice(object? value, long? start, long? stop, long step)
+    public static object Slice(
+        TemplateScope scope,
+        object? value,
+        long? start,
+        long? stop,
+        long step
+    )
     {
         if (step is 0 or > int.MaxValue)
             throw new FormatException($"a slice has the step {step}");
 
-        var (items, slice) = (ToItems(value), new Items());
-        var (low, high) = step > 0 ? (0, items.Count) : (-1, items.Count - 1);
-        var (from, to) = (
-            Clamp(start) ?? (step > 0 ? low : high),
-            Clamp(stop) ?? (step > 0 ? high : low)
-        );
+        scope.Spend(SizeOf(value));
+        if (value is not string text)
+            return Pick(ToItems(scope, value), start, stop, step).ToList();
+
+        scope.Spend((long)text.Length * sizeof(int));
+        var slice = new StringBuilder();
+        foreach (var rune in Pick(text.EnumerateRunes().ToList(), start, stop, step))
+            slice.Append(CultureInfo.InvariantCulture, $"{rune}");
+        return slice.ToString();
+    }
+
+    private static bool HasSurrogates(string text) =>
+        text.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF');
+
+    private static IEnumerable<T> Pick<T>(List<T> items, long? start, long? stop, long step)
+    {
+        var low = step > 0 ? 0 : -1;
+        var high = items.Count + low;
+        var from = Clamp(start) ?? (step > 0 ? low : high);
+        var to = Clamp(stop) ?? (step > 0 ? high : low);
         for (var i = from; step > 0 ? i < to : i > to; i += step)
-            slice.Add(items[(int)i]);
-        return value is string ? string.Concat(slice) : slice;
+            yield return items[(int)i];
 
         long? Clamp(long? index) =>
             index is { } at ? Math.Clamp(at < 0 ? at + items.Count : at, low, high) : null;
@@ -105,12 +154,16 @@ internal static class TemplateValues
     public static object? Apply(TemplateScope scope, string operation, object? left, object? right)
     {
         scope.Spend(SizeOf(left) + SizeOf(right));
+        if ((operation, left, right) is ("in", string pattern, string searched))
+            scope.SpendOnSearch(searched, pattern);
+
         return (operation, left, right) switch
         {
             ("==", _, _) => AreEqual(scope, left, right),
             ("!=", _, _) => !AreEqual(scope, left, right),
-            ("in", _, string text) => text.Contains((string)left!, StringComparison.Ordinal),
-            ("in", _, _) => ToItems(right).Exists(item => AreEqual(scope, left, item)),
+            ("in", string part, string text) => text.Contains(part, StringComparison.Ordinal),
+            ("in", _, not string) => ToItems(scope, right)
+                .Exists(item => AreEqual(scope, left, item)),
             ("~", _, _) or ("+", string, string) => ToText(left) + ToText(right),
             ("+", Items first, Items second) => first.Concat(second).ToList(),
             ("*", string text, long count) => Repeat(scope, text, count),
@@ -152,9 +205,13 @@ internal static class TemplateValues
         return (left, right) switch
         {
             (Items first, Items second) => first.Count == second.Count
-                && first.Zip(second).All(pair => AreEqual(scope, pair.First, pair.Second)),
+                && scope.Nest(_ =>
+                    first.Zip(second).All(pair => AreEqual(scope, pair.First, pair.Second))
+                ),
             (Mapping first, Mapping second) => first.Count == second.Count
-                && first.All(entry => AreEqual(scope, entry.Value, Item(second, entry.Key))),
+                && scope.Nest(_ =>
+                    first.All(entry => AreEqual(scope, entry.Value, Item(scope, second, entry.Key)))
+                ),
             (bool flag, long number) => number == (flag ? 1 : 0),
             (long number, bool flag) => number == (flag ? 1 : 0),
             _ => Equals(left, right),

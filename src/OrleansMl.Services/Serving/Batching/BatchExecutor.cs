@@ -26,10 +26,16 @@ internal sealed class BatchExecutor(
                 ExecuteBatch(batch, closing);
         }
         catch (Exception error)
-            when (batch.Count > 1 && error is InvalidInputException or InvalidDataException)
+            when (batch.Count > 1
+                && error
+                    is InvalidInputException
+                        or InvalidDataException
+                        or { InnerException: InsufficientMemoryException }
+            )
         {
             // Retry each request separately. Either one request has invalid values, and only that one should fail, or the model's
-            // rows were wrongly declared independent, and its output has a different number of rows than the batch.
+            // rows were wrongly declared independent, and its output has a different number of rows than the batch, or the
+            // requests fit in memory only one at a time.
             foreach (var call in batch)
                 Execute([call], closing);
         }

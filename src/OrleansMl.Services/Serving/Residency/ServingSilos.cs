@@ -112,6 +112,17 @@ internal sealed partial class ServingSilos(
         return able.Count == 0 ? null : ChooseAmong(able, version);
     }
 
+    /// <summary>Chooses another silo that has not been tried; null if there is none.</summary>
+    public ServingSilo? ChoosePeer(ModelVersionId version, IEnumerable<ServingSilo> tried)
+    {
+        List<ServingSilo> peers =
+        [
+            .. Up().Except(tried).Where(silo => !silo.Address.Equals(here.SiloAddress)),
+        ];
+        QueryAll(peers);
+        return peers.Count == 0 ? null : ChooseAmong(peers, version);
+    }
+
     public IServingSiloService At(ServingSilo silo) => client.At(silo.Address);
 
     private static GpuReport? ReadGpus(string? kinds) =>

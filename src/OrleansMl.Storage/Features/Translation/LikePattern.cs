@@ -16,8 +16,11 @@ internal static class LikePattern
 
         // After a mismatch it is enough to let the latest % take one more character.
         var (item, position, lastRun, runEnd) = (0, 0, -1, 0);
-        while (position < characters.Length)
+        for (var steps = 0; position < characters.Length; steps++)
         {
+            if (steps > TextSearch.MaxSteps)
+                throw TextSearch.TooSlow(characters.Length, items.Count);
+
             var expected = item < items.Count ? items[item] : int.MinValue;
             if (expected is AnyRun)
                 (lastRun, runEnd) = (item++, position);
@@ -34,7 +37,7 @@ internal static class LikePattern
 
     private static List<int> Compile(string pattern, string escape)
     {
-        Rune[] escapes = [.. escape.EnumerateRunes()];
+        Rune[] escapes = [.. escape.EnumerateRunes().Take(2)];
         if (escapes.Length > 1)
             throw new SqlExpressionException(
                 $"ESCAPE needs one character, got {SqlExpressionException.Show(escape)}"

@@ -16,10 +16,26 @@ internal static class TextFunctions
                 .ToText(text)
                 .Map<string>(SqlType.Text, ToUpper),
             ("length" or "len", [_]) => OnTexts(SqlType.Integer, "length", arguments),
-            ("instr" or "strpos", [_, _]) => OnTexts(SqlType.Integer, "instr", arguments),
-            ("trim" or "ltrim" or "rtrim", [_] or [_, _]) => Excerpt(
-                OnTexts(SqlType.Text, name, arguments)
+            ("instr" or "strpos", [var text, var part]) => TextSearch.IsShort(part)
+                ? OnTexts(SqlType.Integer, "instr", arguments)
+                : TypedSql.Call<string>(
+                    SqlType.Integer,
+                    Conversions.ToText(text),
+                    Conversions.ToText(part),
+                    (a, b) => Find(a, b)
+                ),
+            ("glob", [var pattern, var text]) => SqliteFunctions.Translate(
+                name,
+                [.. Enumerable.Reverse(TextSearch.Guard(text, pattern))]
             ),
+            ("unhex", [var text, var ignored]) => SqliteFunctions.Translate(
+                name,
+                TextSearch.Guard(text, ignored)
+            ),
+            ("trim" or "ltrim" or "rtrim", [var text, var letters]) => Excerpt(
+                OnTexts(SqlType.Text, name, TextSearch.Guard(text, letters))
+            ),
+            ("trim" or "ltrim" or "rtrim", [_]) => Excerpt(OnTexts(SqlType.Text, name, arguments)),
             ("replace", [var text, var search, var replacement]) => Replace(
                 text,
                 search,
@@ -33,7 +49,7 @@ internal static class TextFunctions
             ),
             ("contains", [_, _]) => Test(
                 arguments,
-                (a, b) => a.Contains(b, StringComparison.Ordinal)
+                (a, b) => TextSearch.Checked(a, b).Contains(b, StringComparison.Ordinal)
             ),
             ("starts_with" or "prefix", [_, _]) => Test(
                 arguments,
@@ -95,7 +111,11 @@ internal static class TextFunctions
             ? throw new SqlExpressionException(
                 "to negate a character class in GLOB, write [^…] instead of [!…]"
             )
-            : OnTexts(SqlType.Boolean, "glob", [pattern, text]);
+            : OnTexts(
+                SqlType.Boolean,
+                "glob",
+                [.. Enumerable.Reverse(TextSearch.Guard(text, pattern))]
+            );
 
     private static TypedSql OnTexts(
         SqlType type,
@@ -135,7 +155,9 @@ internal static class TextFunctions
         if (search.Length == 0)
             return text;
 
-        var growth = (long)text.AsSpan().Count(search) * (replacement.Length - search.Length);
+        var growth =
+            (long)TextSearch.Checked(text, search).AsSpan().Count(search)
+            * (replacement.Length - search.Length);
         return text.Length + growth <= MaxReplacedLength
             ? text.Replace(search, replacement, StringComparison.Ordinal)
             : throw new SqlExpressionException(
@@ -183,16 +205,40 @@ internal static class TextFunctions
 
     /// <summary>The code points from start up to end, as far as they exist.</summary>
     private static string Slice(string text, long start, long end) =>
-        string.Concat(text.EnumerateRunes().Where((_, index) => index >= start && index < end));
+        start < end ? text[OffsetOf(text, start)..OffsetOf(text, end)] : "";
+
+    private static int OffsetOf(string text, long codePoints)
+    {
+        var offset = 0;
+        for (var i = 0; i < codePoints && offset < text.Length; i++)
+            offset += char.IsSurrogatePair(text, offset) ? 2 : 1;
+        return offset;
+    }
+
+    private static int Find(string text, string part) =>
+        TextSearch.Checked(text, part).IndexOf(part, StringComparison.Ordinal)
+            is >= 0
+                and var offset
+            ? text[..offset].EnumerateRunes().Count() + 1
+            : 0;
 
     private static string SplitPart(string text, string separator, long index)
     {
-        var parts =
-            separator.Length > 0
-                ? text.Split(separator)
-                : [.. text.EnumerateRunes().Select(rune => rune.ToString())];
-        var position = index < 0 ? parts.Length + index : index - 1;
-        return position >= 0 && position < parts.Length ? parts[position] : "";
+        var count =
+            separator.Length == 0
+                ? text.EnumerateRunes().Count()
+                : TextSearch.Checked(text, separator).AsSpan().Count(separator) + 1;
+        var position = index < 0 ? count + index : index - 1;
+        if (separator.Length == 0)
+            return Slice(text, position, position + 1);
+
+        foreach (var part in text.AsSpan().Split(separator.AsSpan()))
+        {
+            if (position-- == 0)
+                return text[part];
+        }
+
+        return "";
     }
 
     // .NET's invariant casing leaves out these mappings, which DuckDB applies.

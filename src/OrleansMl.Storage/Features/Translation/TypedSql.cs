@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansMl.Storage.Features.Syntax;
 
 namespace OrleansMl.Storage.Features.Translation;
 
@@ -88,7 +89,9 @@ internal sealed record TypedSql(SqlType Type, Func<SqliteWriter, string> Write)
         {
             null => "NULL",
             long integer => $"({integer.ToString(CultureInfo.InvariantCulture)})",
-            string text => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'",
+            // A longer constant was computed, and each enclosing operation would copy it.
+            string { Length: <= SqlParser.MaxLength } text =>
+                $"'{text.Replace("'", "''", StringComparison.Ordinal)}'",
             // SQLite has no literal for NaN, and does not promise to parse a double to the nearest value.
             _ => $"{writer.NameOf(new SqlCallback(0, _ => value, AcceptsNull: true))}()",
         };

@@ -84,7 +84,8 @@ internal static class Mutations
         return request with { Headers = headers, Body = [.. body] };
     }
 
-    private static void Change(FuzzRandom random, List<byte> body, byte[] other)
+    /// <summary>Changes one place of a body.</summary>
+    public static void Change(FuzzRandom random, List<byte> body, byte[] other)
     {
         var at = random.Next(body.Count + 1);
         var piece = Math.Min(body.Count - at, 1 + random.Next(LargestPiece));
