@@ -1,13 +1,17 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using System.Linq.Expressions;
 using System.Runtime.CompilerServices;
+using OrleansMl.Client.Rows;
 using OrleansMl.Client.Typed;
-using OrleansMl.Contracts;
+using OrleansMl.Client.Typed.Explanations;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Testing;
 
-/// <summary>A model that computes its predictions with a function, and records its calls. Thread-safe.</summary>
+/// <summary>A model that computes its predictions with a function, and records its calls. It rejects the rows and IDs that a real model rejects. Thread-safe.</summary>
 /// <param name="predict">Returns a row's label. It may throw to simulate an outage.</param>
 /// <param name="probability">The probability of each predicted class.</param>
 /// <typeparam name="TRow">Your class.</typeparam>
@@ -25,6 +29,9 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
     /// <inheritdoc/>
     public string Name { get; init; } = "fake";
 
+    /// <summary>The properties that the real model ignores, whose values are not checked.</summary>
+    public IReadOnlyList<Expression<Func<TRow, object?>>> Ignore { get; init; } = [];
+
     /// <summary>The rows that were predicted, in order.</summary>
     public IReadOnlyList<TRow> Rows => [.. _rows];
 
@@ -34,36 +41,42 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
     /// <summary>The first <see cref="OutcomeReport"/> of each prediction, by its ID.</summary>
     public IReadOnlyDictionary<string, OutcomeReport> Reports => _reports;
 
+    private RowCheck Checks =>
+        field ??= new(typeof(TRow), typeof(TLabel), [.. Ignore.Select(RowType.Select)]);
+
     /// <inheritdoc/>
-    public Task CheckAsync(CancellationToken cancellationToken = default) => Task.CompletedTask;
+    public Task CheckAsync(CancellationToken cancellationToken = default) =>
+        RunAsync(() => Checks, cancellationToken);
 
     /// <inheritdoc/>
     public Task<Prediction<TLabel>> PredictAsync(
         TRow row,
         CancellationToken cancellationToken = default
-    ) => Task.FromResult(Record(row));
+    ) => RunAsync(() => Predict([row])[0], cancellationToken);
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<Prediction<TLabel>>> PredictManyAsync(
         IReadOnlyList<TRow> rows,
         CancellationToken cancellationToken = default
-    ) => Task.FromResult<IReadOnlyList<Prediction<TLabel>>>(rows.Select(Record).ToArray());
+    ) => RunAsync<IReadOnlyList<Prediction<TLabel>>>(() => Predict(rows), cancellationToken);
+
+    /// <summary>Predicts one row. The explanation has no contributions, since the function has no training data to compare with.</summary>
+    public Task<Explanation<TLabel>> ExplainAsync(
+        TRow row,
+        ExplanationRequest? options = null,
+        CancellationToken cancellationToken = default
+    ) =>
+        RunAsync(
+            () => new Explanation<TLabel> { Prediction = Predict([row])[0] },
+            cancellationToken
+        );
 
     /// <inheritdoc/>
     public Task<bool> ReportOutcomeAsync(
         string? predictionId,
         TLabel actual,
         CancellationToken cancellationToken = default
-    )
-    {
-        if (predictionId is null)
-            throw new InvalidInputException("The prediction has no ID.");
-
-        var isKnown = _ids.ContainsKey(predictionId);
-        if (isKnown)
-            _outcomes.TryAdd(predictionId, actual);
-        return Task.FromResult(isKnown);
-    }
+    ) => RunAsync(() => Report(_outcomes, predictionId, actual), cancellationToken);
 
     /// <inheritdoc/>
     [OverloadResolutionPriority(-1)]
@@ -76,24 +89,51 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
         string? predictionId,
         OutcomeReport outcome,
         CancellationToken cancellationToken = default
+    ) => RunAsync(() => Report(_reports, predictionId, outcome), cancellationToken);
+
+    // As with a real model, errors are thrown when the task is awaited.
+    private static async Task<T> RunAsync<T>(Func<T> call, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        return await Task.FromResult(call());
+    }
+
+    private bool Report<T>(
+        ConcurrentDictionary<string, T> reported,
+        string? predictionId,
+        T outcome
     )
     {
-        if (predictionId is null)
-            throw new InvalidInputException("The prediction has no ID.");
+        ArgumentNullException.ThrowIfNull(outcome);
+        PredictionIds.Parse(predictionId, Name);
 
-        var isKnown = _ids.ContainsKey(predictionId);
+        var isKnown = _ids.ContainsKey(predictionId!);
         if (isKnown)
-            _reports.TryAdd(predictionId, outcome);
-        return Task.FromResult(isKnown);
+            reported.TryAdd(predictionId!, outcome);
+        return isKnown;
+    }
+
+    private Prediction<TLabel>[] Predict(IReadOnlyList<TRow> rows)
+    {
+        ArgumentNullException.ThrowIfNull(rows);
+        for (var i = 0; i < rows.Count; i++)
+            Checks.Check(rows[i], i);
+        return [.. rows.Select(Record)];
     }
 
     private Prediction<TLabel> Record(TRow row)
     {
+        var id = new PredictionId(
+            1,
+            0,
+            TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(),
+            BitConverter.ToUInt64(Guid.NewGuid().ToByteArray())
+        );
         var prediction = new Prediction<TLabel>
         {
             Value = predict(row),
-            Version = 1,
-            Id = $"{Guid.NewGuid():N}",
+            Version = id.Version,
+            Id = $"{id}",
         };
         _rows.Enqueue(row);
         _ids[prediction.Id] = true;
@@ -111,6 +151,13 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
                 Probability = probability,
                 Classes = new[] { prediction.Value },
                 Probabilities = new[] { probability },
+            },
+            { } number
+                when RowMember.KindOf(number.GetType())
+                    is ColumnKind.Number
+                        or ColumnKind.Integer => prediction with
+            {
+                Score = Cells.ToNumber(number),
             },
             _ => prediction,
         };

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json;
@@ -28,9 +29,39 @@ internal static class Cells
         value switch
         {
             double number => number,
+            TimeSpan duration => duration.TotalSeconds,
+            TimeOnly time => time.ToTimeSpan().TotalSeconds,
             float or Half => double.Parse(ToText(value), CultureInfo.InvariantCulture),
             _ => Convert.ToDouble(value, CultureInfo.InvariantCulture),
         };
+
+    public static bool IsNaN(object value) =>
+        value is float.NaN or double.NaN || (value is Half half && Half.IsNaN(half));
+
+    /// <summary>Spells a category or class, so that the numbers 3, 3f and 3.0m are the same one.</summary>
+    public static string ToCategory(object value) =>
+        value is decimal number
+            ? number.ToString("G29", CultureInfo.InvariantCulture)
+            : ToText(value);
+
+    /// <summary>Returns the elements of an array, a memory or ML.NET's <c>VBuffer</c>.</summary>
+    public static double[] ToVector(object value) =>
+        value switch
+        {
+            double[] numbers => numbers,
+            float[] numbers => Array.ConvertAll(numbers, number => (double)number),
+            ReadOnlyMemory<float> numbers => ToVector(numbers.ToArray()),
+            IEnumerable numbers => [.. numbers.Cast<object>().Select(ToNumber)],
+            _ => ToVector(value.GetType().GetMethod("DenseValues")!.Invoke(value, null)!),
+        };
+
+    /// <summary>Converts seconds to a <see cref="TimeSpan"/> or a <see cref="TimeOnly"/>.</summary>
+    /// <exception cref="OverflowException">The type cannot hold them.</exception>
+    public static object ToTime(double seconds, Type type) =>
+        type == typeof(TimeSpan) ? TimeSpan.FromSeconds(seconds)
+        : seconds is >= 0 and < TimeSpan.SecondsPerDay
+            ? (object)TimeOnly.FromTimeSpan(TimeSpan.FromSeconds(seconds))
+        : throw new OverflowException();
 
     /// <summary>Returns microseconds since 1970. A local time is converted to UTC, and an unspecified one is taken as UTC.</summary>
     public static long ToMicroseconds(object date)

@@ -1,16 +1,22 @@
 using System.Buffers;
 using System.Linq.Expressions;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Client.Rows;
 
 /// <summary>The one definition of how an application's objects become rows: in imports, predictions, events and feature reads.</summary>
 internal static class RowType
 {
+    private const int MaxDepth = 5;
+
+    private static readonly ConditionalWeakTable<Type, List<RowMember>> Flattened = [];
+
     // Fields are included because a row type with public fields would otherwise lose those columns without notice.
     public static JsonSerializerOptions Json { get; } =
         new()
@@ -30,31 +36,38 @@ internal static class RowType
             where property is { Get: not null, AttributeProvider: MemberInfo }
             select new RowMember(
                 property.Name,
+                type,
                 (MemberInfo)property.AttributeProvider!,
                 Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType,
                 property.Get!
             ),
         ];
 
+    /// <summary>Returns the readable members, with the members of each owned object in its place.</summary>
+    public static IReadOnlyList<RowMember> FlatMembersOf(Type type) =>
+        Flattened.GetValue(type, Flatten);
+
     /// <summary>Returns also the properties that JSON omits, which a model may still need as inputs.</summary>
     public static IEnumerable<RowMember> AllMembersOf(Type type) =>
-        MembersOf(type)
+        FlatMembersOf(type)
             .UnionBy(
                 from property in type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
                 where property.CanRead && property.GetIndexParameters().Length == 0
                 select new RowMember(
                     property.Name,
+                    type,
                     property,
                     Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType,
                     property.GetValue
                 ),
-                member => member.Member.Name
+                member => member.Name
             );
 
     /// <summary>Returns the members that can be columns of a table.</summary>
     /// <exception cref="InvalidInputException">There are none.</exception>
     public static List<RowMember> ColumnsOf(Type type) =>
-        MembersOf(type).FindAll(member => member.Kind is not null) is { Count: > 0 } columns
+        FlatMembersOf(type).Where(member => member.Kind is not null).ToList()
+            is { Count: > 0 } columns
             ? columns
             : throw new InvalidInputException(
                 $"{type.Name} has no public property that is a number, string, boolean, enum, date or Guid."
@@ -65,22 +78,22 @@ internal static class RowType
     public static RowMember Select(LambdaExpression selector)
     {
         ArgumentNullException.ThrowIfNull(selector);
-        var (body, type) = (selector.Body, selector.Parameters[0].Type);
+        var type = selector.Parameters[0].Type;
+        var body = selector.Body;
         if (
             body is UnaryExpression { NodeType: ExpressionType.Convert } boxed
             && boxed.Type == typeof(object)
         )
             body = boxed.Operand;
-        if (
-            body is MemberExpression { Member.Name: "Value", Expression: { } inner }
-            && Nullable.GetUnderlyingType(inner.Type) is not null
-        )
-            body = inner;
 
-        var name = body is MemberExpression { Expression: ParameterExpression } access
-            ? access.Member.Name
+        var cast = body.NodeType is ExpressionType.Convert or ExpressionType.ConvertChecked
+            ? (UnaryExpression)body
             : null;
-        return MembersOf(type).Find(member => member.Member.Name == name)
+        var name = NameOf(cast?.Operand ?? body);
+        var member = FlatMembersOf(type)
+            .SelectMany(each => each.Path)
+            .FirstOrDefault(each => each.Name == name);
+        return (member is null || cast is null ? member : Cast(member, cast))
             ?? throw new InvalidInputException(
                 $"Expected a public property of {type.Name}, as in 'row => row.Name', got '{selector}'."
             );
@@ -89,13 +102,19 @@ internal static class RowType
     /// <summary>Finds a column's member. An exact name wins over one that differs in letter case or separators, as <c>weight_kg</c> does.</summary>
     public static RowMember? Find(IReadOnlyList<RowMember> members, string column)
     {
-        if (members.FirstOrDefault(member => member.Column == column) is { } exact)
+        if (
+            (
+                members.FirstOrDefault(member => member.Column == column)
+                ?? members.FirstOrDefault(member => member.Alias == column)
+            ) is
+            { } exact
+        )
             return exact;
 
         List<RowMember> similar =
         [
             .. members.Where(member =>
-                Fold(member.Column) == Fold(column) || Fold(member.Member.Name) == Fold(column)
+                Fold(member.Column) == Fold(column) || Fold(member.Name) == Fold(column)
             ),
         ];
         return similar.Count <= 1
@@ -117,13 +136,137 @@ internal static class RowType
         foreach (var column in columns)
         {
             json.WritePropertyName(column.Column);
-            var value = column.Get(row);
-            JsonSerializer.Serialize(json, value is Enum ? Cells.ToText(value) : value, Json);
+            JsonSerializer.Serialize(json, ToCell(column, column.Get(row)), Json);
         }
 
         json.WriteEndObject();
         json.Flush();
         return buffer.WrittenMemory;
+    }
+
+    private static object? ToCell(RowMember column, object? value) =>
+        value switch
+        {
+            null => null,
+            Enum => Cells.ToText(value),
+            _ when column.Kind is ColumnKind.Text => Cells.IsNaN(value)
+                ? null
+                : Cells.ToCategory(value),
+            TimeSpan or TimeOnly => Cells.ToNumber(value),
+            _ when column is { Kind: ColumnKind.Vector, IsConverted: true } => Cells.ToVector(
+                value
+            ),
+            _ => value,
+        };
+
+    private static List<RowMember> Flatten(Type type)
+    {
+        var members = MembersOf(type);
+        var taken = members.Select(member => Fold(member.Column)).ToHashSet();
+
+        // A property such as ToCountry keeps its column, which To.Country would match too.
+        return
+        [
+            .. members
+                .SelectMany(Expand)
+                .Select(member =>
+                    member.Parent is null || taken.Add(Fold(member.Column))
+                        ? member
+                        : member with
+                        {
+                            Kind = null,
+                        }
+                ),
+        ];
+    }
+
+    private static IEnumerable<RowMember> Expand(RowMember member)
+    {
+        if (
+            member.IsComputed
+            && (member.IsConverted || member.Kind is null)
+            && !member.Type.IsArray
+        )
+            member = member with { Get = MissingIfUndefined(member.Get) };
+
+        var isLeaf =
+            member.Path.Count() == MaxDepth
+            || member.Path.Any(step => step.Owner == member.Type)
+            || !EntityConventions.IsOwned(member);
+        if (isLeaf || MembersOf(member.Type) is not [_, ..] parts)
+            return [member];
+
+        return parts.SelectMany(part =>
+            Expand(
+                part with
+                {
+                    Column = $"{member.Column}_{part.Column}",
+                    Parent = member,
+                    Alias = null,
+                    Get = row => member.Get(row) is { } owned ? part.Get(owned) : null,
+                }
+            )
+        );
+    }
+
+    // A duration such as DeliveredAt.Value - OrderedAt is undefined for some rows.
+    private static Func<object, object?> MissingIfUndefined(Func<object, object?> get) =>
+        row =>
+        {
+            try
+            {
+                return get(row);
+            }
+            catch (Exception error)
+                when (error
+                        is InvalidOperationException
+                            or NullReferenceException
+                            or ArithmeticException
+                            or ArgumentException
+                            or NotSupportedException
+                )
+            {
+                return null;
+            }
+        };
+
+    private static string? NameOf(Expression? body) =>
+        body switch
+        {
+            MemberExpression { Member.Name: "Value", Expression: { } inner }
+                when Nullable.GetUnderlyingType(inner.Type) is not null => NameOf(inner),
+            MemberExpression { Expression: ParameterExpression } access => access.Member.Name,
+            MemberExpression access when NameOf(access.Expression) is { } owner =>
+                $"{owner}.{access.Member.Name}",
+            _ => null,
+        };
+
+    /// <returns>Null unless the cast converts between number types, or only adds or removes nullability.</returns>
+    private static RowMember? Cast(RowMember member, UnaryExpression cast)
+    {
+        var type = Nullable.GetUnderlyingType(cast.Type) ?? cast.Type;
+        var kind = RowMember.KindOf(type);
+        if (type == member.Type)
+            return member;
+        if (
+            (member.Kind, kind)
+            is not
+            (ColumnKind.Integer or ColumnKind.Number, ColumnKind.Integer or ColumnKind.Number)
+        )
+            return null;
+
+        var boxed = Expression.Parameter(typeof(object));
+        var converted = cast.Update(Expression.Convert(boxed, cast.Operand.Type));
+        var convert = Expression
+            .Lambda<Func<object, object>>(Expression.Convert(converted, typeof(object)), boxed)
+            .Compile();
+        return member with
+        {
+            Type = type,
+            Kind = kind,
+            Get = row =>
+                member.Get(row) is { } value && !Cells.IsNaN(value) ? convert(value) : null,
+        };
     }
 
     private static string Fold(string name) =>

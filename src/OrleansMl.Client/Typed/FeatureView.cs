@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using OrleansMl.Client.Rows;
 using OrleansMl.Contracts;
@@ -79,6 +80,8 @@ internal sealed class FeatureView<TRow>(IClusterCalls cluster, string name) : IF
 
     private static object? Parse(string text, RowMember member)
     {
+        if (RowMember.IsTime(member.Type) && ValueText.ToNumber(text) is { } seconds)
+            return Cells.ToTime(seconds, member.Type);
         if (member.Kind is ColumnKind.Boolean)
             return BooleanText.Read(text) ?? throw new JsonException();
         if (member.Kind is ColumnKind.Vector)
@@ -100,7 +103,17 @@ internal sealed class FeatureView<TRow>(IClusterCalls cluster, string name) : IF
     {
         var type =
             (member.Member as PropertyInfo)?.PropertyType ?? ((FieldInfo)member.Member).FieldType;
-        if (text is null && type == member.Type && type.IsValueType)
+        var lacksValue = text is null && type == member.Type && type.IsValueType;
+        if (
+            member.IsConverted
+            && (
+                lacksValue
+                || member.Kind is ColumnKind.Vector
+                || !member.Path.All(step => step.CanWrite)
+            )
+        )
+            return;
+        if (lacksValue)
             throw new InvalidInputException(
                 $"The view '{name}' has no value for {member.Place}. Make the property nullable."
             );
@@ -114,7 +127,8 @@ internal sealed class FeatureView<TRow>(IClusterCalls cluster, string name) : IF
         {
             value = text is null ? null : Parse(text, member);
         }
-        catch (Exception error) when (error is JsonException or FormatException)
+        catch (Exception error)
+            when (error is JsonException or FormatException or OverflowException)
         {
             throw new InvalidInputException(
                 $"The view '{name}' has the value '{text}' for {member.Place}, which is not a {member.Type.Name}.",
@@ -122,8 +136,24 @@ internal sealed class FeatureView<TRow>(IClusterCalls cluster, string name) : IF
             );
         }
 
-        (member.Member as PropertyInfo)?.SetValue(row, value);
-        (member.Member as FieldInfo)?.SetValue(row, value);
+        Assign(row, member, value);
+    }
+
+    // The caller's row shares its owned objects with the copy, so they are copied too.
+    private static void Assign(object row, RowMember member, object? value)
+    {
+        var owner =
+            member.Parent is null ? row
+            : member.Parent.Get(row) is { } owned ? Copy(owned)
+            : value is null ? null
+            : RuntimeHelpers.GetUninitializedObject(member.Owner);
+        if (owner is null)
+            return;
+
+        (member.Member as PropertyInfo)?.SetValue(owner, value);
+        (member.Member as FieldInfo)?.SetValue(owner, value);
+        if (member.Parent is not null)
+            Assign(row, member.Parent, owner);
     }
 
     private Dictionary<string, string> KeysOf(FeatureViewSnapshot view, object row) =>

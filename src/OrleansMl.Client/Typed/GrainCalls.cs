@@ -7,9 +7,11 @@ using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Client.Typed;
 
@@ -122,6 +124,47 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
             () => grains.GetGrain<ITopicGrain>(topic).PublishAsync(new[] { message }, token),
             token
         );
+
+    public Task<SeriesForecast> ForecastAsync(
+        string model,
+        string? reference,
+        ForecastRequest request,
+        CancellationToken token
+    ) =>
+        CallAsync(
+            () =>
+                grains
+                    .GetGrain<IForecastGrain>(model)
+                    .ForecastAsync(reference ?? "", request, token),
+            token
+        );
+
+    public Task<WorkSnapshot> SubmitSearchAsync(
+        string task,
+        string document,
+        CancellationToken token
+    ) =>
+        CallAsync(
+            () =>
+                grains
+                    .GetGrain<IWorkGrain>(task)
+                    .SubmitAsync(
+                        new()
+                        {
+                            Kind = Lifecycle.SharedSearches.Kind,
+                            Document = document,
+                            Again = true,
+                        },
+                        token
+                    ),
+            token
+        );
+
+    public Task<WorkSnapshot> ResumeTaskAsync(string task, CancellationToken token) =>
+        CallAsync(() => grains.GetGrain<IWorkGrain>(task).ResumeAsync(token), token);
+
+    public Task<WorkSnapshot> WaitForTaskAsync(string task, CancellationToken token) =>
+        CallAsync(() => grains.GetGrain<IWorkGrain>(task).WaitForEndAsync(token), token);
 
     public ILearnerCalls Learner(string topic, string name) =>
         new GrainLearnerCalls(grains.GetGrain<ILearnerGrain>(topic), name);

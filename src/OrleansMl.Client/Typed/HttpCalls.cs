@@ -6,8 +6,10 @@ using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Client.Typed;
 
@@ -124,6 +126,32 @@ internal sealed class HttpCalls(IOrleansMlClient client) : IClusterCalls
             ],
             token
         );
+
+    public Task<SeriesForecast> ForecastAsync(
+        string model,
+        string? reference,
+        ForecastRequest request,
+        CancellationToken token
+    ) => client.Model(model, reference).ForecastAsync(request, token);
+
+    public Task<WorkSnapshot> SubmitSearchAsync(
+        string task,
+        string document,
+        CancellationToken token
+    ) =>
+        client.Work.SubmitAsync(
+            Lifecycle.SharedSearches.Kind,
+            document,
+            task,
+            again: true,
+            cancellationToken: token
+        );
+
+    public Task<WorkSnapshot> ResumeTaskAsync(string task, CancellationToken token) =>
+        client.Work.ResumeAsync(task, token);
+
+    public Task<WorkSnapshot> WaitForTaskAsync(string task, CancellationToken token) =>
+        client.Work.WatchAsync(task, token).LastAsync(token).AsTask();
 
     public ILearnerCalls Learner(string topic, string name) =>
         new HttpLearnerCalls(client.Topics.Learner(topic, name));

@@ -4,8 +4,10 @@ using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Client.Typed;
 
@@ -57,6 +59,19 @@ internal interface IClusterCalls
     Task PutTopicAsync(string topic, TopicSpec spec, CancellationToken token);
 
     Task PublishAsync(string topic, EventMessage message, CancellationToken token);
+
+    Task<SeriesForecast> ForecastAsync(
+        string model,
+        string? reference,
+        ForecastRequest request,
+        CancellationToken token
+    );
+
+    Task<WorkSnapshot> SubmitSearchAsync(string task, string document, CancellationToken token);
+
+    Task<WorkSnapshot> ResumeTaskAsync(string task, CancellationToken token);
+
+    Task<WorkSnapshot> WaitForTaskAsync(string task, CancellationToken token);
 
     ILearnerCalls Learner(string topic, string name);
 

@@ -1,6 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using OrleansMl.Client.Typed.Explanations;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Client.Typed;
@@ -13,7 +15,7 @@ public interface IPredictor<in TRow, TLabel>
     /// <summary>The model's name.</summary>
     string Name { get; }
 
-    /// <summary>Checks the class against the version that is being served. The first prediction does that too.</summary>
+    /// <summary>Checks the class against the version that is being served, and logs the enum members that it does not know. The first prediction does that too.</summary>
     /// <exception cref="InvalidInputException">The class does not match. The message names the property.</exception>
     /// <exception cref="OrleansMlException">The model does not exist, or the cluster did not respond.</exception>
     Task CheckAsync(CancellationToken cancellationToken = default);
@@ -29,6 +31,17 @@ public interface IPredictor<in TRow, TLabel>
         IReadOnlyList<TRow> rows,
         CancellationToken cancellationToken = default
     );
+
+    /// <summary>Predicts one row, and measures how much each property contributed.</summary>
+    /// <param name="row">The row.</param>
+    /// <param name="options">The method, the baseline and the class; null for sampled Shapley values against a typical training row.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <inheritdoc cref="PredictAsync"/>
+    Task<Explanation<TLabel>> ExplainAsync(
+        TRow row,
+        ExplanationRequest? options = null,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not explain its predictions.");
 
     /// <summary>Reports the ground truth of a prediction to quality monitoring, canaries and A/B tests. A repeated report counts once.</summary>
     /// <returns>False, with a logged warning, if the report came too late or the prediction was not stored.</returns>

@@ -4,6 +4,7 @@ using System.Text.Json;
 using OrleansMl.Client.Rows;
 using OrleansMl.Client.Serving;
 using OrleansMl.Client.Serving.Typed;
+using OrleansMl.Client.Typed.Tasks;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
@@ -79,30 +80,39 @@ internal sealed class LabelReader<TLabel>
             .Outputs.First(output => output.Name == _value)
             .Datatype.StartsWith("FP", StringComparison.Ordinal);
 
-    public Prediction<TLabel>[] Read(InferenceResponse response, int rows)
+    public Prediction<TLabel>[] Read(InferenceResponse response, int rows, RowNotes notes)
     {
         var (values, scores) = (
             Find(response, _value),
             _classes.Length == 0 ? null : Find(response, _scores)
         );
         var texts = values?.Datatype == "BYTES" ? values.AsText() : null;
+        var numbers =
+            _signature.Objective is TaskTypes.Anomaly ? Find(response, $"{_value}_score")
+            : values?.Datatype is "FP16" or "FP32" or "FP64" ? values
+            : null;
         var id = response.PredictionId?.ToString();
 
         var predictions = new Prediction<TLabel>[rows];
         for (var row = 0; row < rows; row++)
         {
             var probabilities = scores is null ? [] : ReadProbabilities(scores, row, rows);
-            var (value, index) = ReadValue(values, texts, row, probabilities);
+            if (Kind is ColumnKind.Integer && _signature.Objective is TaskTypes.Ranking)
+                notes.Add(
+                    row,
+                    "ranking",
+                    $"The model {_model} is a ranking, and Value is rounded. Order the candidates by Score."
+                );
+            var (value, index) = ReadValue(values, texts, row, probabilities, notes);
             var areProbabilities = index >= 0 && AreProbabilities(probabilities);
             predictions[row] = new Prediction<TLabel>
             {
                 Value = value,
                 Probability = areProbabilities ? probabilities[index] : null,
                 Version = response.Version,
-                Id =
-                    row == 0 || id is null
-                        ? id
-                        : string.Create(CultureInfo.InvariantCulture, $"{id}.{row}"),
+                Id = PredictionIds.Format(id, row),
+                Score = numbers is null ? null : Number(numbers, row),
+                Notes = notes.Of(row),
                 Classes = _classes,
                 Probabilities = areProbabilities ? probabilities : Array.Empty<double>(),
             };
@@ -143,6 +153,9 @@ internal sealed class LabelReader<TLabel>
     private TensorSignature FindOutput(RowMember? label)
     {
         var outputs = _signature.Outputs;
+        if (label is null && _signature.Objective is TaskTypes.Anomaly)
+            return outputs[0];
+
         List<TensorSignature> candidates =
         [
             .. outputs.Where(output =>
@@ -187,7 +200,8 @@ internal sealed class LabelReader<TLabel>
         InferenceTensor? values,
         IReadOnlyList<string>? texts,
         int row,
-        double[] scores
+        double[] scores,
+        RowNotes notes
     )
     {
         if (values is null or { Datatype: "BOOL" })
@@ -210,22 +224,34 @@ internal sealed class LabelReader<TLabel>
             _ => null,
         };
         if (name is null)
-            return (ToLabel(Number(values, row)), -1);
+            return (ToLabel(Number(values, row), row, notes), -1);
 
         name = _signature.LabelOf(name);
         var index = Array.IndexOf(_names, name);
         return (index < 0 ? ParseClass(name) : _classes[index], index);
     }
 
-    private TLabel ToLabel(double number)
+    private TLabel ToLabel(double number, int row, RowNotes notes)
     {
         try
         {
             return (TLabel)(
-                Type == typeof(Half)
-                    ? (Half)number
-                    : Convert.ChangeType(number, Type, CultureInfo.InvariantCulture)
+                Type == typeof(Half) ? (Half)number
+                : RowMember.IsTime(Type) ? Cells.ToTime(number, Type)
+                : Convert.ChangeType(number, Type, CultureInfo.InvariantCulture)
             );
+        }
+        catch (OverflowException) when (double.IsFinite(number))
+        {
+            var name = number < 0 ? nameof(int.MinValue) : nameof(int.MaxValue);
+            var limit =
+                Type.GetField(name)?.GetValue(null) ?? Type.GetProperty(name)!.GetValue(null)!;
+            notes.Add(
+                row,
+                "range",
+                $"The model {_model} predicted {Cells.ToText((float)number)}, which is outside the range of {Type.Name}, so Value is {Cells.ToText(limit)}. Score has the model's number."
+            );
+            return (TLabel)limit;
         }
         catch (OverflowException error)
         {

@@ -11,4 +11,7 @@ public enum ModelKind
 
     /// <summary>A neural network.</summary>
     Network = 2,
+
+    /// <summary>The best model or ensemble that a search finds within <see cref="TrainingOptions{TRow}.Budget"/> (AutoML).</summary>
+    Auto = 3,
 }

@@ -9,7 +9,7 @@ using OrleansMl.Client.Rows;
 using OrleansMl.Client.Serving;
 using OrleansMl.Client.Typed.Lifecycle;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Client.Typed;
@@ -97,30 +97,11 @@ public sealed partial class OrleansMlContext
         options ??= new();
         var member = RowType.Select(label);
         var predictor = CreatePredictor<TRow, TLabel>(model, member, options: null);
-        List<string> notes = [];
-        var columns = ChooseColumns(member, options, notes);
-        var request = new TrainingRequest
-        {
-            Model = model,
-            Dataset = options.Dataset ?? model,
-            RowClass = Fingerprints.OfClass(typeof(TRow)),
-            Import = new()
-            {
-                Splits = options.Splits,
-                ColumnKinds = columns
-                    .Where(column => column.Kind is not ColumnKind.Vector)
-                    .ToDictionary(column => column.Column, column => column.Kind!.Value),
-            },
-            Document = dataset => TrainingDocument.ForTraining(model, dataset, member, options),
-            Check = predictor.Check,
-            AlwaysPromote = options.AlwaysPromote,
-        };
-        var result = await TrainCoreAsync(
-            request,
-            rows.Select(row => RowType.Write(row, columns)),
-            notes,
-            [],
-            options.TrackOutcomes,
+        var result = await TrainClassAsync(
+            rows,
+            predictor,
+            new(member, options),
+            dataset => TrainingDocument.ForTraining(model, dataset, member, options),
             cancellationToken
         );
         return new(predictor, result);
@@ -254,7 +235,9 @@ public sealed partial class OrleansMlContext
                 options
             );
             await topic.CreateAsync(settings: null, cancellationToken);
-            return await _cluster.SubmitAsync(id, document, cancellationToken);
+            return await _cluster
+                .SubmitAsync(id, document, cancellationToken)
+                .WithOptionNamesAsync(model, options.Yaml);
         }
 
         TrainingRunSnapshot Warn(string warning)
@@ -262,39 +245,6 @@ public sealed partial class OrleansMlContext
             LogNote(_logger, LogLevel.Warning, model, warning);
             return run with { Notes = [.. run.Notes, warning] };
         }
-    }
-
-    private static List<RowMember> ChooseColumns<TRow>(
-        RowMember label,
-        TrainingOptions<TRow> options,
-        List<string> notes
-    )
-    {
-        var ignored = options
-            .Ignore.Select(selector => RowType.Select(selector).Column)
-            .ToHashSet();
-        if (ignored.Contains(label.Column))
-            throw new InvalidInputException(
-                $"{label.Place} is the label, so it cannot be ignored."
-            );
-
-        List<RowMember> columns = [];
-        foreach (
-            var member in RowType
-                .MembersOf(typeof(TRow))
-                .Where(member => !ignored.Contains(member.Column))
-        )
-        {
-            if (member.Kind is null)
-                notes.Add(
-                    $"{member.Place} is left out, because its type {member.Type.Name} cannot be a column."
-                );
-            else if (member.IsKey && member.Column != label.Column)
-                notes.Add($"{member.Place} is left out, because it is the key.");
-            else
-                columns.Add(member);
-        }
-        return columns;
     }
 
     private static string RequireName(string name, string kind) =>
@@ -307,7 +257,8 @@ public sealed partial class OrleansMlContext
     private Predictor<TRow, TLabel> CreatePredictor<TRow, TLabel>(
         string model,
         RowMember? label,
-        InferenceCallOptions? options
+        InferenceCallOptions? options,
+        Action<ModelDescription>? checkTask = null
     ) =>
         new(
             _cluster,
@@ -316,7 +267,10 @@ public sealed partial class OrleansMlContext
             options ?? InferenceCallOptions.Default,
             CreateSelector<TRow>(model, options ?? InferenceCallOptions.Default),
             _logger
-        );
+        )
+        {
+            CheckTask = checkTask,
+        };
 
     private VersionSelector CreateSelector<TRow>(string model, InferenceCallOptions options) =>
         new(_cluster, model, Fingerprints.OfClass(typeof(TRow)), options, _logger)

@@ -8,7 +8,7 @@ namespace OrleansMl.Client.Typed;
 [Alias("oml.TypedPrediction`1")]
 public sealed record Prediction<TLabel>
 {
-    /// <summary>The predicted class or number. A number is rounded if the label has an integer type.</summary>
+    /// <summary>The predicted class or number. A number becomes the nearest value of the label's type; see <see cref="Score"/>.</summary>
     [Id(0)]
     public required TLabel Value { get; init; }
 
@@ -31,6 +31,18 @@ public sealed record Prediction<TLabel>
     /// <summary>The probability of each class; empty if <see cref="Probability"/> is null.</summary>
     [Id(5)]
     public IReadOnlyList<double> Probabilities { get; init; } = Array.Empty<double>();
+
+    /// <summary>The model's number before it became a <see cref="Value"/>: a quantity, or the score of a ranking or an anomaly. Null for a class.</summary>
+    [Id(6)]
+    public double? Score { get; init; }
+
+    /// <summary>Caveats about the row, such as an imputed value or an enum member that the model did not see in training.</summary>
+    [Id(7)]
+    public IReadOnlyList<string> Notes
+    {
+        get => field ?? Array.Empty<string>();
+        init;
+    }
 
     /// <summary>Returns the probability of a class, which is zero if the model does not know the class.</summary>
     /// <exception cref="InvalidOperationException">The model predicts no probabilities.</exception>

@@ -4,9 +4,11 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Client.Rows;
 using OrleansMl.Client.Serving;
 using OrleansMl.Client.Serving.Typed;
+using OrleansMl.Client.Typed.Explanations;
 using OrleansMl.Client.Typed.Lifecycle;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Client.Typed;
@@ -32,8 +34,16 @@ internal sealed partial class Predictor<TRow, TLabel>(
 
     public string Name => name;
 
-    public async Task CheckAsync(CancellationToken cancellationToken = default) =>
-        _current = await selector.SelectAsync(Bind, cancellationToken);
+    /// <summary>Throws <see cref="InvalidInputException"/> if a version was trained for another task.</summary>
+    public Action<ModelDescription>? CheckTask { get; init; }
+
+    public async Task CheckAsync(CancellationToken cancellationToken = default)
+    {
+        var selected = await selector.SelectAsync(Bind, cancellationToken);
+        _current = selected;
+        foreach (var warning in selected.Binding.Inputs.FindWarnings())
+            WarnOnce(selected.Binding, warning, warning);
+    }
 
     /// <exception cref="InvalidInputException">The class does not fit the version.</exception>
     public void Check(ModelDescription model) => Bind(model);
@@ -59,13 +69,13 @@ internal sealed partial class Predictor<TRow, TLabel>(
     )
     {
         ArgumentNullException.ThrowIfNull(actual);
-        var id = Parse(predictionId).Id;
+        var id = PredictionIds.Parse(predictionId, name).Id;
         var isNumber = (await BindForOutcomeAsync(id.Version, cancellationToken))
             .Labels
             .IsRegression;
         var outcome = new OutcomeReport
         {
-            Label = isNumber ? null : Cells.ToText(actual),
+            Label = isNumber ? null : Cells.ToCategory(actual),
             Actual = isNumber ? Cells.ToNumber(actual) : null,
         };
 
@@ -79,7 +89,7 @@ internal sealed partial class Predictor<TRow, TLabel>(
     )
     {
         ArgumentNullException.ThrowIfNull(outcome);
-        var (id, row) = Parse(predictionId);
+        var (id, row) = PredictionIds.Parse(predictionId, name);
         var identified = outcome with
         {
             Id = outcome.Id ?? predictionId,
@@ -103,29 +113,34 @@ internal sealed partial class Predictor<TRow, TLabel>(
         return false;
     }
 
-    private (PredictionId Id, int Row) Parse(string? text)
-    {
-        if (text is null)
-            throw new InvalidInputException(
-                $"The prediction has no ID. Call TrackOutcomesAsync for the model '{name}', and request no version number."
-            );
+    public async Task<Explanation<TLabel>> ExplainAsync(
+        TRow row,
+        ExplanationRequest? options = null,
+        CancellationToken cancellationToken = default
+    ) =>
+        await RunAsync(
+            [row],
+            new() { Explain = options ?? new() { Method = ExplanationMethod.ShapleySampling } },
+            static (response, inputs, predictions) =>
+                ExplanationReader.Read(response, inputs, predictions[0]),
+            cancellationToken
+        );
 
-        var parts = text.Split('.', 2);
-        var row = 0;
-        return
-            PredictionId.TryParse(parts[0], null, out var id)
-            && (
-                parts.Length == 1
-                || int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out row)
-            )
-            ? (id, row)
-            : throw new InvalidInputException(
-                $"Expected the Id of a prediction, such as 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7, got '{text}'."
-            );
+    /// <summary>Returns the class's mapping and the reference of its version, for a call that sends no tensors.</summary>
+    public async Task<(InputMapping<TRow> Inputs, string? Reference)> ResolveAsync(
+        CancellationToken cancellationToken
+    )
+    {
+        var selected = await SelectAsync(cancellationToken);
+        return (selected.Binding.Inputs, selected.Options.Reference);
     }
 
-    private async ValueTask<Prediction<TLabel>[]> RunAsync(
+    /// <summary>Predicts rows with the version that serves the class.</summary>
+    /// <param name="read">Builds the result, before the response is released.</param>
+    public async ValueTask<TResult> RunAsync<TResult>(
         IReadOnlyList<TRow> rows,
+        InferenceParameters parameters,
+        Func<InferenceResponse, InputMapping<TRow>, Prediction<TLabel>[], TResult> read,
         CancellationToken cancellationToken
     )
     {
@@ -134,12 +149,13 @@ internal sealed partial class Predictor<TRow, TLabel>(
         for (var attempt = 1; attempt <= MaxAttempts; attempt++)
         {
             var binding = selected.Binding;
+            var notes = new RowNotes();
             InferenceResponse response;
             try
             {
                 response = await cluster.InferAsync(
                     name,
-                    new() { Inputs = binding.Inputs.Make(rows) },
+                    new() { Inputs = binding.Inputs.Make(rows, notes), Parameters = parameters },
                     pinned ?? selected.Options,
                     cancellationToken
                 );
@@ -171,7 +187,16 @@ internal sealed partial class Predictor<TRow, TLabel>(
                     served.Version == response.Version
                     && (ReferenceEquals(served, binding) || served.Inputs.Fits(binding.Inputs))
                 )
-                    return served.Labels.Read(response, rows.Count);
+                    return read(
+                        response,
+                        served.Inputs,
+                        Read(
+                            served,
+                            response,
+                            rows,
+                            ReferenceEquals(served, binding) ? notes : null
+                        )
+                    );
             }
             finally
             {
@@ -182,6 +207,43 @@ internal sealed partial class Predictor<TRow, TLabel>(
         throw new InvalidInputException(
             $"The traffic of the model '{name}' is split between versions with different inputs. Request one version."
         );
+    }
+
+    private ValueTask<Prediction<TLabel>[]> RunAsync(
+        IReadOnlyList<TRow> rows,
+        CancellationToken cancellationToken
+    ) =>
+        RunAsync(
+            rows,
+            InferenceParameters.None,
+            static (_, _, predictions) => predictions,
+            cancellationToken
+        );
+
+    /// <param name="notes">Null if the request was built for another version, which may know other categories.</param>
+    private Prediction<TLabel>[] Read(
+        Binding served,
+        InferenceResponse response,
+        IReadOnlyList<TRow> rows,
+        RowNotes? notes
+    )
+    {
+        if (notes is null)
+        {
+            notes = new RowNotes();
+            served.Inputs.Make(rows, notes);
+        }
+
+        var predictions = served.Labels.Read(response, rows.Count, notes);
+        foreach (var (subject, note) in notes.BySubject?.AsEnumerable() ?? [])
+            WarnOnce(served, subject, note);
+        return predictions;
+    }
+
+    private void WarnOnce(Binding binding, string subject, string note)
+    {
+        if (binding.Logged.TryAdd(subject, true))
+            LogNote(logger, name, note);
     }
 
     // Requests may now be routed to a version with other inputs, and the reference to a former champion expires.
@@ -258,6 +320,7 @@ internal sealed partial class Predictor<TRow, TLabel>(
     // Never taken from the cache, because a model that was deleted and trained again reuses its version numbers.
     private Binding Bind(ModelDescription model)
     {
+        CheckTask?.Invoke(model);
         if (_versions.Count >= MaxVersions)
             _versions.Clear();
 
@@ -279,9 +342,16 @@ internal sealed partial class Predictor<TRow, TLabel>(
         string reason
     );
 
+    [LoggerMessage(LogLevel.Warning, "Model {Model}: {Note}")]
+    private static partial void LogNote(ILogger logger, string model, string note);
+
     private sealed record Binding(
         int Version,
         InputMapping<TRow> Inputs,
         LabelReader<TLabel> Labels
-    );
+    )
+    {
+        /// <summary>The subjects of the notes that were logged, so that a frequent one does not flood the log.</summary>
+        public ConcurrentDictionary<string, bool> Logged { get; } = new(StringComparer.Ordinal);
+    }
 }

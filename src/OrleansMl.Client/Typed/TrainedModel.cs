@@ -1,6 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using OrleansMl.Client.Typed.Explanations;
 using OrleansMl.Contracts.Effects;
+using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 
@@ -56,6 +58,13 @@ public sealed class TrainedModel<TRow, TLabel> : IPredictor<TRow, TLabel>
         IReadOnlyList<TRow> rows,
         CancellationToken cancellationToken = default
     ) => _predictor.PredictManyAsync(rows, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<Explanation<TLabel>> ExplainAsync(
+        TRow row,
+        ExplanationRequest? options = null,
+        CancellationToken cancellationToken = default
+    ) => _predictor.ExplainAsync(row, options, cancellationToken);
 
     /// <inheritdoc/>
     public Task<bool> ReportOutcomeAsync(

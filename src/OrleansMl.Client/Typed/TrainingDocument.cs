@@ -11,6 +11,9 @@ namespace OrleansMl.Client.Typed;
 /// <summary>Writes the training configuration that options in C# stand for.</summary>
 internal static class TrainingDocument
 {
+    private const int MaxNameLength = 64;
+
+    private static readonly TimeSpan DefaultBudget = TimeSpan.FromMinutes(1);
     private static readonly JsonSerializerOptions Readable = new()
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
@@ -30,8 +33,48 @@ internal static class TrainingDocument
                 $"{nameof(options.HiddenLayers)} needs the kind {ModelKind.Network}, got {options.Kind}."
             );
 
-        var type = TypeOf(label, options.Classify);
-        var document = Begin(model, dataset, label, type);
+        if (options is { Budget: not null, Kind: not ModelKind.Auto })
+            throw new InvalidInputException(
+                $"{nameof(options.Budget)} needs the kind {ModelKind.Auto}, got {options.Kind}."
+            );
+
+        var type = TypeOf(label, HasClasses(label, options));
+        return options.Kind is ModelKind.Auto
+            ? ForSearch(model, dataset, label, type, options)
+            : ForOutput(model, dataset, Output(label.Column, type), options);
+    }
+
+    /// <summary>Checks whether a label's numbers name classes.</summary>
+    public static bool HasClasses<TRow>(RowMember label, TrainingOptions<TRow> options) =>
+        options.Classify || label.Member.Has(Annotations.KeyType);
+
+    /// <summary>Describes an output. It has its column's name, if that is a valid name of an output.</summary>
+    public static JsonObject Output(
+        string column,
+        string type,
+        params (string Key, JsonNode? Value)[] settings
+    )
+    {
+        var isName =
+            column.Length is > 0 and <= MaxNameLength
+            && !char.IsAsciiDigit(column[0])
+            && column.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
+        return Section([
+            ("name", isName ? column : "label"),
+            ("column", isName ? null : column),
+            ("type", type),
+            .. settings,
+        ])!;
+    }
+
+    public static string ForOutput<TRow>(
+        string model,
+        string dataset,
+        JsonObject output,
+        TrainingOptions<TRow> options
+    )
+    {
+        var document = Begin(model, dataset, output);
         if (options.UseText)
             document["input_features"] = new JsonObject { ["text"] = true };
         document["cross_validation"] = options.Folds;
@@ -67,9 +110,53 @@ internal static class TrainingDocument
         OnlineLearningOptions options
     )
     {
-        var document = Begin(model, options.Dataset ?? model, label, TypeOf(label, !isRegression));
+        var document = Begin(
+            model,
+            options.Dataset ?? model,
+            Output(label.Column, TypeOf(label, !isRegression))
+        );
         document["start_from"] = $"{model}@latest";
         document["online"] = Section(("topic", topic), ("version_every", options.VersionEvery));
+        return Write(document, options.Yaml);
+    }
+
+    private static string ForSearch<TRow>(
+        string model,
+        string dataset,
+        RowMember label,
+        string type,
+        TrainingOptions<TRow> options
+    )
+    {
+        var chosen = options switch
+        {
+            { Iterations: not null } => nameof(options.Iterations),
+            { LearningRate: not null } => nameof(options.LearningRate),
+            { Folds: not null } => nameof(options.Folds),
+            { UseText: false } => nameof(options.UseText),
+            _ => null,
+        };
+        if (chosen is not null)
+            throw new InvalidInputException(
+                $"The kind {ModelKind.Auto} chooses {chosen} itself. Remove that option."
+            );
+
+        var seconds = (long)(options.Budget ?? DefaultBudget).TotalSeconds;
+        if (seconds < 1)
+            throw new InvalidInputException(
+                $"{nameof(options.Budget)}: expected at least a second, got {options.Budget}."
+            );
+
+        var document = new JsonObject
+        {
+            ["model"] = model,
+            ["dataset"] = dataset,
+            ["targets"] = new JsonArray(label.Column),
+            ["budget"] = $"{seconds}s",
+
+            // Without a metric for quantities, a search takes a few distinct integers as classes.
+            ["optimize"] = type == "number" ? new JsonArray("rmse") : null,
+        };
         return Write(document, options.Yaml);
     }
 
@@ -78,20 +165,19 @@ internal static class TrainingDocument
         {
             ColumnKind.Boolean => "binary",
             ColumnKind.Text => "category",
-            ColumnKind.Integer when classify => "category",
-            ColumnKind.Integer or ColumnKind.Number when !classify => "number",
+            ColumnKind.Integer or ColumnKind.Number => classify ? "category" : "number",
             _ => throw new InvalidInputException(
-                $"The label {label.Place} has the type {label.Type.Name}: expected a bool, enum, string or {(classify ? "integer" : "number")}."
+                $"The label {label.Place} has the type {label.Type.Name}: expected a bool, enum, string or number."
             ),
         };
 
-    private static JsonObject Begin(string model, string dataset, RowMember label, string type) =>
+    private static JsonObject Begin(string model, string dataset, JsonObject output) =>
         new()
         {
             ["model"] = model,
             ["dataset"] = dataset,
             ["input_features"] = "all",
-            ["output_features"] = new JsonArray(Section(("name", label.Column), ("type", type))),
+            ["output_features"] = new JsonArray(output.DeepClone()),
         };
 
     private static JsonObject? Section(params (string Key, JsonNode? Value)[] entries) =>

@@ -7,17 +7,26 @@ namespace OrleansMl.Client.Typed;
 /// <typeparam name="TRow">The class.</typeparam>
 public sealed record TrainingOptions<TRow>
 {
+    private readonly ModelKind? _kind;
+
     /// <summary>The kind of model. Default: trees.</summary>
-    public ModelKind Kind { get; init; }
+    public ModelKind Kind
+    {
+        get => _kind ?? ModelKind.Trees;
+        init => _kind = value;
+    }
+
+    /// <summary>How long <see cref="ModelKind.Auto"/> searches and trains, at least a second. Default: one minute.</summary>
+    public TimeSpan? Budget { get; init; }
 
     /// <summary>Properties that are neither uploaded nor used, such as those that are known only after the outcome.</summary>
     public IReadOnlyList<Expression<Func<TRow, object?>>> Ignore { get; init; } = [];
 
-    /// <summary>Whether a label with an integer type names a class instead of a quantity.</summary>
+    /// <summary>Whether a label with a number type names a class instead of a quantity.</summary>
     public bool Classify { get; init; }
 
-    /// <summary>Whether strings with free text become inputs. By default, they are left out with a note.</summary>
-    public bool UseText { get; init; }
+    /// <summary>Whether strings with free text become inputs. Default true.</summary>
+    public bool UseText { get; init; } = true;
 
     /// <summary>The number of trees, or of epochs.</summary>
     public int? Iterations { get; init; }
@@ -43,6 +52,8 @@ public sealed record TrainingOptions<TRow>
     /// <summary>Whether a new version goes live even if it is worse than the served one. Default false.</summary>
     public bool AlwaysPromote { get; init; }
 
-    /// <summary>Further top-level keys of the training configuration. Each one replaces the key that these options would generate.</summary>
+    /// <summary>Further top-level keys of the training configuration, or of the search for <see cref="ModelKind.Auto"/>. Each one replaces the key that these options would generate.</summary>
     public string? Yaml { get; init; }
+
+    internal bool HasKind => _kind is not null;
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Operations;
 
 /// <summary>An error at a specific location in a document.</summary>
@@ -24,4 +26,9 @@ public sealed record ApiErrorDetail
     /// <summary>The key that is unknown or missing in the mapping at <see cref="Path"/>; null for other errors.</summary>
     [Id(4)]
     public string? Key { get; init; }
+
+    /// <summary>The message without <see cref="Path"/>, for clients that have another name for the value; null if it is not given separately.</summary>
+    [Id(5)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Problem { get; init; }
 }

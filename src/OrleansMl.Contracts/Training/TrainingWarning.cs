@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>
@@ -19,4 +21,9 @@ public sealed record TrainingWarning
     /// <summary>A message that describes the finding, the measurement that supports it, and how to fix the problem.</summary>
     [Id(2)]
     public required string Message { get; init; }
+
+    /// <summary>The message without its advice on settings, for clients that have other names for them; null if it is not given separately.</summary>
+    [Id(3)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Finding { get; init; }
 }

@@ -49,6 +49,7 @@ public sealed record DocumentError(int Line, int Column, string Path, string Mes
                     Column = error.Column,
                     Path = error.Path.Length == 0 ? null : error.Path.TrimStart('.'),
                     Key = error.Key,
+                    Problem = error.Path.Length == 0 ? null : error.Message,
                     Message =
                         error.Path.Length == 0 ? error.Message : $"{error.Path}: {error.Message}",
                 }),

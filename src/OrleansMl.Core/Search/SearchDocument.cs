@@ -119,6 +119,14 @@ public sealed record SearchDocument : IUsesResources
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? Model { get; init; }
 
+    /// <inheritdoc cref="TrainingConfig.RowClass"/>
+    [Key(
+        "Set by TrainAsync, and passed to the final model's training configuration.",
+        Unset = "none"
+    )]
+    [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
+    public string? RowClass { get; init; }
+
     /// <summary>The time budget, including the final training run.</summary>
     [Key("Total time budget, including the final training.", Unset = "5m")]
     [Form(typeof(DurationRule))]

@@ -23,14 +23,20 @@ internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget)
     public IReadOnlyList<string> Notes { get; private set; } = [];
 
     /// <summary>Rewords the warning on overlapping splits if the copies were removed, because the scores are then not inflated.</summary>
-    public TrainingWarning Revise(TrainingWarning warning) =>
-        Removed > 0 && warning.Code == TrainingWarningCodes.TrainTestOverlap
-            ? warning with
-            {
-                Message =
-                    $"Some held-out rows have duplicates in the training split. These {Removed:N0} duplicates were left out of training, so the scores are not inflated, but the model saw fewer rows. Remove the duplicates before importing, or import with --group COLUMN.",
-            }
-            : warning;
+    public TrainingWarning Revise(TrainingWarning warning)
+    {
+        if (Removed == 0 || warning.Code != TrainingWarningCodes.TrainTestOverlap)
+            return warning;
+
+        var finding =
+            $"Some held-out rows have duplicates in the training split. These {Removed:N0} duplicates were left out of training, so the scores are not inflated, but the model saw fewer rows.";
+        return warning with
+        {
+            Finding = finding,
+            Message =
+                $"{finding} Remove the duplicates before importing, or import with --group COLUMN.",
+        };
+    }
 
     /// <summary>Returns the tables without the copies. The members of an ensemble all lose the same rows.</summary>
     public TrainingTables RemoveFrom(TrainingTables tables)
@@ -96,7 +102,7 @@ internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget)
         Removed = count;
         Notes =
         [
-            $"{(Removed == 1 ? "1 row was" : $"{Removed:N0} rows were")} excluded from training because a held-out row has the same inputs. To train on all rows, remove the duplicates, or import the dataset with --group COLUMN so that duplicates stay in the same split.",
+            $"{(Removed == 1 ? "1 row was" : $"{Removed:N0} rows were")} excluded from training because a held-out row has the same inputs. To train on all rows, remove the duplicates, or import the dataset with --group COLUMN so that duplicates stay in the same split. In C#, set Splits.Group.",
         ];
         return ([.. kept[true]], [.. kept[false].Select(row => row - train)]);
     }

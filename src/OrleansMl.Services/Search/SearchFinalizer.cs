@@ -84,14 +84,20 @@ public sealed class SearchFinalizer(
     internal async Task<SearchState> TrainAsync(
         string search,
         SearchState state,
+        string? rowClass,
         CancellationToken cancellationToken
     )
     {
         var id = RunOf(search);
+
+        // The key stays out of the published configuration, because nobody would promote a later run of it.
+        var configuration = rowClass is null
+            ? state.Configuration
+            : $"{state.Configuration.TrimEnd()}\nrow_class: \"{rowClass}\"\n";
         var submitted = await GrainRetry.CallAsync(
             () =>
                 submission.SubmitAsync(
-                    state.Configuration,
+                    configuration,
                     id,
                     $"search/{search}",
                     priority: 0,

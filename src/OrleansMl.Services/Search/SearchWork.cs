@@ -177,7 +177,7 @@ public sealed partial class SearchWork(
                 );
             }
 
-            state = await end.TrainAsync(work.Id, state, stop);
+            state = await end.TrainAsync(work.Id, state, document.RowClass, stop);
 
             // A mean over some folds cannot be compared with a mean over all of them.
             var ranked = plan.Rank(state.Trials).OrderByDescending(trial => trial.IsDone);

@@ -111,10 +111,7 @@ public sealed class TypedApiTests(CasesSilo silo) : IAsyncLifetime
                 "Order.Express is the label",
                 ml.Predictor("typed-late", (Order order) => order.Express).CheckAsync
             );
-            await RejectsAsync(
-                "Order.Zip of row 0 is null",
-                token => model.PredictAsync(rows[0] with { Zip = null! }, token)
-            );
+            Assert.Single((await model.PredictAsync(rows[0] with { Zip = null! }, Cancel)).Notes);
             var missing = await Assert.ThrowsAsync<OrleansMlException>(() =>
                 ml.Predictor<Order, bool>("typed-none").PredictAsync(rows[0], Cancel)
             );

@@ -7,16 +7,21 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Client.Serving.Typed;
 
 /// <summary>Builds one input tensor from members that hold single values, and converts them to the input's datatype.</summary>
 internal sealed class CellColumn<TRow> : InputColumn<TRow>
 {
+    private const int MaxQuoted = 60;
+
     private readonly TensorSignature _input;
     private readonly RowMember[] _members;
     private readonly string _model;
     private readonly long[] _oneRow;
+    private readonly Vocabulary? _categories;
+    private readonly object? _imputed;
 
     /// <param name="members">One member, or one for each of the input's columns.</param>
     /// <exception cref="InvalidInputException">A member's type cannot be converted.</exception>
@@ -28,13 +33,15 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
                 $"The property {wrong.Place} has the type {wrong.Type.Name}, which does not match the input {ModelText.Of(input)} of the model {model}. Expected {Expected()}."
             );
 
+        _categories = input.Values.Count == 0 ? null : Vocabulary.Of(input.Values);
+        _imputed = ParseImputed(input);
         _oneRow =
             input.Shape.Count == 0
                 ? []
                 : [1, .. RowShape.Of(input, null, null, members.Length, members[0].Place)];
     }
 
-    public override InferenceTensor Make(IReadOnlyList<TRow> rows) =>
+    public override InferenceTensor Make(IReadOnlyList<TRow> rows, RowNotes? notes) =>
         new()
         {
             Name = _input.Name,
@@ -44,33 +51,52 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
             {
                 "FP32" => Fill(
                     rows,
+                    notes,
                     float.NaN,
                     static value => value as float? ?? (float)Cells.ToNumber(value)
                 ),
-                "FP64" => Fill(rows, double.NaN, Cells.ToNumber),
-                "BOOL" => Fill(rows, false, static value => (bool)value),
-                "BYTES" => FillTexts(rows),
-                "INT64" => Fill(rows, long.MinValue, ToInteger),
+                "FP64" => Fill(rows, notes, double.NaN, Cells.ToNumber),
+                "BOOL" => Fill(rows, notes, false, static value => (bool)value),
+                "BYTES" => FillTexts(rows, notes),
+                "INT64" => Fill(rows, notes, long.MinValue, ToInteger),
                 "UINT64" => Fill(
                     rows,
+                    notes,
                     0UL,
                     static value => Convert.ToUInt64(value, CultureInfo.InvariantCulture)
                 ),
                 _ => NumberTensor.Convert<double>(
-                    MemoryMarshal.Cast<byte, double>(Fill(rows, double.NaN, Cells.ToNumber)),
+                    MemoryMarshal.Cast<byte, double>(Fill(rows, notes, double.NaN, Cells.ToNumber)),
                     _input
                 ),
             },
+        };
+
+    private static object? ParseImputed(TensorSignature input) =>
+        input switch
+        {
+            { ImputedValue: null } or { Datatype: "BYTES" } => input.ImputedValue,
+            { Kind: ColumnKind.Date } => ValueText.ToDate(input.ImputedValue),
+            { Datatype: "BOOL" } or { Kind: ColumnKind.Boolean } => ValueText.ToBoolean(
+                input.ImputedValue
+            ),
+            { Datatype: "INT64" } => ValueText.ToInteger(input.ImputedValue),
+            _ => ValueText.ToNumber(input.ImputedValue),
         };
 
     private static long ToInteger(object value) =>
         value switch
         {
             DateTime or DateTimeOffset or DateOnly => Cells.ToMicroseconds(value),
-            float or double or decimal or Half when !double.IsInteger(Cells.ToNumber(value)) =>
+            float
+            or double
+            or decimal
+            or Half
+            or TimeSpan
+            or TimeOnly when !double.IsInteger(Cells.ToNumber(value)) =>
                 throw new OverflowException(),
             _ => Convert.ToInt64(
-                value is Half ? Cells.ToNumber(value) : value,
+                value is Half or TimeSpan or TimeOnly ? Cells.ToNumber(value) : value,
                 CultureInfo.InvariantCulture
             ),
         };
@@ -78,6 +104,7 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
     private bool Accepts(RowMember member) =>
         (_input.Datatype, member.Kind) switch
         {
+            ("BYTES", ColumnKind.Number) => EntityConventions.IsCode(member),
             ("BYTES", var kind) => kind
                 is ColumnKind.Text
                     or ColumnKind.Integer
@@ -98,7 +125,12 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
             _ => "a number",
         };
 
-    private byte[] Fill<T>(IReadOnlyList<TRow> rows, T missing, Func<object, T> convert)
+    private byte[] Fill<T>(
+        IReadOnlyList<TRow> rows,
+        RowNotes? notes,
+        T missing,
+        Func<object, T> convert
+    )
         where T : unmanaged
     {
         var bytes = new byte[
@@ -109,7 +141,7 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
         var cells = MemoryMarshal.Cast<byte, T>(bytes.AsSpan());
         for (var i = 0; i < cells.Length; i++)
         {
-            var value = Read(rows, i);
+            var value = Read(rows, notes, i);
             try
             {
                 cells[i] = value is null ? missing : convert(value);
@@ -125,13 +157,13 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
         return bytes;
     }
 
-    private byte[] FillTexts(IReadOnlyList<TRow> rows)
+    private byte[] FillTexts(IReadOnlyList<TRow> rows, RowNotes? notes)
     {
         var texts = new string[rows.Count * _members.Length];
         var length = 0;
         for (var i = 0; i < texts.Length; i++)
         {
-            texts[i] = Read(rows, i) is { } value ? Cells.ToText(value) : "";
+            texts[i] = Read(rows, notes, i) is { } value ? Cells.ToCategory(value) : "";
             length = checked(length + sizeof(int) + Encoding.UTF8.GetByteCount(texts[i]));
         }
 
@@ -146,15 +178,46 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
         return bytes;
     }
 
-    private object? Read(IReadOnlyList<TRow> rows, int cell)
+    private object? Read(IReadOnlyList<TRow> rows, RowNotes? notes, int cell)
     {
         var (row, column) = Math.DivRem(cell, _members.Length);
-        var value = _members[column]
-            .Get(rows[row] ?? throw new InvalidInputException($"Row {row} is null."));
-        return value is not null || _input.AllowsMissing
-            ? value
-            : throw new InvalidInputException(
-                $"{_members[column].Place} of row {row} is null, but the model {_model} accepts no missing value for '{_input.Name}'. A model accepts them only in columns that had some in training."
+        var member = _members[column];
+        var value = member.Get(rows[row]!);
+        if (value is not null && !Cells.IsNaN(value))
+        {
+            if (notes is not null && _categories is not null)
+                CheckCategory(Cells.ToCategory(value), member, notes, row);
+            return value;
+        }
+
+        if (notes is not null && _imputed is not null)
+        {
+            notes.Add(
+                row,
+                $"missing {member.Name}",
+                $"{member.Place} is missing, which it never was when {_model} was trained. A typical value was imputed."
+            );
+            return _input.AllowsMissing ? null : _imputed;
+        }
+
+        return _input.AllowsMissing
+            ? null
+            : value
+                ?? throw new InvalidInputException(
+                    $"{member.Place} of row {row} is null, but the model {_model} accepts no missing value for '{_input.Name}'. A model accepts them only in columns that had some in training."
+                );
+    }
+
+    private void CheckCategory(string value, RowMember member, RowNotes notes, int row)
+    {
+        if (
+            _categories!.IndexOf(value) < 0
+            && !(_input.AllowsMissing && string.IsNullOrWhiteSpace(value))
+        )
+            notes.Add(
+                row,
+                $"unknown {member.Name}",
+                $"{member.Place} is '{string.Concat(value.EnumerateRunes().Take(MaxQuoted))}', which {_model} did not see in training and treats as unknown."
             );
     }
 }

@@ -8,7 +8,8 @@ namespace OrleansMl.Client.Serving.Typed;
 /// <summary>Builds one input tensor from rows.</summary>
 internal abstract class InputColumn<TRow>
 {
-    public abstract InferenceTensor Make(IReadOnlyList<TRow> rows);
+    /// <param name="notes">Receives the rows' caveats. Without it, no missing value is imputed, since the caller would not learn of it.</param>
+    public abstract InferenceTensor Make(IReadOnlyList<TRow> rows, RowNotes? notes);
 }
 
 /// <summary>Builds one input tensor from rows.</summary>
@@ -23,7 +24,7 @@ internal sealed class InputColumn<TRow, TValue>(
     private readonly TensorValue<TValue> _value = (TensorValue<TValue>)property.Value;
     private readonly string _place = property.Place;
 
-    public override InferenceTensor Make(IReadOnlyList<TRow> rows)
+    public override InferenceTensor Make(IReadOnlyList<TRow> rows, RowNotes? notes)
     {
         var buffer = new ArrayBufferWriter<byte>();
         long[]? row = null;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using OrleansMl.Client.Rows;
@@ -5,16 +6,26 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Client.Serving.Typed;
 
 /// <summary>Maps rows to a model's inputs. The mapping is checked once against a model version's signature, and compiled once per row type.</summary>
 internal sealed class InputMapping<TRow>
 {
+    private const int MaxListed = 10;
+
+    // Each grain may create a predictor, so the class's code is read only once per label.
+    private static readonly ConcurrentDictionary<string, HashSet<string>> LabelReaders = new(
+        StringComparer.Ordinal
+    );
+
     private readonly ModelDescription _model;
     private readonly RowMember? _label;
     private readonly IReadOnlyList<TensorSignature> _inputs;
     private readonly InputColumn<TRow>[] _columns;
+    private readonly Dictionary<string, RowMember> _members = new(StringComparer.Ordinal);
+    private readonly string[] _leaks = [];
 
     /// <exception cref="InvalidInputException">
     /// The row type does not match the model's signature. The error message names the property, what was expected and what was found.
@@ -31,9 +42,13 @@ internal sealed class InputMapping<TRow>
         foreach (var member in RowType.AllMembersOf(typeof(TRow)))
         {
             var attribute = TypedProperty.FindAttribute(member.Member);
-            if (attribute is { Ignore: true })
+            if (
+                member.Path.Any(step =>
+                    TypedProperty.FindAttribute(step.Member) is { Ignore: true }
+                )
+            )
                 continue;
-            if (attribute?.Name is not { } name)
+            if (attribute?.Name is not { } name || member.Parent is not null)
                 others.Add(member);
             else if (!_inputs.Any(input => input.Name == name))
                 throw new InvalidInputException(
@@ -51,7 +66,23 @@ internal sealed class InputMapping<TRow>
                 .Select(input => Bind(input, named.GetValueOrDefault(input.Name), others))
                 .OfType<InputColumn<TRow>>(),
         ];
+
+        // Earlier releases trained on such properties, and their models keep serving.
+        var output = model.Signature?.Outputs is [var first, ..]
+            ? first.Column ?? first.Name
+            : null;
+        if ((label ?? others.Find(member => member.Column == output)) is { } predicted)
+            _leaks =
+            [
+                .. _members
+                    .Values.Where(member => ReadersOf(predicted).Contains(member.Name))
+                    .Select(member =>
+                        $"{member.Place} is computed from the label {predicted.Place}, but {Name} has it as an input, so its predictions are unreliable. Train the model again."
+                    ),
+            ];
     }
+
+    public IReadOnlyList<TensorSignature> Tensors => _inputs;
 
     private string Name => $"'{_model.Model}@{_model.Version}'";
 
@@ -65,10 +96,31 @@ internal sealed class InputMapping<TRow>
             )
         );
 
+    /// <summary>Returns the member that fills an input, or one column of a packed input; null if there is none.</summary>
+    public RowMember? MemberOf(string name) =>
+        _members.GetValueOrDefault(name)
+        ?? (
+            _inputs.FirstOrDefault(input => input.Column == name) is { } renamed
+                ? _members.GetValueOrDefault(renamed.Name)
+                : null
+        );
+
+    /// <summary>Describes the differences between the class and the version that allow predictions, but may make them wrong.</summary>
+    public IEnumerable<string> FindWarnings() =>
+        _leaks.Concat(_inputs.Select(FindUnknownMembers).OfType<string>());
+
     /// <summary>Builds the input tensors from rows.</summary>
     /// <exception cref="InvalidInputException">A row's values do not form a valid row of an input tensor.</exception>
-    public IReadOnlyList<InferenceTensor> Make(IReadOnlyList<TRow> rows)
+    public IReadOnlyList<InferenceTensor> Make(IReadOnlyList<TRow> rows, RowNotes? notes = null)
     {
+        for (var row = 0; row < rows.Count; row++)
+        {
+            if (rows[row] is null)
+                throw new InvalidInputException($"Row {row} is null.");
+            foreach (var leak in _leaks)
+                notes?.Add(row, leak, leak);
+        }
+
         for (var i = 0; i < _inputs.Count; i++)
         {
             var input = _inputs[i];
@@ -81,8 +133,44 @@ internal sealed class InputMapping<TRow>
 
         var tensors = new InferenceTensor[_columns.Length];
         for (var i = 0; i < tensors.Length; i++)
-            tensors[i] = _columns[i].Make(rows);
+            tensors[i] = _columns[i].Make(rows, notes);
         return tensors;
+    }
+
+    private static HashSet<string> ReadersOf(RowMember label) =>
+        LabelReaders.GetOrAdd(
+            label.Name,
+            static (_, source) =>
+                [
+                    .. RowType
+                        .AllMembersOf(typeof(TRow))
+                        .Where(new MemberReaders(source).Contains)
+                        .Select(member => member.Name),
+                ],
+            label
+        );
+
+    private string? FindUnknownMembers(TensorSignature input)
+    {
+        if (
+            input is not { Datatype: "BYTES", Values.Count: > 0 }
+            || MemberOf(input.Name) is not { Type.IsEnum: true } member
+        )
+            return null;
+
+        var known = Vocabulary.Of(input.Values);
+        var unknown = Enum.GetValues(member.Type)
+            .Cast<object>()
+            .Select(Cells.ToText)
+            .Where(name => known.IndexOf(name) < 0)
+            .ToList();
+        return unknown.Count == 0
+            ? null
+            : $"{member.Place} can be {List(unknown)}, which {Name} did not see in training and treats as unknown. It knows {List(input.Values)}. If you renamed a member, train again or keep its old name with [JsonStringEnumMemberName].";
+
+        static string List(IReadOnlyList<string> names) =>
+            string.Join(", ", names.Take(MaxListed).Select(name => $"'{name}'"))
+            + (names.Count > MaxListed ? ", …" : "");
     }
 
     /// <returns>Null for an optional input that the type lacks.</returns>
@@ -92,18 +180,21 @@ internal sealed class InputMapping<TRow>
         List<RowMember> others
     )
     {
+        // An export of ML.NET names its inputs by [ColumnName], even if another property has that name.
+        if (input.Kind is null)
+            member ??= others.Find(other => other.Alias == input.Name);
         member ??=
             RowType.Find(others, input.Column ?? input.Name) ?? RowType.Find(others, input.Name);
         if (
             input.Columns is { } columns
-            && member?.Kind is null or ColumnKind.Vector
+            && member?.Kind is null
             && TensorTypes.Of(member?.Type ?? typeof(object)) is null
         )
             return new CellColumn<TRow>(
                 input,
                 [
                     .. columns.Select(column =>
-                        RequireInput(RowType.Find(others, column), $"the column '{column}'")
+                        RequireInput(column, RowType.Find(others, column), $"the column '{column}'")
                     ),
                 ],
                 Name
@@ -111,9 +202,20 @@ internal sealed class InputMapping<TRow>
         if (member is null && input.Optional)
             return null;
 
-        member = RequireInput(member, $"the input {ModelText.Of(input)}");
+        member = RequireInput(input.Name, member, $"the input {ModelText.Of(input)}");
         if (member.Kind is not (null or ColumnKind.Vector))
             return new CellColumn<TRow>(input, [member], Name);
+
+        var isConverted =
+            member.Parent is not null || TensorTypes.Of(member.Type)?.Datatype != input.Datatype;
+        if (
+            member.Kind is ColumnKind.Vector
+            && isConverted
+            && (input.Kind is ColumnKind.Vector || member.IsConverted)
+            && input is { Datatype: not "BYTES", Shape.Count: > 1 }
+            && input.Shape.Skip(1).All(length => length > 0)
+        )
+            return new VectorColumn<TRow>(input, member);
 
         var property = TypedProperty.Of(member.Member, input.Name).ForInputs(_inputs);
         property.Fit(_model, _inputs, "input", "takes");
@@ -121,18 +223,19 @@ internal sealed class InputMapping<TRow>
             Activator.CreateInstance(
                 typeof(InputColumn<,>).MakeGenericType(typeof(TRow), property.Type),
                 property,
-                Getter(property),
+                Getter(member),
                 input
             )!;
     }
 
-    private RowMember RequireInput(RowMember? member, string what)
+    private RowMember RequireInput(string name, RowMember? member, string what)
     {
         if (member is null)
             throw new InvalidInputException(
                 $"The type {typeof(TRow).Name} has no property for {what}, which the model {Name} requires."
             );
 
+        _members[name] = member;
         return member.Column == _label?.Column
             ? throw new InvalidInputException(
                 $"The model {Name} requires {what}, but {member.Place} is the label. Train or export the model without that input."
@@ -142,11 +245,16 @@ internal sealed class InputMapping<TRow>
 
     [RequiresDynamicCode("Compiles access to properties.")]
     [RequiresUnreferencedCode("Reads a type's properties.")]
-    private static Delegate Getter(TypedProperty property)
+    private static Delegate Getter(RowMember member)
     {
         var row = Expression.Parameter(typeof(TRow));
         return Expression
-            .Lambda(Expression.MakeMemberAccess(row, property.Property), row)
+            .Lambda(
+                member
+                    .Path.Select(step => step.Member)
+                    .Aggregate((Expression)row, Expression.MakeMemberAccess),
+                row
+            )
             .Compile();
     }
 }

@@ -20,7 +20,7 @@ internal sealed class OutputMapping<TRow>
     public OutputMapping(ModelDescription model)
     {
         var outputs = new List<(TypedProperty, string)>();
-        foreach (var property in TypedProperty.Of(typeof(TRow)))
+        foreach (var property in TypedProperty.Of(typeof(TRow), model.Outputs))
         {
             var tensor = property.Fit(model, model.Outputs, "output", "returns");
             outputs.Add((property, tensor.Name));

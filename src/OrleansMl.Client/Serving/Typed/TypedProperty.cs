@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using OrleansMl.Client.Rows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -24,11 +25,11 @@ internal sealed record TypedProperty(
 
     public Type Type => TypeOf(Property);
 
-    /// <summary>Returns all mapped properties of a type.</summary>
+    /// <summary>Returns all mapped properties of a type, and the public fields that match a tensor.</summary>
     /// <exception cref="InvalidInputException">A property's type cannot be mapped to a tensor, or there are no properties.</exception>
     [RequiresDynamicCode("Constructs generic types from property types at run time.")]
     [RequiresUnreferencedCode("Reads a type's properties.")]
-    public static IReadOnlyList<TypedProperty> Of(Type type)
+    public static IReadOnlyList<TypedProperty> Of(Type type, IReadOnlyList<TensorSignature> tensors)
     {
         var found = new List<TypedProperty>();
         foreach (
@@ -36,9 +37,23 @@ internal sealed record TypedProperty(
                 .Where(p => p.CanRead && p.GetIndexParameters().Length == 0)
         )
         {
-            if (FindAttribute(property) is not { Ignore: true })
+            if (
+                FindAttribute(property) is not { Ignore: true }
+                && !property.Has(Annotations.NoColumn)
+            )
                 found.Add(Of(property, FindAttribute(property)?.Name));
         }
+
+        found.AddRange(
+            type.GetFields(BindingFlags.Public | BindingFlags.Instance)
+                .Where(field =>
+                    !field.IsInitOnly
+                    && !field.Has(Annotations.NoColumn)
+                    && TensorTypes.Of(field.FieldType) is not null
+                )
+                .Select(field => Of(field, tensor: null))
+                .Where(field => field.Find(tensors) is not null)
+        );
         return found.Count > 0
             ? found
             : throw new InvalidInputException(
@@ -99,7 +114,10 @@ internal sealed record TypedProperty(
     private TensorSignature? Find(IReadOnlyList<TensorSignature> tensors) =>
         Tensor is not null
             ? tensors.FirstOrDefault(t => t.Name == Tensor)
-            : tensors.FirstOrDefault(t => t.Name == Property.Name)
+            : tensors.FirstOrDefault(t =>
+                Property.ArgumentsOf<string>(Annotations.ColumnName).Contains(t.Name)
+            )
+                ?? tensors.FirstOrDefault(t => t.Name == Property.Name)
                 ?? tensors.FirstOrDefault(t =>
                     string.Equals(t.Name, Property.Name, StringComparison.OrdinalIgnoreCase)
                 );

@@ -20,8 +20,8 @@ internal static class Fingerprints
     public static string OfClass(Type type) =>
         Of(
             RowType
-                .MembersOf(type)
-                .Where(member => member.Kind is not null)
+                .FlatMembersOf(type)
+                .Where(member => member is { Kind: not null, ExcludedBy: null })
                 .Select(Describe)
                 .Order(StringComparer.Ordinal)
         );

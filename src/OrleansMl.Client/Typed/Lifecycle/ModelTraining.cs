@@ -89,7 +89,10 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
         {
             var id =
                 $"{prefix}-{Fingerprints.Of(spool.Hash, options, document, Format(replaced + unusable))}";
-            var earlier = await cluster.FindRunAsync(id, cancellationToken);
+            var earlier = await cluster.FindRunAsync(
+                request.IsSearch ? SharedSearches.FinalRunOf(id) : id,
+                cancellationToken
+            );
             var dataset =
                 earlier?.Spec.Dataset
                 ?? await ImportAsync(
@@ -167,7 +170,7 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
     {
         var run = earlier switch
         {
-            null when request.Train is { } train => await train(id, document, cancellationToken),
+            null when request.IsSearch => await SearchAsync(id, document, cancellationToken),
             null => await cluster.StartOrJoinAsync(
                 id,
                 () => cluster.SubmitAsync(id, document, cancellationToken),
@@ -175,8 +178,8 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
             ),
             { Phase: TrainingRunPhase.Failed or TrainingRunPhase.Cancelled } =>
                 await cluster.StartOrJoinAsync(
-                    id,
-                    () => cluster.ResumeAsync(id, cancellationToken),
+                    earlier.Id.Value,
+                    () => cluster.ResumeAsync(earlier.Id.Value, cancellationToken),
                     cancellationToken
                 ),
             _ => earlier,
@@ -191,6 +194,20 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
                 OrleansMlErrorCodes.TaskFailed,
                 $"The run '{run.Id}' of the model '{request.Model}' ended as {run.Phase}. {run.Error}".TrimEnd()
             );
+    }
+
+    private async Task<TrainingRunSnapshot> SearchAsync(
+        string id,
+        string document,
+        CancellationToken cancellationToken
+    )
+    {
+        var search = await cluster.SearchAsync(id, document, cancellationToken);
+        _notes.AddRange(search.Notes);
+        return await cluster.WaitAsync(search.Run!, cancellationToken) with
+        {
+            Warnings = search.Warnings,
+        };
     }
 
     private async Task<RunPromotion> DecideAsync(
@@ -225,7 +242,7 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
         var effects = promotion.Effects ?? [];
         List<string> warnings =
         [
-            .. run.Warnings?.Select(warning => warning.Message) ?? [],
+            .. run.Warnings?.Select(OptionMessages.Describe) ?? [],
             .. promotion.Warnings ?? [],
             .. effects
                 .Where(effect => effect.Outcome != ChangeOutcomes.Follows)

@@ -1,6 +1,5 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Client.Typed.Lifecycle;
 
@@ -24,6 +23,6 @@ internal sealed record TrainingRequest
 
     public bool AlwaysPromote { get; init; }
 
-    /// <summary>Trains a document under an ID, idempotently, and returns the ended run. Null to submit the document as a run.</summary>
-    public Func<string, string, CancellationToken, Task<TrainingRunSnapshot>>? Train { get; init; }
+    /// <summary>Whether the document describes a search, which ends in a run.</summary>
+    public bool IsSearch { get; init; }
 }

@@ -72,13 +72,15 @@ internal static class OverfittingCheck
         var fix = model.Trees is null
             ? "Use a smaller model, stronger regularization or early stopping"
             : "Lower trees.num_leaves or trees.num_iterations, raise trees.min_data_in_leaf or set trees.early_stopping_rounds";
+        var finding =
+            $"The model overfits '{head.Column}': {metric} is {trainScore:0.###} on the training rows and {score:0.###} on the {heldOut.Examples:N0} {heldOut.Split} rows.";
         return new TrainingWarning
         {
             Code = TrainingWarningCodes.Overfitting,
             Column = head.Column,
+            Finding = finding,
             Message =
-                $"The model overfits '{head.Column}': {metric} is {trainScore:0.###} on the training rows and {score:0.###} on the {heldOut.Examples:N0} {heldOut.Split} rows. "
-                + $"{fix}, remove identifier-like inputs, or add rows. If the data is split by time or group, the cause may also be a distribution shift between the splits.",
+                $"{finding} {fix}, remove identifier-like inputs, or add rows. If the data is split by time or group, the cause may also be a distribution shift between the splits.",
         };
     }
 

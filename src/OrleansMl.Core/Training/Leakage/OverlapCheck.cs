@@ -41,12 +41,14 @@ internal static class OverlapCheck
             yield break;
 
         var split = data.HeldOutSplit;
+        var finding =
+            $"{repeated:N0} of {heldOut:N0} {(occurrences.IsSampled ? "sampled " : "")}{split} rows ({100.0 * repeated / heldOut:0.#}%) also occur in training with the same inputs and target. Coincidence would explain only about {100 * expected:0.#}%. The {split} score is too optimistic.";
         yield return new TrainingWarning
         {
             Code = TrainingWarningCodes.TrainTestOverlap,
+            Finding = finding,
             Message =
-                $"{repeated:N0} of {heldOut:N0} {(occurrences.IsSampled ? "sampled " : "")}{split} rows ({100.0 * repeated / heldOut:0.#}%) also occur in training with the same inputs and target. Coincidence would explain only about {100 * expected:0.#}%. "
-                + $"The {split} score is too optimistic. Remove the duplicates before importing, or import with --group COLUMN so that the rows of one entity stay in one split.",
+                $"{finding} Remove the duplicates before importing, or import with --group COLUMN so that the rows of one entity stay in one split.",
         };
     }
 

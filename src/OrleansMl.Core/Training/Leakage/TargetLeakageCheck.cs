@@ -34,13 +34,15 @@ internal static class TargetLeakageCheck
         if (warnings.Count <= MaxWarnings)
             return warnings;
         var last = warnings[MaxWarnings - 1];
+        var rest =
+            $"{Plurals.Count(warnings.Count - MaxWarnings, "more input with possible leakage is", "more inputs with possible leakage are")} not listed.";
         return
         [
             .. warnings.Take(MaxWarnings - 1),
             last with
             {
-                Message =
-                    $"{last.Message} {Plurals.Count(warnings.Count - MaxWarnings, "more input with possible leakage is", "more inputs with possible leakage are")} not listed.",
+                Message = $"{last.Message} {rest}",
+                Finding = last.Finding is null ? null : $"{last.Finding} {rest}",
             },
         ];
     }
@@ -60,12 +62,13 @@ internal static class TargetLeakageCheck
             if (evidence is null)
                 continue;
 
+            var finding = $"Possible target leakage: {view.Subject} {evidence}.";
             yield return new TrainingWarning
             {
                 Code = TrainingWarningCodes.TargetLeakage,
                 Column = column.Name,
-                Message =
-                    $"Possible target leakage: {view.Subject} {evidence}. {FixOf(data, column, view)}",
+                Finding = column.Feature is null ? finding : null,
+                Message = $"{finding} {FixOf(data, column, view)}",
             };
         }
     }

@@ -38,7 +38,8 @@ internal static class SplitWarnings
                 Warn(
                     TrainingWarningCodes.TemporalLeakage,
                     time,
-                    $"'{time.Target}' is autocorrelated along '{time.Column}' (correlation {time.Correlation:0.00}), but the {Scores(hasRandomHoldout, folds?.Time)} come from a split that ignores time. These scores are probably too optimistic for later rows. {timeFix(time.Column)}"
+                    $"'{time.Target}' is autocorrelated along '{time.Column}' (correlation {time.Correlation:0.00}), but the {Scores(hasRandomHoldout, folds?.Time)} come from a split that ignores time. These scores are probably too optimistic for later rows.",
+                    timeFix(time.Column)
                 ),
                 .. ungrouped,
             ];
@@ -57,7 +58,8 @@ internal static class SplitWarnings
             Warn(
                 TrainingWarningCodes.GroupLeakage,
                 group,
-                $"Rows with the same '{group.Column}' have similar '{group.Target}' values (correlation {group.Correlation:0.00}). These related rows occur on both sides of the split. As a result, the scores are probably too optimistic for unseen values of '{group.Column}'. {groupFix(group.Column)}"
+                $"Rows with the same '{group.Column}' have similar '{group.Target}' values (correlation {group.Correlation:0.00}). These related rows occur on both sides of the split. As a result, the scores are probably too optimistic for unseen values of '{group.Column}'.",
+                groupFix(group.Column)
             ),
         ];
     }
@@ -103,7 +105,8 @@ internal static class SplitWarnings
             Warn(
                 TrainingWarningCodes.TemporalLeakage,
                 time,
-                $"'{time.Target}' is autocorrelated along '{time.Column}' (correlation {time.Correlation:0.00}), and the splits overlap in time because all rows with the same '{group}' stay in one split. The scores hold for unseen values of '{group}' in the same period, but may be too optimistic for later rows. To evaluate forecasts, import the dataset with --time {column} and without --group."
+                $"'{time.Target}' is autocorrelated along '{time.Column}' (correlation {time.Correlation:0.00}), and the splits overlap in time because all rows with the same '{group}' stay in one split. The scores hold for unseen values of '{group}' in the same period, but may be too optimistic for later rows.",
+                $"To evaluate forecasts, import the dataset with --time {column} and without --group."
             ),
         ];
 
@@ -127,11 +130,17 @@ internal static class SplitWarnings
         return null;
     }
 
-    private static TrainingWarning Warn(string code, DependentColumn found, string message) =>
+    private static TrainingWarning Warn(
+        string code,
+        DependentColumn found,
+        string finding,
+        string fix
+    ) =>
         new()
         {
             Code = code,
             Column = found.Column,
-            Message = message,
+            Finding = finding,
+            Message = $"{finding} {fix}",
         };
 }

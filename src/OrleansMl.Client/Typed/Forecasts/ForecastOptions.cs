@@ -1,0 +1,33 @@
+using System.Linq.Expressions;
+using OrleansMl.Client.Typed.Tasks;
+
+namespace OrleansMl.Client.Typed.Forecasts;
+
+/// <summary>Options for training a forecaster. It reads only the properties that they name.</summary>
+/// <typeparam name="TRow">Your class.</typeparam>
+public sealed record ForecastOptions<TRow> : TaskOptions
+{
+    /// <summary>The property with each row's date, or with an integer that counts steps.</summary>
+    public required Expression<Func<TRow, object?>> Time { get; init; }
+
+    /// <summary>How many steps after a series' last observation can be forecast, from 1 to 1,000.</summary>
+    public required int Horizon { get; init; }
+
+    /// <summary>The properties that identify a series. Default: all rows form one series.</summary>
+    public IReadOnlyList<Expression<Func<TRow, object?>>> Series { get; init; } = [];
+
+    /// <summary>The properties whose future values are known, such as a planned price.</summary>
+    public IReadOnlyList<Expression<Func<TRow, object?>>> Known { get; init; } = [];
+
+    /// <summary>The fraction of true values that the intervals should cover, from 0.5 to 0.99. Default 0.8.</summary>
+    public double? Interval { get; init; }
+
+    /// <summary>One or two seasonal periods in steps, the shorter first. Default: detected.</summary>
+    public IReadOnlyList<int>? Seasons { get; init; }
+
+    /// <summary>Whether a step without a row has the value 0. By default, its value is unknown.</summary>
+    public bool GapsAreZero { get; init; }
+
+    /// <summary>How several rows of one series and time are merged. By default, they are rejected.</summary>
+    public DuplicateRows Duplicates { get; init; }
+}

@@ -1,0 +1,224 @@
+using System.Linq.Expressions;
+using System.Text.Json.Nodes;
+using OrleansMl.Client.Rows;
+using OrleansMl.Client.Serving;
+using OrleansMl.Client.Typed.Forecasts;
+using OrleansMl.Client.Typed.Lifecycle;
+using OrleansMl.Client.Typed.Tasks;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+
+namespace OrleansMl.Client.Typed;
+
+public sealed partial class OrleansMlContext
+{
+    /// <summary>Trains a model that forecasts time series with intervals. Like <c>TrainAsync</c>, it is safe to call at every start.</summary>
+    /// <param name="rows">A collection or an Entity Framework query, which is enumerated once.</param>
+    /// <param name="value">The number to forecast.</param>
+    /// <param name="model">The name of a new or existing model.</param>
+    /// <param name="options">The task's properties and settings.</param>
+    /// <param name="cancellationToken">Cancels the call, which then replaces no version.</param>
+    /// <exception cref="InvalidInputException">The name, a property or an option is invalid.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the rows or the options, or the run failed.</exception>
+    public async Task<Trained<IForecaster<TRow>>> TrainForecasterAsync<TRow>(
+        IEnumerable<TRow> rows,
+        Expression<Func<TRow, object?>> value,
+        string model,
+        ForecastOptions<TRow> options,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        var label = SelectNumber(value, allowsBoolean: false);
+        var columns = new ForecastColumns<TRow>(options);
+        var predictor = CreatePredictor<TRow, double>(
+            model,
+            label,
+            options: null,
+            Forecasts.Forecaster<TRow>.Check
+        );
+        var result = await TrainTaskAsync(
+            rows,
+            predictor,
+            new(label, options.ToTrainingOptions<TRow>(), columns.Members),
+            columns.DescribeOutput(label),
+            cancellationToken
+        );
+        return new(new Forecaster<TRow>(_cluster, predictor), result);
+    }
+
+    /// <summary>Trains a model that orders the candidates of a query. Like <c>TrainAsync</c>, it is safe to call at every start.</summary>
+    /// <param name="rows">A collection or an Entity Framework query, which is enumerated once.</param>
+    /// <param name="relevance">A bool, or a grade from 0 to 30.</param>
+    /// <param name="model">The name of a new or existing model.</param>
+    /// <param name="options">The task's properties and settings.</param>
+    /// <param name="cancellationToken">Cancels the call, which then replaces no version.</param>
+    /// <exception cref="InvalidInputException">The name, a property or an option is invalid.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the rows or the options, or the run failed.</exception>
+    public async Task<Trained<IRanker<TRow>>> TrainRankerAsync<TRow>(
+        IEnumerable<TRow> rows,
+        Expression<Func<TRow, object?>> relevance,
+        string model,
+        RankingOptions<TRow> options,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        var label = SelectNumber(relevance, allowsBoolean: true);
+        var query = RowType.Select(options.Query);
+        var training = options.ToTrainingOptions<TRow>() with
+        {
+            Ignore =
+            [
+                .. options.Ignore.Where(selector => RowType.Select(selector).Name != query.Name),
+            ],
+            Splits = new() { Group = query.Column },
+        };
+        var predictor = CreatePredictor<TRow, double>(
+            model,
+            label,
+            options: null,
+            Tasks.Ranker<TRow>.Check
+        );
+        var result = await TrainTaskAsync(
+            rows,
+            predictor,
+            new(label, training),
+            Tasks.Ranker<TRow>.DescribeOutput(label, query),
+            cancellationToken
+        );
+        return new(new Ranker<TRow>(predictor), result);
+    }
+
+    /// <summary>Trains a model that finds unusual rows, without labels. Like <c>TrainAsync</c>, it is safe to call at every start.</summary>
+    /// <param name="rows">A collection or an Entity Framework query, which is enumerated once.</param>
+    /// <param name="model">The name of a new or existing model.</param>
+    /// <param name="options">The task's properties and settings.</param>
+    /// <param name="cancellationToken">Cancels the call, which then replaces no version.</param>
+    /// <exception cref="InvalidInputException">The name, a property or an option is invalid.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the rows or the options, or the run failed.</exception>
+    public async Task<Trained<IAnomalyDetector<TRow>>> TrainAnomalyDetectorAsync<TRow>(
+        IEnumerable<TRow> rows,
+        string model,
+        AnomalyOptions<TRow>? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        options ??= new();
+        var label = options.Label is null ? null : RowType.Select(options.Label);
+        var training = options.ToTrainingOptions<TRow>() with
+        {
+            Ignore = options.Ignore,
+            UseText = options.UseText,
+        };
+        var predictor = CreatePredictor<TRow, bool>(
+            model,
+            label: null,
+            options: null,
+            Tasks.AnomalyDetector<TRow>.Check
+        );
+        var result = await TrainTaskAsync(
+            rows,
+            predictor,
+            new(label, training),
+            Tasks.AnomalyDetector<TRow>.DescribeOutput(label, options.Rate),
+            cancellationToken
+        );
+        return new(new AnomalyDetector<TRow>(predictor), result);
+    }
+
+    /// <summary>Returns an existing forecaster, without contacting the cluster.</summary>
+    /// <param name="model">The model's name.</param>
+    /// <param name="options">The version or alias, the routing key and the timeout. <c>ForecastNextAsync</c> uses only the first.</param>
+    public IForecaster<TRow> Forecaster<TRow>(string model, InferenceCallOptions? options = null) =>
+        new Forecaster<TRow>(
+            _cluster,
+            CreatePredictor<TRow, double>(
+                model,
+                label: null,
+                options,
+                Forecasts.Forecaster<TRow>.Check
+            )
+        );
+
+    /// <summary>Returns an existing ranker, without contacting the cluster. A regression can rank too.</summary>
+    public IRanker<TRow> Ranker<TRow>(string model, InferenceCallOptions? options = null) =>
+        new Ranker<TRow>(
+            CreatePredictor<TRow, double>(model, label: null, options, Tasks.Ranker<TRow>.Check)
+        );
+
+    /// <summary>Returns an existing anomaly detector, without contacting the cluster.</summary>
+    public IAnomalyDetector<TRow> AnomalyDetector<TRow>(
+        string model,
+        InferenceCallOptions? options = null
+    ) =>
+        new AnomalyDetector<TRow>(
+            CreatePredictor<TRow, bool>(
+                model,
+                label: null,
+                options,
+                Tasks.AnomalyDetector<TRow>.Check
+            )
+        );
+
+    private static RowMember SelectNumber(LambdaExpression selector, bool allowsBoolean)
+    {
+        var label = RowType.Select(selector);
+        return
+            label.Kind is ColumnKind.Number or ColumnKind.Integer
+            || (allowsBoolean && label.Kind is ColumnKind.Boolean)
+            ? label
+            : throw new InvalidInputException(
+                $"{label.Place} has the type {label.Type.Name}: expected a number{(allowsBoolean ? " or a bool" : "")}."
+            );
+    }
+
+    private Task<TrainingResult> TrainTaskAsync<TRow, TLabel>(
+        IEnumerable<TRow> rows,
+        Predictor<TRow, TLabel> predictor,
+        TrainingColumns<TRow> columns,
+        JsonObject output,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(rows);
+        return TrainClassAsync(
+            rows as IAsyncEnumerable<TRow> ?? rows.ToAsyncEnumerable(),
+            predictor,
+            columns,
+            dataset => TrainingDocument.ForOutput(predictor.Name, dataset, output, columns.Options),
+            cancellationToken
+        );
+    }
+
+    private Task<TrainingResult> TrainClassAsync<TRow, TLabel>(
+        IAsyncEnumerable<TRow> rows,
+        Predictor<TRow, TLabel> predictor,
+        TrainingColumns<TRow> columns,
+        Func<string, string> document,
+        CancellationToken cancellationToken
+    )
+    {
+        var options = columns.Options;
+        var request = new TrainingRequest
+        {
+            Model = predictor.Name,
+            Dataset = options.Dataset ?? predictor.Name,
+            RowClass = Fingerprints.OfClass(typeof(TRow)),
+            Import = columns.Import,
+            Document = document,
+            IsSearch = options.Kind is ModelKind.Auto,
+            Check = predictor.Check,
+            AlwaysPromote = options.AlwaysPromote,
+        };
+        return TrainCoreAsync(
+                request,
+                rows.Select(columns.Write),
+                columns.Notes,
+                columns.Warnings,
+                options.TrackOutcomes,
+                cancellationToken
+            )
+            .WithOptionNamesAsync(request.Model, options.Yaml);
+    }
+}

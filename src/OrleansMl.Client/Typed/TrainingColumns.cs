@@ -1,0 +1,161 @@
+using System.Text.RegularExpressions;
+using OrleansMl.Client.Rows;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+
+namespace OrleansMl.Client.Typed;
+
+/// <summary>Chooses the members of a class that are uploaded for training, and says why it leaves out the others.</summary>
+internal sealed class TrainingColumns<TRow>
+{
+    private readonly List<RowMember> _columns = [];
+
+    /// <param name="label">The predicted member; null for a task without labels.</param>
+    /// <param name="only">The members that a task reads besides the label; null for all that can be inputs.</param>
+    /// <exception cref="InvalidInputException">The label is ignored, or a member that the task reads cannot be used.</exception>
+    public TrainingColumns(
+        RowMember? label,
+        TrainingOptions<TRow> options,
+        IReadOnlyList<RowMember>? only = null
+    )
+    {
+        Options = options;
+        var ignored = options.Ignore.Select(RowType.Select).ToList();
+        if (label is not null && ignored.Exists(member => member.Name == label.Name))
+            throw new InvalidInputException(
+                $"{label.Place} is the label, so it cannot be ignored."
+            );
+
+        var readers = label is null ? null : new MemberReaders(label);
+        foreach (var member in RowType.FlatMembersOf(typeof(TRow)))
+        {
+            var selected = only?.FirstOrDefault(other => other.Name == member.Name);
+            if (member.Name == label?.Name)
+                _columns.Add(AsLabel(label));
+            else if (selected is not null)
+                _columns.Add(Require(selected, readers));
+            else if (only is not null)
+                Notes.Add($"{member.Place} is left out, because no option names it.");
+            else if (!member.Path.Any(step => ignored.Exists(other => other.Name == step.Name)))
+                Choose(member, readers);
+        }
+
+        if (
+            readers is not null
+            && _columns.FindAll(readers.IsSourceComputedFrom) is [_, ..] sources
+        )
+            Warn(
+                $"The label {label!.Place} is computed from {List(sources)}. Add each one that is unknown at prediction time to Ignore."
+            );
+        foreach (var member in ignored)
+        {
+            if (
+                _columns
+                    .Where(column => column.Name != label?.Name)
+                    .Where(new MemberReaders(member).Contains)
+                    .ToList()
+                is [_, ..] derived
+            )
+                Warn(
+                    $"{member.Place} is ignored, but is used to compute {List(derived)}. Add each one that is unknown at prediction time to Ignore."
+                );
+        }
+    }
+
+    /// <summary>The members that are left out or read in a special way, and the warnings.</summary>
+    public List<string> Notes { get; } = [];
+
+    /// <summary>The warnings among <see cref="Notes"/>.</summary>
+    public List<string> Warnings { get; } = [];
+
+    public TrainingOptions<TRow> Options { get; }
+
+    public DatasetImportOptions Import =>
+        new()
+        {
+            Splits = Options.Splits,
+            ColumnKinds = _columns
+                .Where(column => column.Kind is not ColumnKind.Vector)
+                .ToDictionary(column => column.Column, column => column.Kind!.Value),
+        };
+
+    /// <summary>Writes a row as a JSON object.</summary>
+    public ReadOnlyMemory<byte> Write(TRow row) => RowType.Write(row, _columns);
+
+    private static string List(List<RowMember> members) =>
+        string.Join(", ", members.Select(member => member.Place));
+
+    private static RowMember Require(RowMember member, MemberReaders? readers) =>
+        readers?.Contains(member) is true
+            ? throw new InvalidInputException(
+                $"{member.Place} is computed from the label, so it cannot be an input."
+            )
+            : member;
+
+    // Classes are integers or strings, and a search takes only a few integers as classes.
+    private RowMember AsLabel(RowMember label) =>
+        TrainingDocument.HasClasses(label, Options)
+        && (label.Kind, Options.Kind)
+            is
+                (ColumnKind.Number, _)
+                or
+                (ColumnKind.Integer, ModelKind.Auto)
+            ? label with
+            {
+                Kind = ColumnKind.Text,
+            }
+            : label;
+
+    private void Choose(RowMember member, MemberReaders? readers)
+    {
+        if (FindExclusion(member, readers) is { } reason)
+        {
+            Notes.Add($"{member.Place} is left out, because {reason}.");
+            return;
+        }
+
+        // A group cannot be a floating-point number.
+        var isCode =
+            (member.Kind is ColumnKind.Number && member.Column == Options.Splits?.Group)
+            || (EntityConventions.IsCode(member) && !IsConfigured(member));
+        if (isCode)
+            Notes.Add(
+                $"{member.Place} is read as a category, because it is a foreign key or a code."
+            );
+        _columns.Add(isCode ? member with { Kind = ColumnKind.Text } : member);
+    }
+
+    private string? FindExclusion(RowMember member, MemberReaders? readers) =>
+        member switch
+        {
+            { Kind: null } when RowMember.KindOf(member.Type) is not null =>
+                $"another property matches the column '{member.Column}'",
+            { Kind: null } => $"its type {member.Type.Name} cannot be a column",
+            _ when readers?.Contains(member) is true => "it is computed from the label",
+            _ when EntityConventions.IsKey(member) && member.Column != Options.Splits?.Group =>
+                "it is the key",
+            { ExcludedBy: { } attribute } when !IsConfigured(member) => $"it has {attribute}",
+            _ => null,
+        };
+
+    /// <summary>Checks whether the options name a member's column. Their author has then decided how it is used.</summary>
+    private bool IsConfigured(RowMember member) =>
+        (
+            Options.Splits is { } splits
+            && new[] { splits.Time, splits.Group, splits.StratifyBy, splits.Column }.Contains(
+                member.Column
+            )
+        )
+        || Regex.IsMatch(
+            Options.Yaml ?? "",
+            $@"(?<!\w){Regex.Escape(member.Column)}(?!\w)",
+            RegexOptions.None,
+            Regex.InfiniteMatchTimeout
+        );
+
+    private void Warn(string warning)
+    {
+        Notes.Add(warning);
+        Warnings.Add(warning);
+    }
+}
