@@ -108,6 +108,21 @@ def test_keys_follow_a_renamed_or_rescaled_input(case, name, factor):
     assert case.error(changed(LATER)) < 0.62
 
 
+def test_a_renamed_input_is_not_taken_for_a_missing_value(case):
+    def renamed(rows):
+        return rows.rename(columns={"x": "z"})
+
+    gaps = events(4000).assign(x=lambda rows: rows.x.mask(rows.index % 97 == 0))
+    case.client.set_alias(case.train(gaps, x="number"))
+    case.save()
+    case.learn(events())
+    before = case.expire().error(LATER)
+
+    assert "lack 'z'" in case.promote(case.train(renamed(gaps), z="number"))["heldBack"]
+    assert case.learn(renamed(events(400, seed=1)[::2]))["version"] == 2
+    assert case.error(renamed(LATER)) < 1.1 * before
+
+
 def test_a_classifiers_keys_follow_reordered_classes_but_not_a_third_one(case):
     rows = events().assign(y=lambda rows: np.where(rows.y > 10, "high", "low"))
     case.client.set_alias(case.register_classifier(low=0.0, high=1.0))

@@ -48,16 +48,23 @@ internal sealed class LearnerBinding
     /// <summary>Whether rows need a field for this version that they did not need for another.</summary>
     public bool AddsInputsTo(LearnerBinding other) => ListFields().Except(other.ListFields()).Any();
 
-    private IEnumerable<string> ListFields() =>
+    /// <summary>Lists the inputs that this version has and another has not.</summary>
+    public string[] ListAdded(LearnerBinding other) =>
+        [
+            .. ListInputs()
+                .Select(input => input.Name)
+                .ExceptBy(other.Model!.ListInputs().Select(EventKeys.Fold), EventKeys.Fold),
+        ];
+
+    private IEnumerable<(string Name, long Width)> ListInputs() =>
         PackedInputs
             .Expand(Model!.Signature)
             .Inputs.Where(input => !input.Optional && input.Feature is null)
             .Select(input =>
-                (
-                    Name: EventKeys.Fold(input.Column ?? input.Name),
-                    Width: input.Shape is [_, var width] ? width : 1
-                )
+                (Name: input.Column ?? input.Name, Width: input.Shape is [_, var width] ? width : 1)
             )
-            .Where(input => input.Name != EventKeys.Fold(Reader.KeyField))
-            .Select(input => $"{input.Name}[{input.Width}]");
+            .Where(input => EventKeys.Fold(input.Name) != EventKeys.Fold(Reader.KeyField));
+
+    private IEnumerable<string> ListFields() =>
+        ListInputs().Select(input => $"{EventKeys.Fold(input.Name)}[{input.Width}]");
 }

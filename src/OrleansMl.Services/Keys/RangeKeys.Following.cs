@@ -51,7 +51,7 @@ internal sealed partial class RangeKeys
         return found is null;
     }
 
-    // Ends a batch before the first event that only the waiting version accepts, which would otherwise become a dead letter.
+    // Ends a batch before the first event with the waiting version's fields, so that it is learned with that version.
     private async ValueTask StopAtNewFieldsAsync(
         EventBatch batch,
         CancellationToken cancellationToken
@@ -71,7 +71,14 @@ internal sealed partial class RangeKeys
             _services,
             cancellationToken
         );
-        if (retried.Scored.FirstOrDefault()?.Event.Position is not { } first || first == _stoppedAt)
+        var extended = batch.Scored.Where(item =>
+            _obstacle.Absent is { } absent && candidate.Model!.HasAny(item.Event, absent)
+        );
+        if (
+            retried.Scored.Concat(extended.Take(1)).Min(item => (long?)item.Event.Position)
+                is not { } first
+            || first == _stoppedAt
+        )
             return;
 
         _stoppedAt = first;

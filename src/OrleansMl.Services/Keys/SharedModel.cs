@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -55,10 +56,17 @@ internal sealed record SharedModel(
         return json.ReadInstances(body.WrittenMemory, Signature, rows.Length, unseen, names);
     }
 
-    /// <summary>Returns all terms of a scored row, with log-odds for the keys' positive class; null if the row was rejected.</summary>
+    /// <summary>Returns all terms of a scored row, with log-odds for the keys' positive class; null if the row was rejected, or predates an input.</summary>
     public double[]? TermsOf(EventBatch.Item item, VersionHistory history)
     {
-        if (item.Error is not null)
+        if (
+            item.Error is not null
+            || history.Added.Any(added =>
+                item.Event.Position < added.Value
+                && ListInputs().Contains(added.Key)
+                && !HasAny(item.Event, [added.Key])
+            )
+        )
             return null;
 
         var score = KeyCorrection.ToScore(item.Shared, Output.IsBinary);
@@ -75,4 +83,25 @@ internal sealed record SharedModel(
 
     public IEnumerable<string> ListInputs() =>
         PackedInputs.Expand(Signature).Inputs.Select(input => input.Column ?? input.Name);
+
+    /// <summary>Whether a valid row has a field for one of some inputs, alone or packed with others.</summary>
+    public bool HasAny(LoggedEvent row, IReadOnlyList<string> inputs)
+    {
+        var packed = Signature.Inputs.Where(input =>
+            input.Columns?.Intersect(inputs).Any() is true
+        );
+        var names = inputs
+            .Concat(packed.Select(input => input.Name))
+            .Select(EventKeys.Fold)
+            .ToList();
+        var reader = new Utf8JsonReader(row.Message.Data.Span);
+        reader.Read();
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            if (names.Contains(EventKeys.Fold(reader.GetString()!)))
+                return true;
+            reader.Skip();
+        }
+        return false;
+    }
 }

@@ -113,6 +113,21 @@ internal sealed class VersionCheck(
         if (obstacle is not null)
             return Stay(version, obstacle) with { Candidate = wanted };
 
+        // The version would take an absent field for a missing value.
+        var due = after
+            .Where(item => item.Error is null && item.Event.Position <= probe.Position)
+            .ToList();
+        if (
+            wanted.ListAdded(held) is [_, ..] added
+            && due.Count > 0
+            && !due.Exists(item => wanted.Model.HasAny(item.Event, added))
+        )
+            return Stay(version, $"Its recent events lack '{string.Join("', '", added)}'.") with
+            {
+                Candidate = wanted,
+                Absent = added,
+            };
+
         return
             compared == 0
             && wanted.AddsInputsTo(held)

@@ -26,6 +26,9 @@ internal sealed class VersionMove(
             ? null
             : await EventBatch.ScoreRowsAsync(rows, held, services, cancellationToken);
 
+        foreach (var input in held is null ? [] : wanted.ListAdded(held))
+            _history.Added[input] = probe.Position;
+
         var old = _history.Current;
         var next = await services.DescribeAsync(wanted.Model!, _history, cancellationToken);
         next =

@@ -7,4 +7,8 @@ internal sealed record VersionObstacle(
     int Version,
     string? Reason,
     LearnerBinding? Candidate = null
-);
+)
+{
+    /// <summary>The candidate's new inputs, if it accepts rows without them but no event has any.</summary>
+    public string[]? Absent { get; init; }
+}

@@ -15,6 +15,9 @@ internal sealed class VersionHistory
     /// <summary>For each term whose unit changed, the position from which it has the present one.</summary>
     public Dictionary<string, long> Rescaled { get; init; } = [];
 
+    /// <summary>For each added input, the position before which its absence does not mean a missing value.</summary>
+    public Dictionary<string, long> Added { get; init; } = [];
+
     /// <summary>The negative and the positive class of the keys' log-odds, whichever class a version calls positive.</summary>
     public string[]? Classes { get; set; }
 
