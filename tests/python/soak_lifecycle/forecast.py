@@ -58,16 +58,11 @@ class Forecast(Subject):
 
     def export(self) -> None:
         self.replace(self.list_rows(*self.history))
-        self.has_duplicates = False
 
     def append(self, rows: list[Row]) -> None:
         self.api.upload(self.name, rows, append=True)
 
     def train_version(self, **settings: object) -> int:
-        # Training rejects two rows for one day.
-        if self.has_duplicates:
-            self.export()
-
         output = {"name": "Units", "type": "forecast", "time": "Day", "series": ["Customer"], "horizon": 2 * WEEK}
         output["methods"] = ["seasonal_naive", "exponential_smoothing", "theta"]
         return self.train({"input_features": "all", "output_features": [output | self.settings | settings]})
@@ -132,7 +127,6 @@ class Forecast(Subject):
         rows = self.observe_all(2)
         self.append([row | {"Units": round(1.5 * row["Units"], 1)} for row in rows])
         self.append(rows)
-        self.has_duplicates = True
 
     def on_sentinel(self) -> None:
         rows = self.observe_all(2)
@@ -140,7 +134,6 @@ class Forecast(Subject):
         self.append([row | {"Units": SENTINEL} if row is wrong else row for row in rows])
         self.check(NAMES_SENTINEL)
         self.append([wrong])
-        self.has_duplicates = True
 
     def on_replace(self) -> None:
         """Someone imports the same table in dozens under the dataset's name."""

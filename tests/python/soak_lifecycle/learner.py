@@ -12,6 +12,8 @@ DEFINITION = {"model": "learner", "online": {"per_key": "Customer"}}
 DORMANT = CUSTOMERS[1::2]
 FIRST_EVENTS = 30
 PROBES_PER_KEY = 12
+WARNING_EVENTS = 500
+BUSY_EVENTS_PER_KEY = 100
 MARGIN = 2.0
 
 
@@ -65,6 +67,12 @@ class Learner(TableSubject):
     def reset(self, customer: str) -> None:
         self.api.post(f"{LEARNER}/reset", {"key": customer, "id": new_id()})
 
+    def outlast_limited_events(self) -> None:
+        """The status warns of an implausible event until its partition has had 500 more, more than a week has here."""
+        for _ in range(WARNING_EVENTS // BUSY_EVENTS_PER_KEY):
+            if self.api.get(LEARNER)["warnings"]:
+                self.teach(self.world.draw(BUSY_EVENTS_PER_KEY * len(self.list_active()), self.list_active()))
+
     def find_served(self) -> int:
         status = self.api.get(LEARNER)
         return status.get("version", 0) if status["lag"] == 0 else 0
@@ -110,11 +118,14 @@ class Learner(TableSubject):
         # This reset must hold for the rest of the year.
         self.reset(DORMANT[-1])
         self.forgotten.add(DORMANT[-1])
+        self.check()
+        self.outlast_limited_events()
 
     def on_sentinel(self) -> None:
         first, second = self.world.draw(2, self.random.sample(self.list_active(), 2))
         self.publish([first | {"Price": SENTINEL}, second | {"Kg": SENTINEL}])
         self.check(NAMES_SENTINEL)
+        self.outlast_limited_events()
 
     def on_change_class(self) -> None:
         """A version needs an input that the events and the callers lack, until it is rolled back."""
@@ -133,9 +144,9 @@ class Learner(TableSubject):
 
     def on_reconfigure(self) -> None:
         """The team pauses the learner, and later mistypes its target."""
-        self.api.post("topics/learner/groups/prices/pause")
+        self.api.post("topics/learner/groups/prices/pause", {})
         self.check()
-        self.api.post("topics/learner/groups/prices/resume")
+        self.api.post("topics/learner/groups/prices/resume", {})
         self.api.put(LEARNER, DEFINITION | {"target": "Prize"})
         self.wait_until_routed()
         self.api.put(LEARNER, DEFINITION)

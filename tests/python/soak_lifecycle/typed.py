@@ -25,7 +25,7 @@ class Typed(TableSubject):
         self.application = self.launch(self.kind)
         self.release = 0
         self.inputs = RELEASES[0]
-        # The previous release keeps running, with the reference for the last version that fitted its class.
+        # The previous release keeps running, with the reference for the last version of its class.
         self.old: tuple[int, LeastSquares] | None = None
         super().start()
 
@@ -34,6 +34,8 @@ class Typed(TableSubject):
             "model_type": "trees",
             "input_features": "all",
             "output_features": [{"name": "Price", "type": "number"}],
+            # Otherwise, a champion that TrainAsync has set follows each compatible version.
+            "promotion": {"alias": "candidate", "when": ["rmse >= 0"]},
         }
 
     def call(self, action: str, rows: list[Row], **more: Any) -> Any:
@@ -66,9 +68,7 @@ class Typed(TableSubject):
     def measure(self) -> list[Score]:
         scores = [self.score("the current class", self.release, self.reference)]
         if self.old:
-            release, reference = self.old
-            fits = set(self.inputs) <= set(RELEASES[release])
-            scores.append(self.score("the previous class", release, self.reference if fits else reference))
+            scores.append(self.score("the previous class", *self.old))
         return scores
 
     def score(self, what: str, release: int, reference: LeastSquares) -> Score:
