@@ -144,7 +144,10 @@ internal sealed partial class Predictor<TRow, TLabel>(
         CancellationToken cancellationToken
     )
     {
-        var selected = _current ?? await SelectAsync(cancellationToken);
+        var selected = _current;
+        if (selected is null || selected.TryBeginRecheck())
+            selected = await SelectAsync(cancellationToken);
+
         InferenceCallOptions? pinned = null;
         for (var attempt = 1; attempt <= MaxAttempts; attempt++)
         {
