@@ -12,7 +12,7 @@ from soak_lifecycle.verdict import Score, Verdict, find_warnings
 
 
 def test_all_subjects_keep_their_quality_through_two_eventful_months():
-    steps = "few_rows,replace,sentinel,expire,retrain,rollback,change_class"
+    steps = "few_rows,replace,backup,change_class,restore,expire,retrain"
     command = [ROOT / "scripts/soak", "lifecycle", "--no-build", "--steps", steps]
 
     done = subprocess.run(command, capture_output=True, text=True, check=False)

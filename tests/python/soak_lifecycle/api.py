@@ -18,6 +18,7 @@ T = TypeVar("T")
 
 # Only ends a wait for something that will never happen.
 TIMEOUT_SECONDS = 240
+TASK_TIMEOUT_SECONDS = 900
 MAX_POLL_SECONDS = 0.5
 MAX_JOURNAL_CHARACTERS = 4000
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
@@ -32,11 +33,11 @@ def require(condition: object, message: str) -> None:
         raise StepError(message)
 
 
-def wait_for(what: str, attempt: Callable[[], T | None]) -> T:
-    deadline = time.monotonic() + TIMEOUT_SECONDS
+def wait_for(what: str, attempt: Callable[[], T | None], seconds: int = TIMEOUT_SECONDS) -> T:
+    deadline = time.monotonic() + seconds
     delay = 0.03
     while not (result := attempt()):
-        require(time.monotonic() < deadline, f"waited {TIMEOUT_SECONDS} s for {what}")
+        require(time.monotonic() < deadline, f"waited {seconds} s for {what}")
         time.sleep(delay)
         delay = min(1.5 * delay, MAX_POLL_SECONDS)
     return result
@@ -113,7 +114,11 @@ class Api:
 
     def finish(self, path: str) -> Any:
         """Waits until a run or a task has succeeded."""
-        ended = wait_for(f"the end of {path}", lambda: task if (task := self.get(path)).get("endedAt") else None)
+        ended = wait_for(
+            f"the end of {path}",
+            lambda: task if (task := self.get(path)).get("endedAt") else None,
+            TASK_TIMEOUT_SECONDS,
+        )
         require(ended["phase"] == "succeeded", f"{path} ended as {ended['phase']}: {ended.get('error')}")
         return ended
 
