@@ -19,7 +19,7 @@ internal sealed class TrainingColumns<TRow>
         IReadOnlyList<RowMember>? only = null
     )
     {
-        Options = options;
+        Options = options with { Splits = options.Splits ?? SplitByQuery(options.Yaml) };
         var ignored = options.Ignore.Select(RowType.Select).ToList();
         if (label is not null && ignored.Exists(member => member.Name == label.Name))
             throw new InvalidInputException(
@@ -84,6 +84,23 @@ internal sealed class TrainingColumns<TRow>
 
     private static string List(List<RowMember> members) =>
         string.Join(", ", members.Select(member => member.Place));
+
+    // The cluster rejects a ranking whose splits divide a query, as the default splits do.
+    private static SplitPolicy? SplitByQuery(string? yaml)
+    {
+        var query = Regex
+            .Match(
+                yaml ?? "",
+                """^[^#\n]*\bquery["']?:\s*["']?(?<column>\w+)""",
+                RegexOptions.Multiline,
+                Regex.InfiniteMatchTimeout
+            )
+            .Groups["column"]
+            .Value;
+        return RowType.FlatMembersOf(typeof(TRow)).Any(member => member.Column == query)
+            ? new() { Group = query }
+            : null;
+    }
 
     private static RowMember Require(RowMember member, MemberReaders? readers) =>
         readers?.Contains(member) is true

@@ -102,8 +102,14 @@ public sealed class TypedTaskTests(CasesSilo silo) : TypedTest(silo)
         Assert.Equal([hits[4], hits[2], hits[0]], ranked.Select(each => each.Candidate));
         Assert.True(await trained.Model.ReportOutcomeAsync(ranked[0].Id, 4, Cancel));
 
-        var worst = await Http.Predictor("task-hits", (Hit hit) => hit.Label)
-            .PredictAsync(hits[0], Cancel);
+        var configured = await Http.TrainAsync(
+            hits,
+            hit => hit.Label,
+            "task-grades",
+            new() { Yaml = "output_features: [{name: Label, type: ranking, query: GroupId}]" },
+            Cancel
+        );
+        var worst = await configured.PredictAsync(hits[0], Cancel);
         Assert.True(worst.Score < 0);
         Assert.Equal(ranked[2].Score, worst.Score);
 
