@@ -41,7 +41,13 @@ internal static class TrainingDocument
         var type = TypeOf(label, HasClasses(label, options));
         return options.Kind is ModelKind.Auto
             ? ForSearch(model, dataset, label, type, options)
-            : ForOutput(model, dataset, Output(label.Column, type), options);
+            : ForOutput(
+                model,
+                dataset,
+                Output(label.Column, type),
+                options,
+                IsKindOpen(label, options)
+            );
     }
 
     /// <summary>Checks whether a label's numbers name classes.</summary>
@@ -71,7 +77,8 @@ internal static class TrainingDocument
         string model,
         string dataset,
         JsonObject output,
-        TrainingOptions<TRow> options
+        TrainingOptions<TRow> options,
+        bool isKindOpen = false
     )
     {
         var document = Begin(model, dataset, output);
@@ -81,7 +88,7 @@ internal static class TrainingDocument
 
         if (options.Kind is ModelKind.Trees)
         {
-            document["model_type"] = "trees";
+            document["model_type"] = isKindOpen ? "auto" : "trees";
             document["trees"] = Section(
                 ("num_iterations", options.Iterations),
                 ("learning_rate", options.LearningRate)
@@ -171,6 +178,20 @@ internal static class TrainingDocument
             ),
         };
 
+    /// <summary>Checks whether the class may hold free text, and no option relies on trees. The server then chooses the kind.</summary>
+    private static bool IsKindOpen<TRow>(RowMember label, TrainingOptions<TRow> options) =>
+        options is { HasKind: false, UseText: true, Iterations: null, LearningRate: null }
+        && !KeysOf(options.Yaml).Overlaps(["trees", "start_from"])
+        && RowType
+            .FlatMembersOf(typeof(TRow))
+            .Any(member => member.Type == typeof(string) && member.Column != label.Column);
+
+    private static HashSet<string> KeysOf(string? yaml) =>
+        (yaml ?? "")
+            .Split('\n')
+            .Select(line => line.Split(':')[0].TrimEnd())
+            .ToHashSet(StringComparer.Ordinal);
+
     private static JsonObject Begin(string model, string dataset, JsonObject output) =>
         new()
         {
@@ -189,10 +210,7 @@ internal static class TrainingDocument
     private static string Write(JsonObject document, string? yaml)
     {
         var text = new StringBuilder(yaml is null ? "" : $"{yaml.TrimEnd()}\n");
-        var own = $"{text}"
-            .Split('\n')
-            .Select(line => line.Split(':')[0].TrimEnd())
-            .ToHashSet(StringComparer.Ordinal);
+        var own = KeysOf(yaml);
         if (own.Contains("model") || own.Contains("dataset"))
             throw new InvalidInputException(
                 "Yaml: the keys 'model' and 'dataset' are set from the arguments. Remove them."

@@ -9,7 +9,7 @@ public sealed record TrainingOptions<TRow>
 {
     private readonly ModelKind? _kind;
 
-    /// <summary>The kind of model. Default: trees.</summary>
+    /// <summary>The kind of model. Default: trees, or a linear model if free text predicts the label better than the other properties.</summary>
     public ModelKind Kind
     {
         get => _kind ?? ModelKind.Trees;
