@@ -98,7 +98,6 @@ public static class ConsoleServiceCollectionExtensions
         services.AddSingleton<Services.Comparisons.ConfusionRows>();
         services.AddSingleton<DatasetProfiler>();
         services.AddSingleton<DatasetReader>();
-        services.AddSingleton<ImportDryRun>();
     }
 
     private static void AddOverview(IServiceCollection services)

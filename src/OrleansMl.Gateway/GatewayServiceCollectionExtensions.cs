@@ -97,6 +97,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<ImportSlots>();
         services.AddSingleton<ExportSlots>();
         services.TryAddSingleton<ImportTasks>();
+        services.TryAddSingleton<ImportDryRun>();
         services.AddSingleton<DatasetImports>();
         services.AddFlowStep<ImportStep>();
         services.AddFlowStep<SyncStep>();

@@ -4,6 +4,7 @@ using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Statistics;
 using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Services.Events;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Caching;
@@ -41,6 +42,7 @@ public static class ServingServiceCollectionExtensions
             .AddSingleton<PredictionMetrics>()
             .AddSingleton<ModelPredictor>()
             .AddSingleton<PipelinePlans>()
+            .AddSingleton<SubscriptionVersions>()
             .AddSingleton<BulkCompute>()
             .AddSingleton<ScoringPlanner>()
             .AddSingleton<ServingCounters>();

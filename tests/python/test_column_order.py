@@ -94,9 +94,12 @@ def test_each_step_of_a_pipeline_gets_its_own_order_after_an_alias_moves(silo, m
         assert status < 300, saved
     assert predict(silo, f"{model}-used", ROW) == 53
 
-    client.set_alias(f"{model}@2")
+    with pytest.warns(orleansml.OrleansMlWarning, match="can break callers"):
+        client.set_alias(f"{model}@2")
     for name in ("used", "unused"):
         assert [predict(silo, f"{model}-{name}", row) for row in (ROW, [3, 5])] == [53, 53]
 
-    client.set_alias(f"{model}@3")
-    assert "needs the column 'height'" in predict(silo, f"{model}-used", ROW)
+    with pytest.warns(orleansml.OrleansMlWarning) as warnings:
+        client.set_alias(f"{model}@3")
+    assert any(f"The pipeline stays on {model}@2" in str(warning.message) for warning in warnings)
+    assert predict(silo, f"{model}-used", ROW) == 53

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansMl.Cli.Effects;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Sources;
@@ -41,6 +42,7 @@ internal static class DatasetImportCommand
                 "--reuse",
                 "If the same files were imported before, reuse the result of that import instead of reading the files again."
             );
+        var dryRun = EffectText.AddDryRun(command);
         command.Validates(result =>
         {
             var hasFiles = result.GetResult(files)?.Tokens.Count > 0;
@@ -48,6 +50,8 @@ internal static class DatasetImportCommand
                 result.AddError(
                     $"Expected FILES or --connection, got {(hasFiles ? "both" : "neither")}."
                 );
+            else if (!hasFiles && result.GetValue(dryRun))
+                result.AddError("--dry-run requires FILES.");
         });
 
         return command.Runs(async session =>
@@ -60,7 +64,8 @@ internal static class DatasetImportCommand
                 {
                     Append = append,
                     Reuse = reuse is not null && session.Get(reuse),
-                }
+                },
+                session.Get(dryRun)
             )
         );
     }
@@ -113,13 +118,25 @@ internal static class DatasetImportCommand
         string name,
         IReadOnlyList<string> files,
         DatasetSource? source,
-        DatasetImportOptions options
+        DatasetImportOptions options,
+        bool isDryRun
     )
     {
         if (!ResourceName.IsValid(name))
             throw new InvalidInputException(
                 $"'{name}' is not a dataset name: expected lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
             );
+        if (isDryRun)
+        {
+            var check = session.Client.Datasets.CheckImportAsync(
+                name,
+                files,
+                options,
+                session.Stopping
+            );
+            EffectText.ShowDryRun(session, await session.SpinAsync("reading the files", check));
+            return ExitCodes.Done;
+        }
         var manifest = source is not null
             ? await ImportDisplay.CountRowsAsync(
                 session,
@@ -156,6 +173,7 @@ internal static class DatasetImportCommand
                     session.Line(decision);
             }
         );
+        EffectText.Show(session, manifest.Effects);
         return ReportBlocked(session, manifest);
     }
 

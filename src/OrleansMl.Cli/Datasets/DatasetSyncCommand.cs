@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansMl.Cli.Effects;
 using OrleansMl.Client;
 using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Core.Operations;
@@ -44,6 +45,7 @@ internal static class DatasetSyncCommand
             );
 
             session.Result(result, () => Show(session, result));
+            EffectText.Show(session, result.Manifest.Effects);
             return result.NewRows == 0
                 ? ExitCodes.Done
                 : DatasetImportCommand.ReportBlocked(session, result.Manifest);

@@ -21,6 +21,8 @@ internal static class GroupText
         Table(session, [group]);
         if (group.Reason.Length > 0)
             session.Line($"paused: {group.Reason}");
+        if (group.Warning is { } warning)
+            session.Line($"warning: {warning}");
         session.Table(
             group.Partitions,
             ("partition", p => $"{p.Partition}"),

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using OrleansMl.Cli.Effects;
 using OrleansMl.Client.Serving.Events;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Learners;
@@ -42,6 +43,7 @@ internal static class LearnerCommand
             "FILE",
             "A YAML or JSON file that defines the learner. Use '-' to read standard input."
         );
+        var dryRun = EffectText.AddDryRun(command);
         command.Examples("oml learner create personal examples/keys/ratings-learner.yaml");
         return command.Runs(async session =>
         {
@@ -54,9 +56,15 @@ internal static class LearnerCommand
                 ?? throw new InvalidInputException(
                     "online.topic: expected the topic's name, got nothing."
                 );
-            var group = await session
-                .Client.Topics.Learner(topic, session.Get(name))
-                .PutAsync(spec, session.Stopping);
+            var learner = session.Client.Topics.Learner(topic, session.Get(name));
+            if (session.Get(dryRun))
+            {
+                EffectText.ShowDryRun(session, await learner.CheckAsync(spec, session.Stopping));
+                return;
+            }
+
+            var group = await learner.PutAsync(spec, session.Stopping);
+            EffectText.Show(session, group.Effects);
             session.Result(
                 group,
                 $"learner {group.Group} learns from topic {topic} per {spec.Online.PerKey}"

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Cli.Deletion;
+using OrleansMl.Cli.Effects;
 using OrleansMl.Cli.Work;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
@@ -47,15 +48,23 @@ internal static class FeatureCommand
             "A YAML or JSON file that defines the view. Use '-' to read standard input."
         );
         command.Examples($"oml feature-view create {Example} examples/features/carriers.yaml");
-        return command.Shows(
-            async session =>
-                await session.Client.Features.SaveAsync(
-                    session.Get(name),
-                    await TextFiles.ReadAsync(session, session.Get(file)),
-                    session.Stopping
-                ),
-            FeatureText.Show
-        );
+        var dryRun = EffectText.AddDryRun(command);
+        return command.Runs(async session =>
+        {
+            var features = session.Client.Features;
+            var text = await TextFiles.ReadAsync(session, session.Get(file));
+            if (session.Get(dryRun))
+            {
+                EffectText.ShowDryRun(
+                    session,
+                    await features.CheckAsync(session.Get(name), text, session.Stopping)
+                );
+                return;
+            }
+            var saved = await features.SaveAsync(session.Get(name), text, session.Stopping);
+            session.Result(saved, () => FeatureText.Show(session, saved));
+            EffectText.Show(session, saved.Effects);
+        });
     }
 
     private static Command List()

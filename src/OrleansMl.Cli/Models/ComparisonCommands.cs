@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using OrleansMl.Cli.Effects;
 using OrleansMl.Cli.Work;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
@@ -48,6 +49,7 @@ internal static class ComparisonCommands
         var comparison = AddComparison(command);
         var gates = AddGates(command);
         var canary = AddCanary(command);
+        var dryRun = EffectText.AddDryRun(command, "The versions are not compared.");
         var detach = command.Option<bool>(
             "--detach",
             "Print the task's ID and return without waiting."
@@ -59,14 +61,22 @@ internal static class ComparisonCommands
             {
                 ["canary"] = canary(session),
             };
-            await CallerWarning.ShowAsync(
-                session,
-                await ModelReference.ParseAsync(session, $"{keys["model"]}"),
-                keys.GetValueOrDefault("alias") as string ?? "champion"
-            );
-
+            var (name, reference) = ModelReference.Parse($"{keys["model"]}");
+            var alias = keys.GetValueOrDefault("alias") as string ?? "champion";
+            if (session.Get(dryRun))
+            {
+                EffectText.ShowDryRun(
+                    session,
+                    await ModelAliasCommand.PreviewAsync(session, name, reference, alias)
+                );
+                return ExitCodes.Done;
+            }
             if (session.Get(detach))
             {
+                await EffectText.ShowAsync(
+                    session,
+                    ModelAliasCommand.PreviewAsync(session, name, reference, alias)
+                );
                 var submitted = await TaskRunner.SubmitAsync(session, "promote", keys);
                 session.Result(submitted, submitted.Id);
                 return ExitCodes.Done;

@@ -1,6 +1,7 @@
 using System.CommandLine;
-using System.Globalization;
+using OrleansMl.Cli.Effects;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Effects;
 
 namespace OrleansMl.Cli.Models;
 
@@ -32,6 +33,7 @@ internal static class ModelAliasCommand
             "--force",
             "Move the alias even if a serving silo can't load the version."
         );
+        var dryRun = EffectText.AddDryRun(command);
         command.Examples(
             "oml model alias fashion champion 3",
             "oml model alias fashion champion 4 --expected 3 --reason 'better on March'",
@@ -49,8 +51,19 @@ internal static class ModelAliasCommand
                 throw new InvalidInputException(
                     $"'{session.Get(model)}' includes a version or alias. Pass the model name, the alias and the version as separate arguments."
                 );
-            if (session.Get(version) is { } next)
-                await CallerWarning.ShowAsync(session, new(name, $"{next}"), session.Get(alias));
+            if (session.Get(dryRun))
+            {
+                EffectText.ShowDryRun(
+                    session,
+                    await PreviewAsync(
+                        session,
+                        name,
+                        session.Get(version) is { } next ? $"{next}" : null,
+                        session.Get(alias)
+                    )
+                );
+                return;
+            }
 
             var moved = session.Get(version) is { } number
                 ? await session.Client.Models.MoveAliasAsync(
@@ -70,35 +83,29 @@ internal static class ModelAliasCommand
                     session.Stopping
                 );
             session.Result(moved, () => ModelText.Show(session, moved));
-            if (session.Get(version) is { } target)
-                await NoteTrafficAsync(session, name, session.Get(alias), target);
+            EffectText.Show(session, moved.Effects);
         });
     }
 
-    // Moving the alias back looks like a rollback, but a split or a bandit keeps the versions that it names by number.
-    private static async Task NoteTrafficAsync(
+    /// <param name="reference">The alias's new version; null to remove the alias.</param>
+    public static async Task<ChangePreview> PreviewAsync(
         CliSession session,
         string model,
-        string alias,
-        int version
+        string? reference,
+        string alias
     )
     {
-        var traffic = (await ServingCommand.FindPolicyAsync(session, model))?.Traffic;
-        if (traffic is null || (alias != "champion" && !traffic.Aliases.Contains(alias)))
-            return;
+        var models = session.Client.Models;
+        if (reference is null)
+            return await models.CheckAliasRemovalAsync(model, alias, session.Stopping);
 
-        var others = traffic
-            .Split.Where(share => share.Weight > 0)
-            .Select(share => share.Version)
-            .Concat(traffic.Bandit?.Versions ?? [])
-            .Where(reference =>
-                int.TryParse(reference, CultureInfo.InvariantCulture, out var number)
-                && number != version
-            )
-            .ToList();
-        if (others.Count > 0)
-            session.Note(
-                $"note: The traffic policy still routes requests to version {string.Join(" and ", others)}. To stop that, run 'oml model traffic set {model} --none'."
-            );
+        // The route also accepts the next version, to which no alias can move yet.
+        var version = await models.GetVersionAsync(model, reference, session.Stopping);
+        return await models.GetEffectsAsync(
+            model,
+            $"{version.Id.Version}",
+            alias,
+            session.Stopping
+        );
     }
 }

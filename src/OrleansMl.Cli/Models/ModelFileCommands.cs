@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansMl.Cli.Effects;
 using OrleansMl.Client.Models;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
@@ -77,8 +78,20 @@ internal static class ModelFileCommands
             "oml model import large large.onnx large.onnx.data --sample request.json",
             "oml model import prices prices.onnx --task regression"
         );
+        var dryRun = EffectText.AddDryRun(command, "The files are not read.");
         return command.Runs(async session =>
         {
+            if (session.Get(dryRun))
+            {
+                EffectText.ShowDryRun(
+                    session,
+                    await EffectText.PreviewNextAsync(
+                        session,
+                        ModelReference.Parse(session.Get(model)).Name
+                    )
+                );
+                return;
+            }
             if (BundleCommands.IsBundle(session.Get(files)[0]))
             {
                 await BundleCommands.ImportAsync(

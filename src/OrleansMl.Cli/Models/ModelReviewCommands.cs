@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansMl.Cli.Effects;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 
@@ -124,6 +125,9 @@ internal static class ModelReviewCommands
         });
     }
 
-    private static void Show(CliSession session, ModelSnapshot model) =>
+    private static void Show(CliSession session, ModelSnapshot model)
+    {
         session.Result(model, () => ModelText.Show(session, model));
+        EffectText.Show(session, model.Effects);
+    }
 }

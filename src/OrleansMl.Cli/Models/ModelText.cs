@@ -1,3 +1,4 @@
+using OrleansMl.Cli.Effects;
 using OrleansMl.Cli.Training;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Serving.Batching;
@@ -87,6 +88,7 @@ internal static class ModelText
         RunText.Notes(session, version.Notes);
         RunText.Warnings(session, version.Warnings);
         RunText.Promotion(session, version.Promotion);
+        EffectText.Show(session, version.Effects);
         session.Line($"{(version.Pipeline is null ? "onnx" : "document")} {version.Onnx}");
         if (version.Weights is { } weights)
             session.Line($"weights {weights}");

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using OrleansMl.Cli.Datasets;
+using OrleansMl.Cli.Effects;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Search;
@@ -163,6 +164,7 @@ internal static class AutoCommand
             session.Result(ended, () => SearchText.Show(session, ended));
             if (ended.Phase is not WorkPhase.Succeeded || state?.Version is not { } version)
                 return ExitCodes.Failed;
+            await EffectText.ShowAsync(session, version);
             if (session.Get(save) is { } file)
                 await File.WriteAllTextAsync(file, state.Configuration, session.Stopping);
             if (!session.Json)

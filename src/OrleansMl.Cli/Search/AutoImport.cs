@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using OrleansMl.Cli.Datasets;
+using OrleansMl.Cli.Effects;
 using OrleansMl.Client;
 using OrleansMl.Client.Datasets;
 using OrleansMl.Contracts;
@@ -74,6 +75,7 @@ internal sealed class AutoImport(
         );
         foreach (var decision in manifest.Reading)
             Print(decision);
+        EffectText.Show(session, manifest.Effects);
         if (manifest.Anomalies.Any(anomaly => anomaly.Blocks))
             throw new InvalidInputException(
                 $"{manifest.Id} is blocked because it failed validation against the dataset's expectations. If the data is correct, run 'oml dataset unblock {manifest.Id} --reason WHY'. Then run 'oml auto {dataset}'."

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using OrleansMl.Cli.Deletion;
+using OrleansMl.Cli.Effects;
 using OrleansMl.Cli.Models;
 using OrleansMl.Cli.Training;
 using OrleansMl.Contracts.Deletion;
@@ -58,6 +59,7 @@ internal static class PipelineCommand
                 {
                     session.Line($"saved {saved.Id}");
                     RunText.Notes(session, saved.Notes);
+                    EffectText.Show(session, saved.Effects);
                 }
             );
         });

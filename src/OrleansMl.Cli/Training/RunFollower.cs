@@ -1,3 +1,4 @@
+using OrleansMl.Cli.Effects;
 using OrleansMl.Contracts.Training;
 using Spectre.Console;
 
@@ -35,6 +36,7 @@ internal static class RunFollower
                 return ExitCodes.Failed;
             if (!session.Json || !eachEvent)
                 session.Result(last.Run, () => Finish(session, last.Run, reported ?? []));
+            await EffectText.ShowAsync(session, last.Run.Version);
             return last.Run.Phase == TrainingRunPhase.Succeeded ? ExitCodes.Done : ExitCodes.Failed;
         }
         catch (OperationCanceledException) when (session.Stopping.IsCancellationRequested)

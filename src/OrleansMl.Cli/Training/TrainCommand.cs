@@ -1,5 +1,7 @@
 using System.CommandLine;
+using OrleansMl.Cli.Effects;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Cli.Training;
 
@@ -115,6 +117,13 @@ internal static class TrainCommand
             {
                 var found = await runs.CheckAsync(yaml, session.Stopping);
                 session.Result(found, () => CheckText.Show(session, found));
+                var promotion = TrainingConfigParser.TryParse(yaml, out var parsed, out _)
+                    ? parsed.Promotion
+                    : null;
+                await EffectText.ShowAsync(
+                    session,
+                    EffectText.PreviewNextAsync(session, found.Model, promotion?.Alias)
+                );
                 return ExitCodes.Done;
             }
             var run = await runs.SubmitAsync(

@@ -1,3 +1,4 @@
+using OrleansMl.Cli.Effects;
 using OrleansMl.Cli.Work;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
@@ -21,6 +22,7 @@ internal sealed class ComparisonText : IResultText<ModelComparison>, IResultText
                 ? $"{result.Model} already has the alias '{result.Alias}', so nothing changed"
                 : $"{result.Model} was {(result.IsPromoted ? "" : "not ")}promoted to '{result.Alias}': {Promotions.Summarize(result)}"
         );
+        EffectText.Show(session, result.Effects);
     }
 
     public static void Show(CliSession session, ModelComparison result)

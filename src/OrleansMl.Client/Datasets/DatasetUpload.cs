@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Effects;
 
 namespace OrleansMl.Client.Datasets;
 
@@ -37,6 +38,9 @@ internal sealed class DatasetUpload
 
     public async Task<DatasetManifest> RunAsync(CancellationToken cancellationToken) =>
         (await ImportEvents.FollowAsync(_transport, _call, _progress, cancellationToken)).Manifest;
+
+    public Task<ChangePreview> CheckAsync(CancellationToken cancellationToken) =>
+        _transport.SendAsync<ChangePreview>(_call with { Transfer = true }, cancellationToken);
 
     private MultipartFormDataContent Body()
     {

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Sources;
+using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Privacy;
 
 namespace OrleansMl.Client.Datasets;
@@ -42,18 +43,12 @@ public sealed class DatasetsClient : IDatasetsClient
         CancellationToken cancellationToken = default
     )
     {
-        options ??= new DatasetImportOptions();
-        var hasImagePaths =
-            ImportFiles.DeclaresImages(options)
-            || (
-                options.Append
-                && paths.Any(ImagePaths.AreMentionedIn)
-                && (await GetVersionAsync(name, version: null, cancellationToken)).Schema.Any(
-                    column => column.Kind is ColumnKind.ImageFile
-                )
-            );
         using var files = new ImportFiles();
-        await files.AddAsync(paths, hasImagePaths, cancellationToken);
+        await files.AddAsync(
+            paths,
+            await HasImagePathsAsync(name, paths, options ?? new(), cancellationToken),
+            cancellationToken
+        );
         var upload = new DatasetUpload(
             _transport,
             Path(name).Add("import").Call(HttpMethod.Post),
@@ -62,6 +57,32 @@ public sealed class DatasetsClient : IDatasetsClient
             progress
         );
         return await upload.RunAsync(cancellationToken);
+    }
+
+    /// <summary>Reads files as <see cref="ImportAsync"/> does, and shows how they would affect the dataset's dependents. Nothing is stored.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    public async Task<ChangePreview> CheckImportAsync(
+        string name,
+        IReadOnlyList<string> paths,
+        DatasetImportOptions? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        options ??= new();
+        using var files = new ImportFiles();
+        await files.AddAsync(
+            paths,
+            await HasImagePathsAsync(name, paths, options, cancellationToken),
+            cancellationToken
+        );
+        var call = Path(name).Add("import", "check").Call(HttpMethod.Post);
+        return await new DatasetUpload(
+            _transport,
+            call,
+            files.Files,
+            options,
+            progress: null
+        ).CheckAsync(cancellationToken);
     }
 
     /// <summary>Imports a SQL query or a bucket's prefix as a new version. The cluster reads the source directly.</summary>
@@ -387,6 +408,21 @@ public sealed class DatasetsClient : IDatasetsClient
         var path = version is null ? Path(name) : Version(name, version);
         await path.DeleteAsync(cancellationToken);
     }
+
+    private async Task<bool> HasImagePathsAsync(
+        string name,
+        IReadOnlyList<string> paths,
+        DatasetImportOptions options,
+        CancellationToken cancellationToken
+    ) =>
+        ImportFiles.DeclaresImages(options)
+        || (
+            options.Append
+            && paths.Any(ImagePaths.AreMentionedIn)
+            && (await GetVersionAsync(name, version: null, cancellationToken)).Schema.Any(column =>
+                column.Kind is ColumnKind.ImageFile
+            )
+        );
 
     private DatasetImportOptions WithCommandId(DatasetImportOptions? options) =>
         (options ?? new()) with

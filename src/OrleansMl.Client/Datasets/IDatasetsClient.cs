@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Sources;
+using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Privacy;
 
 namespace OrleansMl.Client.Datasets;
@@ -145,4 +146,12 @@ public interface IDatasetsClient
         string connection,
         CancellationToken cancellationToken = default
     ) => throw new NotSupportedException($"{GetType().Name} does not support connections.");
+
+    /// <inheritdoc cref="DatasetsClient.CheckImportAsync"/>
+    Task<ChangePreview> CheckImportAsync(
+        string name,
+        IReadOnlyList<string> paths,
+        DatasetImportOptions? options = null,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support dry runs.");
 }

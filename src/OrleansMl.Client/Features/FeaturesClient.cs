@@ -1,4 +1,5 @@
 using System.Text.Json;
+using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Features;
 
 namespace OrleansMl.Client.Features;
@@ -34,6 +35,18 @@ public sealed class FeaturesClient : IFeaturesClient
             .Add(view)
             .PutAsync<FeatureViewSnapshot>(GatewayContent.Yaml(document), cancellationToken);
     }
+
+    /// <summary>Shows how a definition would affect the view's dependents, without saving it.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    public Task<ChangePreview> CheckAsync(
+        string view,
+        string document,
+        CancellationToken cancellationToken = default
+    ) =>
+        _transport
+            .At(Root)
+            .Add(view, "check")
+            .PostAsync<ChangePreview>(GatewayContent.Yaml(document), cancellationToken);
 
     /// <summary>Lists feature views, newest first.</summary>
     /// <param name="search">

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Features;
 
 namespace OrleansMl.Client.Features;
@@ -36,4 +37,11 @@ public interface IFeaturesClient
 
     /// <inheritdoc cref="FeaturesClient.DeleteAsync"/>
     Task DeleteAsync(string view, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="FeaturesClient.CheckAsync"/>
+    Task<ChangePreview> CheckAsync(
+        string view,
+        string document,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support dry runs.");
 }

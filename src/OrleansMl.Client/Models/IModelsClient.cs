@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
@@ -191,4 +192,19 @@ public interface IModelsClient
         string model,
         CancellationToken cancellationToken = default
     );
+
+    /// <inheritdoc cref="ModelsClient.GetEffectsAsync"/>
+    Task<ChangePreview> GetEffectsAsync(
+        string model,
+        string reference,
+        string? alias = null,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support dry runs.");
+
+    /// <inheritdoc cref="ModelsClient.CheckAliasRemovalAsync"/>
+    Task<ChangePreview> CheckAliasRemovalAsync(
+        string model,
+        string alias,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support dry runs.");
 }

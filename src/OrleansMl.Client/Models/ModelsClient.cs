@@ -7,7 +7,7 @@ using OrleansMl.Contracts.Serving.Watching;
 namespace OrleansMl.Client.Models;
 
 /// <summary>Manages the models, versions and aliases in the model registry.</summary>
-public sealed class ModelsClient : IModelsClient
+public sealed partial class ModelsClient : IModelsClient
 {
     private readonly GatewayTransport _transport;
 

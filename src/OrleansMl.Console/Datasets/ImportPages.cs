@@ -7,7 +7,6 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
-using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Console.Datasets;
@@ -64,29 +63,10 @@ internal static class ImportPages
         await DatasetEndpoints.ImportAsync(name, context, store, spool, slots, storage, responder);
     }
 
-    private static async Task PreviewAsync(
-        string name,
-        Spool spool,
-        ImportSlots slots,
-        ProjectStorage storage,
-        ImportDryRun dryRun,
-        HttpContext context
-    )
+    private static async Task PreviewAsync(string name, HttpContext context)
     {
         await ConsoleForm.RequireHeaderTokenAsync(context);
-        await storage.RequireFreeSpaceAsync(
-            QueryReading.Name(name, "dataset"),
-            context.RequestAborted
-        );
-
-        ImportPreview preview;
-        Core.Datasets.ImportSpec import;
-        using (await slots.TakeAsync(context.RequestAborted))
-        using (var folder = spool.CreateFolder())
-        {
-            import = await MultipartUpload.ReadAsync(name, context, folder, spool, context.Options);
-            preview = await dryRun.RunAsync(import, context.RequestAborted);
-        }
+        var (import, preview) = await DatasetEndpoints.PreviewImportAsync(name, context);
 
         await Page.WriteAsync<ImportPreviewView>(
             context,

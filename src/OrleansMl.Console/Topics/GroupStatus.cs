@@ -51,6 +51,11 @@ public sealed record GroupStatus(ConsumerGroupSnapshot Group, long MaxBacklog, T
                 "warn",
                 $"has {Counted(Group.Dead, "dead letter")}"
             ),
+            { Group.Warning: not null } => (
+                "earlier version",
+                "warn",
+                "uses an earlier model version"
+            ),
             { Group.Lag: > 0 } => ("behind", "busy", null),
             _ => ("up to date", "good", null),
         };

@@ -1,11 +1,17 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using OrleansMl.Services.Events;
 
 namespace OrleansMl.Console.Topics;
 
 /// <summary>Reads the health of consumer groups and the latest events of topics. Callers check the viewer's access.</summary>
-internal sealed class TopicReader(IEventLog log, IConsumerGroups groups, TimeProvider time)
+internal sealed class TopicReader(
+    IEventLog log,
+    IConsumerGroups groups,
+    SubscriptionVersions versions,
+    TimeProvider time
+)
 {
     /// <summary>The number of events that a topic's page shows.</summary>
     public const int LatestCount = 20;
@@ -38,7 +44,8 @@ internal sealed class TopicReader(IEventLog log, IConsumerGroups groups, TimePro
             var delay = measured.Contains(group)
                 ? await ReadDelayAsync(group, cancellationToken)
                 : null;
-            statuses.Add(new(group, specs[group.Topic].MaxBacklog, delay));
+            var described = await versions.WithWarningAsync(group, cancellationToken);
+            statuses.Add(new(described, specs[group.Topic].MaxBacklog, delay));
         }
         return statuses;
     }
@@ -48,7 +55,10 @@ internal sealed class TopicReader(IEventLog log, IConsumerGroups groups, TimePro
     public async Task<GroupStatus> GetGroupAsync(GroupId id, CancellationToken cancellationToken)
     {
         var topic = await log.GetTopicAsync(id.Topic, cancellationToken);
-        var group = await groups.GetAsync(id, cancellationToken);
+        var group = await versions.WithWarningAsync(
+            await groups.GetAsync(id, cancellationToken),
+            cancellationToken
+        );
         return new(group, topic.Spec.MaxBacklog, await ReadDelayAsync(group, cancellationToken));
     }
 

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Datasets.Images;
 using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Contracts.Datasets.Sources;
+using OrleansMl.Contracts.Effects;
 
 namespace OrleansMl.Contracts.Datasets;
 
@@ -120,4 +121,9 @@ public sealed record DatasetManifest
     [Id(100)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DatasetSync? Sync { get; init; }
+
+    /// <summary>In the response to an import, how the version affects the dataset's dependents; null if none is affected.</summary>
+    [Id(170)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ChangeEffect>? Effects { get; init; }
 }

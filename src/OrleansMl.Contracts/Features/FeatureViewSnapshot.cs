@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Effects;
+
 namespace OrleansMl.Contracts.Features;
 
 /// <summary>A version of a feature view.</summary>
@@ -65,4 +68,9 @@ public sealed record FeatureViewSnapshot
     /// </summary>
     [Id(11)]
     public PublishedFeatures? Published { get; init; }
+
+    /// <summary>In the HTTP response to a saved definition, how it affects the view's dependents; null if none is affected.</summary>
+    [Id(170)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ChangeEffect>? Effects { get; init; }
 }

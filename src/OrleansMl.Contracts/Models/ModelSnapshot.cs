@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Effects;
 
 namespace OrleansMl.Contracts.Models;
 
@@ -65,6 +66,11 @@ public sealed record ModelSnapshot
     /// <summary>The numbers of deleted versions, or null if no version was deleted. Version numbers are never reused.</summary>
     [Id(10)]
     public IReadOnlyList<int>? DeletedVersions { get; init; }
+
+    /// <summary>In the HTTP response to an alias move or an approval, how it affects the model's dependents; null if none is affected.</summary>
+    [Id(170)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ChangeEffect>? Effects { get; init; }
 
     /// <summary>Returns the number that the next version will get.</summary>
     public int NextVersion() =>

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Effects;
 
 namespace OrleansMl.Contracts.Models;
 
@@ -79,6 +80,11 @@ public sealed record ModelVersionSnapshot
     /// <summary>The warnings from the leakage and sanity checks during training. Null if the checks did not run, as for imported and federated versions.</summary>
     [Id(13)]
     public IReadOnlyList<Training.TrainingWarning>? Warnings { get; init; }
+
+    /// <summary>In the response to an import, how the version affects the model's dependents; null if none is affected.</summary>
+    [Id(170)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ChangeEffect>? Effects { get; init; }
 
     /// <summary>Returns the files that belong to the version.</summary>
     public IReadOnlyList<Artifacts.ArtifactId> GetFiles() =>

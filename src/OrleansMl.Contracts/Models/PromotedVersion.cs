@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Effects;
+
 namespace OrleansMl.Contracts.Models;
 
 /// <summary>The decision on whether to promote a version to an alias.</summary>
@@ -41,4 +44,8 @@ public sealed record PromotedVersion
     /// task can reuse this decision.
     /// </summary>
     public bool IsLasting { get; init; }
+
+    /// <summary>How the promotion affects the model's dependents; null if none is affected.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ChangeEffect>? Effects { get; init; }
 }

@@ -99,7 +99,10 @@ internal static class BundleEndpoints
             $"version {version.Id.Version} from {version.Lineage.Source}"
         );
         context.Response.Headers.Location = $"/api/v1/models/{model}/versions/{version.Id.Version}";
-        return JsonResults.Of(version, StatusCodes.Status201Created);
+        return JsonResults.Of(
+            await context.WithEffectsAsync(version),
+            StatusCodes.Status201Created
+        );
     }
 
     private static async Task ReceiveAsync(string path, Spool spool, HttpContext context)

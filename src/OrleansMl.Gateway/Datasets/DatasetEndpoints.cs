@@ -7,6 +7,7 @@ using Microsoft.OpenApi;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
@@ -16,6 +17,7 @@ using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Gateway.Datasets;
@@ -42,6 +44,15 @@ internal static class DatasetEndpoints
             .TakesTableKeys()
             .Accepts<IFormFile>("multipart/form-data")
             .Produces<DatasetManifest>(StatusCodes.Status201Created);
+        datasets
+            .MapPost("/{name}/import/check", CheckImportAsync)
+            .Needs(OperationAccess.ImportDataset)
+            .Audited("dataset.import.preview", "dataset", "name")
+            .WithSummary(
+                "Read uploaded files and show how their import would affect the dataset's dependents, without storing them"
+            )
+            .TakesTableKeys()
+            .Accepts<IFormFile>("multipart/form-data");
         datasets
             .MapPost("/{name}/import-path", ImportPathAsync)
             .Needs(OperationAccess.ImportDataset)
@@ -128,6 +139,39 @@ internal static class DatasetEndpoints
             context,
             await MultipartUpload.ReadAsync(name, context, store, spool, context.Options)
         );
+    }
+
+    /// <summary>Reads the request's files as an import would, and stores nothing.</summary>
+    internal static async Task<(ImportSpec Import, ImportPreview Preview)> PreviewImportAsync(
+        string name,
+        HttpContext context
+    )
+    {
+        var services = context.RequestServices;
+        var spool = services.GetRequiredService<Spool>();
+        await services
+            .GetRequiredService<ProjectStorage>()
+            .RequireFreeSpaceAsync(QueryReading.Name(name, "dataset"), context.RequestAborted);
+        using var slot = await services
+            .GetRequiredService<ImportSlots>()
+            .TakeAsync(context.RequestAborted);
+        using var folder = spool.CreateFolder();
+        var import = await MultipartUpload.ReadAsync(name, context, folder, spool, context.Options);
+        return (
+            import,
+            await services
+                .GetRequiredService<ImportDryRun>()
+                .RunAsync(import, context.RequestAborted)
+        );
+    }
+
+    private static async Task<ChangePreview> CheckImportAsync(string name, HttpContext context)
+    {
+        var (_, preview) = await PreviewImportAsync(name, context);
+        var anomalies = (preview.Verdict?.Anomalies ?? []).Select(anomaly =>
+            $"{(anomaly.Blocks ? "blocked" : "warning")}: {anomaly.Text}"
+        );
+        return new() { Effects = preview.Effects, Notes = [.. preview.Reading.Union(anomalies)] };
     }
 
     private static async Task ImportPathAsync(

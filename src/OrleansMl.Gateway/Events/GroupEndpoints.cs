@@ -7,6 +7,7 @@ using OrleansMl.Core.Events;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
+using OrleansMl.Services.Events;
 
 namespace OrleansMl.Gateway.Events;
 
@@ -52,11 +53,7 @@ internal static class GroupEndpoints
     private static void MapLife(RouteGroupBuilder group)
     {
         group
-            .MapGet(
-                "",
-                (string topic, string group, IConsumerGroups groups, HttpContext context) =>
-                    groups.GetAsync(new(topic, group), context.RequestAborted)
-            )
+            .MapGet("", GetAsync)
             .WithSummary("Show a consumer group's status: lag, position, owners, dead letters");
         group
             .MapDelete(
@@ -114,6 +111,18 @@ internal static class GroupEndpoints
             .WithSummary("Remove dead letters")
             .Accepts<DeadLetterSelection>("application/json");
     }
+
+    private static async Task<ConsumerGroupSnapshot> GetAsync(
+        string topic,
+        string group,
+        IConsumerGroups groups,
+        SubscriptionVersions versions,
+        HttpContext context
+    ) =>
+        await versions.WithWarningAsync(
+            await groups.GetAsync(new(topic, group), context.RequestAborted),
+            context.RequestAborted
+        );
 
     private static async Task<ConsumerGroupSnapshot> PutGroupAsync(
         string topic,

@@ -4,11 +4,16 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Documents;
+using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Effects;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Deletion;
@@ -47,6 +52,14 @@ internal static class FeatureEndpoints
             .Needs(Permission.Train)
             .Audited("feature.save", "feature", "view")
             .WithSummary("Create or update a feature view")
+            .Accepts<string>("application/json", DocumentText.Types);
+        features
+            .MapPost("/{view}/check", CheckAsync)
+            .Needs(Permission.Train)
+            .NotAudited()
+            .WithSummary(
+                "Show how a definition would affect a feature view's dependents, without saving it"
+            )
             .Accepts<string>("application/json", DocumentText.Types);
         features
             .MapGet("/{view}", GetAsync)
@@ -111,7 +124,25 @@ internal static class FeatureEndpoints
         if (FeatureViewDocument.TryParse(text, out var document, out _))
             await Submissions.RequireScopeAsync(context, document.GetUses());
 
-        return await grain.SaveAsync(text, Caller.Name(context), context.RequestAborted);
+        var saved = await grain.SaveAsync(text, Caller.Name(context), context.RequestAborted);
+        return saved with
+        {
+            Effects = await context.FindEffectsAsync(new FeatureViewChange(view, saved.Version)),
+        };
+    }
+
+    private static async Task<ChangePreview> CheckAsync(string view, HttpContext context)
+    {
+        var current = await Grain(view, context).GetAsync(version: null, context.RequestAborted);
+        var text = await DocumentText.ReadAsync(context, "feature view");
+        if (!FeatureViewDocument.TryParse(text, out var document, out var errors))
+            throw DocumentError.ToException("feature view", errors);
+        await Submissions.RequireScopeAsync(context, document.GetUses());
+
+        var version = await context
+            .RequestServices.GetRequiredService<FeatureViews>()
+            .PreviewVersionAsync(view, document, current, context.RequestAborted);
+        return await context.PreviewAsync(new FeatureViewChange(view, version));
     }
 
     private static async Task<FeatureViewSnapshot> GetAsync(string view, HttpContext context)

@@ -9,6 +9,7 @@ using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Effects;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
@@ -128,6 +129,7 @@ internal static class ModelEndpoints
             .Produces<PredictionResponse>();
         TrainingStepEndpoint.Map(models);
         AdapterEndpoint.Map(models);
+        EffectsEndpoint.Map(models);
         models
             .MapMethods("/{model}/versions/{reference}/onnx", ["GET", "HEAD"], DownloadOnnxAsync)
             .WithSummary("Download a version's ONNX file")
@@ -294,7 +296,12 @@ internal static class ModelEndpoints
             $"{move.Alias}: {Describe(from)} -> {Describe(move.Version)}{(move.Reason.Length > 0 ? $": {move.Reason}" : "")}"
         );
         modelRoutes.Invalidate(model);
-        return moved;
+        return moved with
+        {
+            Effects = await context.FindEffectsAsync(
+                new ModelChange(model, move.Version, move.Alias)
+            ),
+        };
     }
 
     private static string Describe(int? version) =>
@@ -329,7 +336,10 @@ internal static class ModelEndpoints
         );
         modelRoutes.Invalidate(model);
         context.Response.Headers.Location = $"/api/v1/models/{model}/versions/{version.Id.Version}";
-        return JsonResults.Of(version, StatusCodes.Status201Created);
+        return JsonResults.Of(
+            await context.WithEffectsAsync(version),
+            StatusCodes.Status201Created
+        );
     }
 
     private static async Task<IResult> CheckImportAsync(
@@ -413,7 +423,7 @@ internal static class ModelEndpoints
         return await ArtifactDownload.SendAsync(artifact, fileName: null, artifacts, context);
     }
 
-    private static async Task<ModelSnapshot> FindAsync(string model, HttpContext context)
+    internal static async Task<ModelSnapshot> FindAsync(string model, HttpContext context)
     {
         QueryReading.Name(model, "model");
         return await context.Grain<IModelGrain>(model).GetAsync(context.RequestAborted)

@@ -4,6 +4,8 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Effects;
+using OrleansMl.Core.Models;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Serving.Routing;
@@ -74,12 +76,20 @@ internal static class ReviewEndpoints
     )
     {
         var request = await RequestBodies.ReadJsonAsync<ProposalRequest>(context);
-        return await reviews.ApproveAsync(
-            new ModelVersionId(model, await NumberAsync(model, reference, context)),
+        var version = await NumberAsync(model, reference, context);
+        var approved = await reviews.ApproveAsync(
+            new(model, version),
             request,
             Caller.Name(context),
             context.RequestAborted
         );
+        var change = new ModelChange(model, version, PromotionPolicy.ChampionAlias);
+        return approved.StageOf(version) is VersionStage.Production
+            ? approved with
+            {
+                Effects = await context.FindEffectsAsync(change),
+            }
+            : approved;
     }
 
     private static async Task<ModelSnapshot> DeclineAsync(

@@ -1,8 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Effects;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Deletion.Rules;
+using OrleansMl.Services.Effects;
 using OrleansMl.Services.Lineage;
 
 namespace OrleansMl.Grains.Deletion;
@@ -35,6 +37,16 @@ public static class DeletionServiceCollectionExtensions
         services.AddSingleton<TrashRows>();
         services.AddSingleton<LineageStubs>();
         services.AddSingleton<ModelCleanup>();
+        services.AddSingleton<HeldVersions>();
+
+        // The dependents that block a deletion are also the ones that a change affects.
+        services.AddSingleton<IChangeEffects, ChangeEffects>();
+        services.AddSingleton(provider => new Lazy<IChangeEffects>(
+            provider.GetRequiredService<IChangeEffects>
+        ));
+        services.AddSingleton<ModelEffects>();
+        services.AddSingleton<DatasetEffects>();
+        services.AddSingleton<FeatureViewEffects>();
 
         // A project's resources are deleted in this order, and restored in reverse.
         services.AddSingleton<DeletionRule, ProjectRule>();

@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Effects;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Security;
@@ -26,7 +27,8 @@ public sealed class PromoteWork(
     CanaryRollout rollout,
     PromotionReports reports,
     RuleAudit audit,
-    TimeProvider time
+    TimeProvider time,
+    Lazy<IChangeEffects>? effects = null
 ) : IWork<PromoteDocument, PromotedVersion>, IDerivedWork<PromoteDocument, PromotedVersion>
 {
     public const string Kind = "promote";
@@ -77,11 +79,19 @@ public sealed class PromoteWork(
         var found = work.Checkpoint?.Comparison is { } before
             ? work.Checkpoint
             : await GrainRetry.CallAsync(() => EvaluateAsync(work, request, stop), time, stop);
-        return found.IsPromoted
-            ? RemovedRouting.Explain(
-                await GrainRetry.CallAsync(() => HandOverAsync(work, found, stop), time, stop)
-            )
-            : found;
+        if (!found.IsPromoted)
+            return found;
+
+        var result = RemovedRouting.Explain(
+            await GrainRetry.CallAsync(() => HandOverAsync(work, found, stop), time, stop)
+        );
+        var change = new ModelChange(result.Model.Name, result.Model.Version, result.Alias);
+        return result is { IsPromoted: true, HadAlias: false } && effects is not null
+            ? result with
+            {
+                Effects = await effects.Value.FindAsync(change, stop),
+            }
+            : result;
     }
 
     /// <summary>Assigns the alias to a version that passed the checks. Idempotent.</summary>

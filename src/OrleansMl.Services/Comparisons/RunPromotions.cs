@@ -206,7 +206,7 @@ internal sealed class RunPromotions(
 
         var result = RunTasks.ResultOf<PromotedVersion>(task);
         if (result.IsPromoted)
-            return passed with { State = Promoted };
+            return passed with { State = Promoted, Effects = result.Effects };
 
         return FindReview(await source.FindAsync(id.Name, cancellationToken), id)
             ?? new() { State = rules.Count > 0 ? Rejected : Pending, Reason = result.Reason };

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.DryRuns;
+using OrleansMl.Core.Effects;
 using OrleansMl.Core.Features;
 using OrleansMl.Services.Datasets.Browsing;
 using OrleansMl.Services.Projects;
@@ -17,7 +18,8 @@ public sealed class ImportDryRun(
     IDatasetShards shards,
     IRowExpressions sql,
     TimeProvider time,
-    ImportSuppression? suppression = null
+    ImportSuppression? suppression = null,
+    Lazy<IChangeEffects>? effects = null
 )
 {
     private const int ShownRows = 5;
@@ -57,9 +59,28 @@ public sealed class ImportDryRun(
         if (dataset?.Privacy is { IsPrivate: true })
             return new ImportPreview(result.Schema, dataset);
 
+        var verdict = await new DataValidation(scratch, shards, sql).ValidateAsync(
+            dataset,
+            result.Schema,
+            result.Shards,
+            areAppended: parent is not null,
+            cancellationToken
+        );
+        var planned = new DatasetManifest
+        {
+            Id = new(import.Dataset, (dataset?.Versions ?? []).DefaultIfEmpty().Max() + 1),
+            Parent = parent?.Id.Version,
+            Schema = result.Schema,
+            Shards = result.Shards,
+            Splits = result.Splits,
+            Statistics = result.Statistics,
+            Rows = result.Shards.Sum(shard => shard.Rows),
+            Bytes = result.Shards.Sum(shard => shard.Bytes),
+            Anomalies = verdict?.Anomalies ?? [],
+        };
         return new ImportPreview(result.Schema, dataset)
         {
-            Rows = result.Shards.Sum(shard => shard.Rows),
+            Rows = planned.Rows,
             Statistics = result.Statistics,
             Layout = result.Layout,
             Reading =
@@ -68,13 +89,13 @@ public sealed class ImportDryRun(
                 .. ImportProtection.DescribeEarlierVersions(dataset, result.PersonalData),
             ],
             PersonalData = result.PersonalData,
-            Verdict = await new DataValidation(scratch, shards, sql).ValidateAsync(
-                dataset,
-                result.Schema,
-                result.Shards,
-                areAppended: parent is not null,
-                cancellationToken
-            ),
+            Verdict = verdict,
+            Effects = effects is null
+                ? []
+                : await effects.Value.FindAsync(
+                    new DatasetChange(planned) { Scratch = scratch },
+                    cancellationToken
+                ) ?? [],
             FirstRows = await new DatasetRows(scratch, shards, sql, time).ReadAsync(
                 result.Shards,
                 result.ImagePacks,

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.PersonalData;
+using OrleansMl.Contracts.Effects;
 using OrleansMl.Core.Browsing;
 
 namespace OrleansMl.Services.Datasets;
@@ -28,4 +29,7 @@ public sealed record ImportPreview(IReadOnlyList<DatasetColumn> Schema, DatasetS
 
     /// <summary>The first rows as they would be stored, with all columns.</summary>
     public IReadOnlyList<ShownRow> FirstRows { get; init; } = [];
+
+    /// <summary>How the import would affect the dataset's dependents.</summary>
+    public IReadOnlyList<ChangeEffect> Effects { get; init; } = [];
 }

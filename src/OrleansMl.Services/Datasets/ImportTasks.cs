@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Effects;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Projects;
@@ -18,7 +19,8 @@ public sealed class ImportTasks(
     IGrainFactory grains,
     IProjects projects,
     ILocalSiloDetails here,
-    TimeProvider time
+    TimeProvider time,
+    Lazy<IChangeEffects>? effects = null
 )
 {
     private static readonly TimeSpan KeepFor = TimeSpan.FromDays(1);
@@ -140,6 +142,14 @@ public sealed class ImportTasks(
                 $"Dataset {version} was imported but has since been deleted."
             );
 
+        if (effects is not null && result.Notes is null)
+            manifest = manifest with
+            {
+                Effects = await effects.Value.FindAsync(
+                    new DatasetChange(manifest),
+                    cancellationToken
+                ),
+            };
         return new DatasetSyncResult
         {
             Manifest = manifest,

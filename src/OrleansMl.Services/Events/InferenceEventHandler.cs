@@ -20,11 +20,10 @@ public sealed class InferenceEventHandler(
     ModelSignatures signatures,
     ILocalPredictor local,
     IPredictionJson json,
-    IProjects projects
+    IProjects projects,
+    SubscriptionVersions versions
 ) : IEventHandler
 {
-    private const int MaxInstances = 10_000;
-
     /// <inheritdoc/>
     public bool Handles(ConsumerGroupSnapshot group)
     {
@@ -57,6 +56,59 @@ public sealed class InferenceEventHandler(
                 ),
                 cancellationToken
             );
+        try
+        {
+            return await ScoreAsync(group, events, routes, cancellationToken);
+        }
+        catch (InvalidInputException)
+        {
+            if (!await FallBackAsync(group, events, routes, cancellationToken))
+                throw;
+            return await ScoreAsync(group, events, routes, cancellationToken);
+        }
+    }
+
+    /// <summary>Reroutes the events that fit only an earlier version. Returns false if there is none.</summary>
+    private async Task<bool> FallBackAsync(
+        ConsumerGroupSnapshot group,
+        IReadOnlyList<LoggedEvent> events,
+        InferenceRoute[] routes,
+        CancellationToken cancellationToken
+    )
+    {
+        var isRerouted = false;
+        for (var i = 0; i < routes.Length; i++)
+        {
+            var route = routes[i];
+            var choice = await versions.ChooseAsync(
+                group,
+                route.Snapshot.Model,
+                route.Version.Version,
+                events[i],
+                cancellationToken
+            );
+            if (!choice.Stays)
+                continue;
+            routes[i] = await models.RouteAsync(
+                route.Call with
+                {
+                    Reference = $"{choice.Used}",
+                },
+                cancellationToken
+            );
+            isRerouted = true;
+        }
+        return isRerouted;
+    }
+
+    private async Task<EventMessage[]> ScoreAsync(
+        ConsumerGroupSnapshot group,
+        IReadOnlyList<LoggedEvent> events,
+        InferenceRoute[] routes,
+        CancellationToken cancellationToken
+    )
+    {
+        var spec = Spec(group);
         var results = new EventMessage[events.Count];
         // A split may send the events of a batch to several versions.
         foreach (var version in Enumerable.Range(0, events.Count).GroupBy(i => routes[i].Version))
@@ -163,7 +215,10 @@ public sealed class InferenceEventHandler(
         var isV2 = input.Format == EventInputFormat.V2;
         var request = isV2
             ? json.ReadInference(body, signature)
-            : new InferenceRequest { Inputs = json.ReadInstances(body, signature, MaxInstances) };
+            : new InferenceRequest
+            {
+                Inputs = json.ReadInstances(body, signature, SubscriptionVersions.MaxInstances),
+            };
         if (isV2)
             await signatures.CheckDatesAsync(route.Version, request, cancellationToken);
         var response = await models.PredictAsync(route, request, cancellationToken);

@@ -33,6 +33,24 @@ public sealed class FeatureViews(
 {
     private const int MaxDepth = 8;
 
+    /// <summary>Validates a definition, and returns the version that it would be saved as.</summary>
+    public async Task<int> PreviewVersionAsync(
+        string name,
+        FeatureViewDocument view,
+        FeatureViewSnapshot? current,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        var resolved = await ResolveAsync(name, view, cancellationToken);
+        if (current is null)
+            return 1;
+        var isUnchanged =
+            current.Of == resolved.Base
+            && FeatureViewDocument.Parse(current.Document).Meaning == view.Meaning;
+        return isUnchanged ? current.Version : current.Version + 1;
+    }
+
     /// <summary>Resolves a view document, which may be unsaved, against its source.</summary>
     /// <exception cref="InvalidInputException">The view is incompatible with its source.</exception>
     /// <exception cref="NotFoundException">The source does not exist.</exception>

@@ -123,7 +123,7 @@ public sealed class LoadQuarantine
             return;
 
         var doublings = Math.Min(marks.Length - MaxInterruptions, MaxDoublings);
-        var end = marks.LastWriteTimeUtc + (_duration * Math.Pow(2, doublings));
+        var end = new DateTimeOffset(marks.LastWriteTimeUtc) + (_duration * Math.Pow(2, doublings));
         if (_time.GetUtcNow() < end)
             ImmutableInterlocked.Update(
                 ref _byPath,

@@ -1,6 +1,8 @@
 import inspect
 import os
 import warnings
+from collections.abc import Mapping
+from typing import Any
 
 from .errors import OrleansMlWarning
 
@@ -13,3 +15,10 @@ def warn(message: str, category: type[OrleansMlWarning]) -> None:
     while frame is not None and frame.f_code.co_filename.startswith(_PACKAGE):
         level, frame = level + 1, frame.f_back
     warnings.warn(message, category, stacklevel=level)
+
+
+def warn_of_effects(result: Mapping[str, Any]) -> None:
+    """Warns of each dependent that does not simply follow a change."""
+    for effect in result.get("effects") or []:
+        if effect["outcome"] != "follows":
+            warn(f"{effect['dependent']}: {effect['message']}", OrleansMlWarning)

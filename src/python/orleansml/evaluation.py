@@ -5,7 +5,7 @@ import re
 import pandas as pd
 
 from ._transport import Json
-from ._warnings import warn
+from ._warnings import warn, warn_of_effects
 from .errors import DataWarning, DeploymentWarning
 from .task import Task
 
@@ -96,6 +96,7 @@ class Promotion(Evaluation, kinds=("promote",)):
 
     def _issue_warnings(self) -> None:
         super()._issue_warnings()
+        warn_of_effects(self.result or {})
         if not self.promoted:
             warn(self._title(), DeploymentWarning)
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using Microsoft.ML;
 using OrleansMl.Client.Typed;
@@ -5,6 +6,7 @@ using OrleansMl.Client.Typed;
 namespace OrleansMl.Benchmarks.Samples;
 
 /// <summary>The samples, each with the trainer and the settings that it publishes.</summary>
+[SuppressMessage("Performance", "CA1859", Justification = "The fits share one delegate type.")]
 internal sealed class SampleCatalog(MLContext ml)
 {
     private const string Features = "Features";

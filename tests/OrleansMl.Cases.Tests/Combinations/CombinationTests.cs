@@ -122,6 +122,7 @@ public sealed class CombinationTests(CasesSilo silo) : IClassFixture<CasesSilo>
         ("report", ScoringConsumers.ReportAsync, false),
         ("monitoring", ScoringConsumers.MonitorAsync, false),
         ("copy, trash and restore", LifecycleConsumers.RestoredCopyAsync, false),
+        ("subscription after a promotion", LifecycleConsumers.SubscriptionAsync, false),
         ("bundle", LifecycleConsumers.BundleAsync, false),
         ("cross-validation", TrainingConsumers.CrossValidationAsync, true),
         ("search", TrainingConsumers.SearchAsync, true),

@@ -324,7 +324,7 @@ internal static class ScoringConsumers
             ? Read<FeatureJoinSummary>(features)
             : null;
 
-    private static List<double[]> ValuesOf(
+    public static List<double[]> ValuesOf(
         ModelKind kind,
         IEnumerable<IReadOnlyDictionary<string, JsonElement>> rows
     ) => [.. kind.Targets.Select(target => rows.Select(row => Last(row[target.Tensor])).ToArray())];

@@ -217,34 +217,6 @@ public sealed class TrafficCommandTests : IDisposable
         );
     }
 
-    [Fact]
-    public async Task An_alias_move_notes_the_versions_that_a_split_still_serves()
-    {
-        await using var gateway = await FakeGateway.StartAsync();
-        gateway.OnJson(
-            "PUT",
-            "/api/v1/models/fashion/aliases/champion",
-            new
-            {
-                name = "fashion",
-                latestVersion = 2,
-                aliases = new { champion = 1 },
-            }
-        );
-        gateway.OnJson(
-            "GET",
-            "/api/v1/models/fashion/serving",
-            JsonSerializer.Deserialize<JsonElement>(
-                """{"model":"fashion","revision":1,"policy":{"traffic":{"split":[{"version":"1","weight":1},{"version":"2","weight":1}]}}}"""
-            )
-        );
-
-        var run = await CliRun.Of(gateway, "model", "alias", "fashion", "champion", "1");
-
-        Assert.Equal(0, run.Code);
-        Assert.Contains("still routes requests to version 2.", run.Error);
-    }
-
     [Theory]
     [InlineData("champion")]
     [InlineData("=3")]

@@ -19,6 +19,7 @@ public sealed class ParserFuzzTests
         using var process = Process.Start(
             new ProcessStartInfo(program, ["fuzz", "parsers", parser, "--cases", "2000"])
             {
+                UseShellExecute = false,
                 RedirectStandardOutput = true,
             }
         )!;

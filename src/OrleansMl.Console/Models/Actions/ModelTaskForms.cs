@@ -5,6 +5,7 @@ using OrleansMl.Console.ActionForms;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Effects;
 using OrleansMl.Core.Quantization;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
@@ -80,17 +81,15 @@ internal static class ModelTaskForms
     )
     {
         var plan = Plan(context, input, model, PromoteWork.Kind);
+        var alias = input.Text("alias") ?? "champion";
+        var version = ModelActionPages.ReadVersion(input, model).Version;
         var warning = await context
             .RequestServices.GetRequiredService<ModelReader>()
-            .FindCallerWarningAsync(
-                model,
-                input.Text("alias") ?? "champion",
-                ModelActionPages.ReadVersion(input, model).Version,
-                context.RequestAborted
-            );
+            .FindCallerWarningAsync(model, alias, version, context.RequestAborted);
 
         CallerConfirmation.Require(warning, input.Flag(CallerConfirmation.Field.Name));
-        return plan with { Warnings = warning is null ? [] : [warning] };
+        var preview = await context.PreviewAsync(new ModelChange(model.Name, version, alias));
+        return plan with { Warnings = [.. preview.Effects.Select(effect => $"{effect}")] };
     }
 
     private static async Task<ActionPlan> PlanQuantizationAsync(

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Serving.Events;
 
 /// <summary>The current state of a consumer group.</summary>
@@ -53,4 +55,8 @@ public sealed record ConsumerGroupSnapshot
 
     /// <summary>What a changed definition does to a learner's keys. Only the response to that change has it.</summary>
     public IReadOnlyList<Effects.ChangeEffect>? Effects { get; init; }
+
+    /// <summary>Why a subscription stays on an earlier model version; null if it uses the current one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Warning { get; init; }
 }

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.OpenApi;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
@@ -10,6 +11,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
+using OrleansMl.Services.Serving.Pipelines;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Serving.Pipelines;
@@ -85,7 +87,10 @@ internal static class PipelineEndpoints
         modelRoutes.Invalidate(pipeline);
         context.Response.Headers.Location =
             $"/api/v1/models/{pipeline}/versions/{version.Id.Version}";
-        return JsonResults.Of(version, StatusCodes.Status201Created);
+        return JsonResults.Of(
+            await context.WithEffectsAsync(version),
+            StatusCodes.Status201Created
+        );
     }
 
     private static async Task<ModelSignature> ValidateAsync(
@@ -111,8 +116,12 @@ internal static class PipelineEndpoints
             snapshot,
             QueryReading.Text(context.Request, "reference") ?? ""
         );
-        return await grain.GetVersionAsync(version.Version, context.RequestAborted)
+        var record =
+            await grain.GetVersionAsync(version.Version, context.RequestAborted)
             ?? throw new NotFoundException($"Pipeline {version} was not found.");
+        var plans = context.RequestServices.GetRequiredService<PipelinePlans>();
+        var warnings = await plans.ListWarningsAsync(version, context.RequestAborted);
+        return record with { Notes = [.. record.Notes, .. warnings] };
     }
 
     private static async Task<string> ReadAsync(HttpContext context)

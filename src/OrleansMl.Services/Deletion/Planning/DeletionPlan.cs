@@ -45,8 +45,7 @@ internal sealed class DeletionPlan(ResourceRef root)
             && other != root.ProjectIn(projects)
                 ? new()
                 {
-                    Description =
-                        $"a {dependent.Resource.Kind.Replace('-', ' ')} of project '{other}'",
+                    Description = dependent.Anonymize(projects),
                     IsBlocking = dependent.IsBlocking,
                 }
                 : new()

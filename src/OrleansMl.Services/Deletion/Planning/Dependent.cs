@@ -1,4 +1,6 @@
 using OrleansMl.Contracts.Deletion;
+using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Deletion.Planning;
 
@@ -14,4 +16,8 @@ internal sealed record Dependent(
 
     /// <summary>Whether retention policies keep the resource for this dependent, even if it does not block a deletion.</summary>
     public bool Retains { get; init; }
+
+    /// <summary>Describes the dependent by its kind and project alone.</summary>
+    public string Anonymize(IProjects projects) =>
+        $"a {Resource!.Kind.Replace('-', ' ')} of project '{Resource.ProjectIn(projects)}'";
 }

@@ -16,6 +16,9 @@ internal sealed partial record ResourceUsage(Dependent User, ResourceKind? Kind,
     /// <summary>Whether the user needs the resource to exist, but works with any of its versions.</summary>
     public bool TakesAnyVersion { get; init; }
 
+    /// <summary>The user's snapshot or summary, from which the effect of a change is derived; null if no change affects the user.</summary>
+    public object? Definition { get; init; }
+
     public string Name => Target.Split('@')[0];
 
     /// <summary>The version or alias; empty for the default version.</summary>

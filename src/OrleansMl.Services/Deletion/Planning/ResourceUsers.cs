@@ -35,6 +35,7 @@ internal sealed class ResourceUsers(
     IProjects projects,
     Derivations derivations,
     FlowUsages flows,
+    HeldVersions held,
     IEnumerable<WorkKind> kinds
 )
 {
@@ -49,11 +50,33 @@ internal sealed class ResourceUsers(
         bool isOnlyVersion = false
     )
     {
-        var (kind, name, version) = (
-            ResourceRefs.AccessKinds[resource.Kind],
-            resource.Whole().Name,
-            resource.Version()
-        );
+        var version = resource.Version();
+        List<Dependent> dependents = [];
+        foreach (var usage in await ListAsync(resource, scan))
+        {
+            var isNamed = usage.TakesAnyVersion
+                ? isOnlyVersion
+                : !usage.IsWrite && NumberOf(usage.Reference) == version;
+            if (
+                version is null
+                || isNamed
+                || (await held.ListAsync(usage, scan)).Contains(version.Value)
+            )
+                dependents.Add(usage.User);
+        }
+        return dependents;
+
+        int? NumberOf(string reference) =>
+            int.TryParse(reference, CultureInfo.InvariantCulture, out var number)
+                ? number
+                : resolve?.Invoke(reference);
+    }
+
+    /// <summary>Lists the references to any version of a resource.</summary>
+    public async Task<IEnumerable<ResourceUsage>> ListAsync(ResourceRef resource, ClusterScan scan)
+    {
+        var kind = ResourceRefs.AccessKinds[resource.Kind];
+        var name = resource.Whole().Name;
         var usages = await scan.OnceAsync(
             "usages",
             async () =>
@@ -67,19 +90,7 @@ internal sealed class ResourceUsers(
                 (usage.Kind ?? kind) == kind
                 && projects.MayRead(usage.User.Resource!.ProjectIn(projects), kind, name)
             where kind != ResourceKind.Topic || usage.Reference.Length == 0
-            where
-                version is null
-                || (
-                    usage.TakesAnyVersion
-                        ? isOnlyVersion
-                        : !usage.IsWrite && NumberOf(usage.Reference) == version
-                )
-            select usage.User;
-
-        int? NumberOf(string reference) =>
-            int.TryParse(reference, CultureInfo.InvariantCulture, out var number)
-                ? number
-                : resolve?.Invoke(reference);
+            select usage;
     }
 
     /// <summary>Lists the versions that a model's traffic policy sends requests to.</summary>
@@ -191,7 +202,7 @@ internal sealed class ResourceUsers(
         {
             if (
                 await grains.GetGrain<IModelVersionGrain>(id).GetAsync(scan.Token)
-                    is not { Pipeline: { } text }
+                    is not { Pipeline: { } text } record
                 || !PipelineDocument.TryParse(text, out var document, out _)
             )
                 continue;
@@ -206,7 +217,10 @@ internal sealed class ResourceUsers(
                 Retains = true,
             };
             foreach (var model in document.Models)
-                yield return new(user, ResourceKind.Model, $"{model}");
+                yield return new(user, ResourceKind.Model, $"{model}")
+                {
+                    Definition = user.IsBlocking ? record : null,
+                };
         }
     }
 
@@ -228,12 +242,16 @@ internal sealed class ResourceUsers(
                     $"feature view '{summary.Name}@{number}'",
                     new(DeletionKinds.FeatureView, summary.Name)
                 );
-                yield return type switch
+                ResourceUsage usage = type switch
                 {
                     "model" => new(user, ResourceKind.Model, source),
                     "view" => new(user, ResourceKind.FeatureView, source),
                     "topic" => new(user, ResourceKind.Topic, source),
                     _ => Following(user, ResourceKind.Dataset, source),
+                };
+                yield return usage with
+                {
+                    Definition = summary,
                 };
             }
         }
@@ -246,12 +264,18 @@ internal sealed class ResourceUsers(
         )
         {
             var (user, batch) = (UserOf(DeletionKinds.Schedule, schedule.Name), schedule.Batch);
-            yield return new(user, ResourceKind.Model, $"{batch.Model}@{batch.Reference}");
+            yield return new(user, ResourceKind.Model, $"{batch.Model}@{batch.Reference}")
+            {
+                Definition = schedule,
+            };
             yield return Following(
                 user,
                 ResourceKind.Dataset,
                 $"{batch.Dataset}@{batch.DatasetVersion}"
-            );
+            ) with
+            {
+                Definition = schedule,
+            };
             if (batch.Dataset is { } dataset)
                 yield return ResourceUsage.Needing(
                     user,
@@ -269,7 +293,10 @@ internal sealed class ResourceUsers(
                     ),
                     ResourceKind.Model,
                     $"{subscription.Model}@{subscription.Version}"
-                );
+                )
+                {
+                    Definition = group,
+                };
             if (group.Learner is { Model: not null } learner)
                 yield return new(
                     new(
@@ -278,7 +305,10 @@ internal sealed class ResourceUsers(
                     ),
                     ResourceKind.Model,
                     $"{learner.Model}@{learner.Version}"
-                );
+                )
+                {
+                    Definition = group,
+                };
         }
     }
 
@@ -318,7 +348,10 @@ internal sealed class ResourceUsers(
                     scan.Token
                 )
             )
-                yield return usage;
+                yield return usage with
+                {
+                    Definition = usage.IsWrite ? null : flow,
+                };
         }
     }
 
@@ -335,11 +368,16 @@ internal sealed class ResourceUsers(
         )
         {
             var user = UserOf(DeletionKinds.Run, run.Id.Value);
-            yield return new(user, ResourceKind.Model, run.Model) { IsWrite = true };
+            var snapshot = await grains
+                .GetGrain<ITrainingRunGrain>(run.Id.Value)
+                .GetAsync(scan.Token);
+            yield return new(user, ResourceKind.Model, run.Model)
+            {
+                IsWrite = true,
+                Definition = snapshot,
+            };
 
-            var spec = (
-                await grains.GetGrain<ITrainingRunGrain>(run.Id.Value).GetAsync(scan.Token)
-            )?.Spec;
+            var spec = snapshot?.Spec;
             if (spec?.Start is { } start)
                 yield return new(user, ResourceKind.Model, $"{start.Version}");
             if (spec?.Topic is { } topic)
@@ -359,7 +397,11 @@ internal sealed class ResourceUsers(
         )
         {
             var user = UserOf(DeletionKinds.FederatedJob, job.Name);
-            yield return new(user, ResourceKind.Model, job.Model) { IsWrite = true };
+            yield return new(user, ResourceKind.Model, job.Model)
+            {
+                IsWrite = true,
+                Definition = job,
+            };
 
             var current = await grains.GetGrain<IFederatedJobGrain>(job.Name).GetAsync(scan.Token);
             foreach (

@@ -13,43 +13,104 @@ namespace OrleansMl.Services.Serving.Pipelines;
 public sealed class PipelinePlans(IModelSource source) : IDatabaseCache
 {
     private const int MaxCached = 16_384;
-    private readonly ConcurrentDictionary<ModelVersionId, PipelinePlan?> _plans = new();
+    private readonly ConcurrentDictionary<ModelVersionId, PipelineSteps?> _pipelines = new();
 
-    /// <summary>Looks up a version in the cache. A null plan means that it is not a pipeline.</summary>
-    public bool TryGet(ModelVersionId version, out PipelinePlan? plan) =>
-        _plans.TryGetValue(version, out plan);
+    /// <summary>Checks whether a version is already known not to be a pipeline.</summary>
+    public bool IsPlainModel(ModelVersionId version) =>
+        _pipelines.TryGetValue(version, out var known) && known is null;
 
     /// <summary>Gets a version's plan, or null if it is not a pipeline or does not exist.</summary>
-    /// <exception cref="UnavailableException">A referenced model was deleted or is no longer compatible.</exception>
+    /// <exception cref="UnavailableException">No version of a referenced model fits any longer.</exception>
     public async ValueTask<PipelinePlan?> GetAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    ) => (await GetStepsAsync(version, cancellationToken))?.Plan;
+
+    /// <summary>Says which of a pipeline's models it cannot follow, and why.</summary>
+    public async Task<IReadOnlyList<string>> ListWarningsAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
     )
     {
-        if (_plans.TryGetValue(version, out var known))
-            return known;
+        var (steps, problem) = await PrepareAsync(version, cancellationToken);
+        if (steps is null)
+            return problem is null ? [] : [problem];
+        var choices = await steps.ListAsync(cancellationToken);
+        return [.. choices.Select(each => PipelineSteps.Explain(each.Choice)).OfType<string>()];
+    }
+
+    /// <inheritdoc cref="GetAsync"/>
+    internal async ValueTask<PipelineSteps?> GetStepsAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    )
+    {
+        var (steps, problem) = await PrepareAsync(version, cancellationToken);
+        return problem is null ? steps : throw new UnavailableException(problem);
+    }
+
+    /// <summary>Returns a pipeline's steps or the reason why it cannot run; neither for a version that is no pipeline.</summary>
+    internal async ValueTask<(PipelineSteps? Steps, string? Problem)> PrepareAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_pipelines.TryGetValue(version, out var known))
+            return (known, null);
         if (await source.FindVersionAsync(version, cancellationToken) is not { } record)
-            return null;
-        PipelinePlan? plan = null;
-        if (record.Pipeline is { } text)
+            return default;
+
+        var planned = record.Pipeline is null
+            ? default
+            : await PlanAsync(record, cancellationToken);
+        if (_pipelines.Count >= MaxCached)
+            _pipelines.Clear();
+        if (planned.Problem is null)
+            _pipelines[version] = planned.Steps;
+        return planned;
+    }
+
+    // Every silo plans for the versions that the pipeline was saved with. If those were deleted, their successors take their place in turn.
+    private async Task<(PipelineSteps? Steps, string? Problem)> PlanAsync(
+        ModelVersionSnapshot record,
+        CancellationToken cancellationToken
+    )
+    {
+        if (PipelineDocument.TryParse(record.Pipeline!, out var document, out var errors))
         {
-            if (
-                !PipelineDocument.TryParse(text, out var document, out var errors)
-                || !PipelinePlanner.TryPlan(
-                    document,
-                    await SignaturesAsync(document, cancellationToken),
-                    out plan,
-                    out errors
+            var candidates = await ListVersionsAsync(document, record.CreatedAt, cancellationToken);
+            var rounds = candidates.Values.Select(each => each.Count).Append(1).Max();
+            for (var round = 0; round < rounds; round++)
+            {
+                var versions = await ReadAsync(candidates, round, cancellationToken);
+                if (
+                    !PipelinePlanner.TryPlan(
+                        document,
+                        SignaturesOf(document, versions),
+                        out var plan,
+                        out errors
+                    )
                 )
-            )
-                throw new UnavailableException(
-                    $"Pipeline {version} is no longer compatible with its models: {Text(errors)} Save the pipeline again, or move each model's alias back to its earlier version."
-                );
-            plan = plan.WithColumnsOf(record.Signature);
+                    continue;
+                if (
+                    round == rounds - 1
+                    || plan.Signature.ClassLabels.SequenceEqual(record.Signature.ClassLabels)
+                )
+                    return (
+                        new(
+                            plan.WithColumnsOf(record.Signature),
+                            versions,
+                            record.CreatedAt,
+                            source
+                        ),
+                        null
+                    );
+            }
         }
-        if (_plans.Count >= MaxCached)
-            _plans.Clear();
-        return _plans[version] = plan;
+        return (
+            null,
+            $"Pipeline {record.Id} is no longer compatible with its models: {Text(errors)} Save the pipeline again, or move each model's alias back to its earlier version."
+        );
     }
 
     /// <summary>Gets the current signatures of a document's models. An entry is null if the model does not exist or is itself a pipeline.</summary>
@@ -59,36 +120,68 @@ public sealed class PipelinePlans(IModelSource source) : IDatabaseCache
     )
     {
         ArgumentNullException.ThrowIfNull(document);
-        var signatures = new Dictionary<ModelStepReference, ModelSignature?>();
-        foreach (var model in document.Models)
-            signatures[model] = await FindAsync(model, cancellationToken);
-        return signatures;
+        var current = await ListVersionsAsync(document, since: null, cancellationToken);
+        return SignaturesOf(document, await ReadAsync(current, index: 0, cancellationToken));
     }
 
     /// <inheritdoc/>
-    public void DropCached() => _plans.Clear();
+    public void DropCached() => _pipelines.Clear();
 
-    private async Task<ModelSignature?> FindAsync(
-        ModelStepReference model,
+    private static Dictionary<ModelStepReference, ModelSignature?> SignaturesOf(
+        PipelineDocument document,
+        Dictionary<ModelStepReference, ModelVersionSnapshot> versions
+    ) =>
+        document
+            .Models.Distinct()
+            .ToDictionary(step => step, step => versions.GetValueOrDefault(step)?.Signature);
+
+    /// <summary>Lists the versions that each step's reference has led to, oldest first. Without a time, that is only the current one.</summary>
+    private async Task<Dictionary<ModelStepReference, List<int>>> ListVersionsAsync(
+        PipelineDocument document,
+        DateTimeOffset? since,
         CancellationToken cancellationToken
     )
     {
-        if (await source.FindAsync(model.Model, cancellationToken) is not { } snapshot)
-            return null;
-        try
+        Dictionary<ModelStepReference, List<int>> versions = [];
+        foreach (var step in document.Models)
         {
-            var version = ModelRoutes.Resolve(snapshot, model.Reference);
-            var record = await source.FindVersionAsync(version, cancellationToken);
+            if (
+                await source.FindAsync(step.Model, cancellationToken) is not { } model
+                || ModelRoutes.FindServable(model, step.Reference) is not { } current
+            )
+                continue;
+
+            var former = since is null
+                ? []
+                : await new FormerVersions(source, model).ListAsync(
+                    step.Reference,
+                    since.Value,
+                    cancellationToken
+                );
+            versions[step] = [.. former.Prepend(current).Reverse()];
+        }
+        return versions;
+    }
+
+    private async Task<Dictionary<ModelStepReference, ModelVersionSnapshot>> ReadAsync(
+        Dictionary<ModelStepReference, List<int>> candidates,
+        int index,
+        CancellationToken cancellationToken
+    )
+    {
+        Dictionary<ModelStepReference, ModelVersionSnapshot> versions = [];
+        foreach (var (step, numbers) in candidates)
+        {
+            var number = numbers[Math.Min(index, numbers.Count - 1)];
+            var record = await source.FindVersionAsync(new(step.Model, number), cancellationToken);
             if (record?.Pipeline is not null)
                 throw new InvalidInputException(
-                    $"{model} is a pipeline, and pipelines cannot be nested. Copy its steps into the outer pipeline instead."
+                    $"{step} is a pipeline, and pipelines cannot be nested. Copy its steps into the outer pipeline instead."
                 );
-            return record?.Signature;
+            if (record is not null)
+                versions[step] = record;
         }
-        catch (NotFoundException)
-        {
-            return null;
-        }
+        return versions;
     }
 
     /// <summary>The first error, and how many more there are.</summary>

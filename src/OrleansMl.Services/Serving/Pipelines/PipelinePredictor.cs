@@ -31,7 +31,7 @@ public sealed class PipelinePredictor(
         CancellationToken cancellationToken
     ) =>
         // A non-serving silo forwards the entire request.
-        !local.Available || (plans.TryGet(version, out var plan) && plan is null)
+        !local.Available || plans.IsPlainModel(version)
             ? models.PredictAsync(version, request, cancellationToken)
             : PlanAndPredictAsync(version, request, cancellationToken);
 
@@ -43,13 +43,13 @@ public sealed class PipelinePredictor(
     )
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (await plans.GetAsync(version, cancellationToken) is not { } plan)
+        if (await plans.GetStepsAsync(version, cancellationToken) is not { Plan: var plan } steps)
             return await local.PredictAsync(version, request, cancellationToken);
         if (projects.Any)
             projects.Require(version.Name, plan.Document.GetUses());
 
         var inputs = TensorValidation.Check(version, plan.Signature, request);
-        var run = new PipelineRun(plan, inner.Value, time, request, (int)inputs[0].Shape[0]);
+        var run = new PipelineRun(steps, inner.Value, time, request, (int)inputs[0].Shape[0]);
         var outputs = await RunCountedAsync(version, run, inputs, cancellationToken);
         // An output may alias an input's memory.
         request.Memory?.Hold();
@@ -66,17 +66,14 @@ public sealed class PipelinePredictor(
     /// <inheritdoc/>
     public async ValueTask LoadAsync(ModelVersionId version, CancellationToken cancellationToken)
     {
-        if (await plans.GetAsync(version, cancellationToken) is not { } plan)
+        if (await plans.GetStepsAsync(version, cancellationToken) is not { Plan: var plan } steps)
         {
             await models.LoadAsync(version, cancellationToken);
             return;
         }
         foreach (var model in plan.Document.Models)
         {
-            var route = await inner.Value.RouteAsync(
-                new InferenceCall(model.Model, model.Reference),
-                cancellationToken
-            );
+            var route = await steps.RouteAsync(model, inner.Value, cancellationToken);
             await models.LoadAsync(route.Version, cancellationToken);
         }
     }

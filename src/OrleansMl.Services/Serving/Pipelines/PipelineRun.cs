@@ -14,16 +14,16 @@ namespace OrleansMl.Services.Serving.Pipelines;
 /// concurrently, and inline predictions need no thread switch.
 /// </summary>
 internal sealed class PipelineRun(
-    PipelinePlan plan,
+    PipelineSteps steps,
     ModelPredictor models,
     TimeProvider time,
     InferenceRequest request,
     int rows
 )
 {
-    private readonly InferenceTensor?[] _values = new InferenceTensor?[plan.Slots];
-    private readonly int[]?[] _decided = new int[plan.Decisions * 2][];
-    private readonly int[]?[] _rowSets = new int[plan.RowSets][];
+    private readonly InferenceTensor?[] _values = new InferenceTensor?[steps.Plan.Slots];
+    private readonly int[]?[] _decided = new int[steps.Plan.Decisions * 2][];
+    private readonly int[]?[] _rowSets = new int[steps.Plan.RowSets][];
     private readonly long _started = time.GetTimestamp();
 
     public async ValueTask<IReadOnlyList<InferenceTensor>> RunAsync(
@@ -33,11 +33,11 @@ internal sealed class PipelineRun(
     {
         for (var i = 0; i < inputs.Count; i++)
             _values[i] = inputs[i];
-        var pending = new Task?[plan.Nodes.Count];
+        var pending = new Task?[steps.Plan.Nodes.Count];
         var waiting = false;
         for (var i = 0; i < pending.Length; i++)
         {
-            var node = plan.Nodes[i];
+            var node = steps.Plan.Nodes[i];
             var ready = true;
             foreach (var before in node.After)
                 ready &= pending[before] is null or { IsCompletedSuccessfully: true };
@@ -113,7 +113,7 @@ internal sealed class PipelineRun(
         try
         {
             var response = await models.PredictAsync(
-                new InferenceCall(model.Model, model.Reference) { IsNested = true },
+                await steps.RouteAsync(model, models, cancellationToken),
                 new InferenceRequest
                 {
                     Id = request.Id,
@@ -146,7 +146,7 @@ internal sealed class PipelineRun(
             return node.ModelInputs;
 
         // The first slots hold the pipeline's own inputs.
-        var own = plan.Signature.Inputs;
+        var own = steps.Plan.Signature.Inputs;
         return
         [
             .. node.ModelInputs.Select(
@@ -383,7 +383,7 @@ internal sealed class PipelineRun(
 
     private InferenceTensor[] CollectOutputs()
     {
-        var signature = plan.Signature.Outputs;
+        var signature = steps.Plan.Signature.Outputs;
         var requested = request.Outputs ?? [];
         var result = new InferenceTensor[requested.Count > 0 ? requested.Count : signature.Count];
         for (var i = 0; i < result.Length; i++)
@@ -394,7 +394,7 @@ internal sealed class PipelineRun(
                 if (signature[j].Name == requested[i])
                     index = j;
             }
-            var tensor = _values[plan.Outputs[index].Slot]!;
+            var tensor = _values[steps.Plan.Outputs[index].Slot]!;
             result[i] =
                 tensor.Name == signature[index].Name
                     ? tensor

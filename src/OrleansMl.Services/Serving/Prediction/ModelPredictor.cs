@@ -106,15 +106,14 @@ public sealed class ModelPredictor(
         ExplanationRequest explain
     ) => explainer?.RowsPerRequest(inputs, explain) ?? 1;
 
-    /// <summary>Routes a request whose tensors were packed for the given inputs, and runs the selected version with its own column order.</summary>
+    /// <summary>Runs the routed version in its own column order, on tensors that were packed for the given inputs.</summary>
     internal async ValueTask<InferenceResponse> PredictAsync(
-        InferenceCall call,
+        InferenceRoute route,
         InferenceRequest request,
         IReadOnlyList<TensorSignature> packedFor,
         CancellationToken cancellationToken
     )
     {
-        var route = await RouteAsync(call, cancellationToken);
         if (signatures is not null && packedFor.Any(input => input.Columns is not null))
         {
             var signature = await signatures.GetAsync(route.Version, cancellationToken);

@@ -93,6 +93,18 @@ public sealed partial class ModelRoutes(
             : throw new NotFoundException(model.ExplainNotServable(version));
     }
 
+    /// <summary>Like <see cref="Resolve"/>, but returns null if the reference leads to no version that can be served.</summary>
+    internal static int? FindServable(ModelSnapshot model, string reference)
+    {
+        var exists =
+            reference is "" or "latest"
+            || int.TryParse(reference, out _)
+            || model.Aliases.ContainsKey(reference);
+        return exists && NumberOf(model, reference) is var version && model.IsServable(version)
+            ? version
+            : null;
+    }
+
     /// <summary>Returns the number that a reference stands for, whether or not that version can be served.</summary>
     /// <exception cref="NotFoundException">No such alias.</exception>
     public static int NumberOf(ModelSnapshot model, string reference)

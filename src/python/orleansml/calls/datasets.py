@@ -9,7 +9,7 @@ import pandas as pd
 from .. import _frames, _image_files, _references
 from .._bodies import given, json_body, multipart
 from .._transport import Json, api, new_id
-from .._warnings import warn
+from .._warnings import warn, warn_of_effects
 from ..dataset import Dataset
 from ..errors import DataWarning, InvalidInputError
 from ..privacy_budget import PrivacyBudget
@@ -186,6 +186,7 @@ class DatasetCalls(TaskCalls):
 
 
 def _warn_of(dataset: Dataset, notes: list[str]) -> None:
+    warn_of_effects(dataset.raw)
     for note in notes:
         if note.startswith("blocked: "):
             warn(f"{dataset.id} is {note}", DataWarning)

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 from .. import _instances, _model_files, weights
 from .._bodies import Document, document_body, given, multipart
 from .._transport import TRANSFER_TIMEOUT, Json, api, new_id
-from .._warnings import warn
+from .._warnings import warn, warn_of_effects
 from ..dataset import Dataset
 from ..errors import ConversionError, DeploymentWarning, InvalidInputError, PredictionMismatchError
 from ..model_version import ModelVersion
@@ -93,6 +93,7 @@ class DeploymentCalls(ModelCalls):
         if files:
             body = multipart(given(labels=converted.labels or None) | files, {"model.onnx": converted.onnx})
         registered = self._transport.send("POST", api("models", name, "import"), body, commandId=new_id(), **options)
+        warn_of_effects(registered)
         version = ModelVersion(self._transport, registered, " ".join([summary, *converted.remarks]))
         if alias is not None:
             self.set_alias(version, alias, reason="deployed from Python")

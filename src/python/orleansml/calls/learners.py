@@ -1,5 +1,6 @@
 from .._bodies import Document, document_body
 from .._transport import Transport, api
+from .._warnings import warn_of_effects
 from ..learner import Learner
 
 
@@ -11,7 +12,8 @@ class LearnerCalls:
 
         `definition` has the keys of a learner's YAML file: a dict, YAML text or the path of a file.
         """
-        self._transport.send("PUT", api("topics", topic, "learners", name), document_body(definition))
+        saved = self._transport.send("PUT", api("topics", topic, "learners", name), document_body(definition))
+        warn_of_effects(saved)
         return Learner(self._transport, topic, name)
 
     def get_learner(self, topic: str, name: str) -> Learner:

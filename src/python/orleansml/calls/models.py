@@ -6,6 +6,7 @@ import pandas as pd
 from .. import _outcomes, _predictions, _references
 from .._bodies import given, json_body, listed
 from .._transport import api, new_id
+from .._warnings import warn_of_effects
 from ..errors import InvalidInputError
 from ..evaluation import Promotion
 from ..model_version import ModelVersion
@@ -113,10 +114,10 @@ class ModelCalls(TaskCalls):
         """Points an alias at a version, such as `churn@3`. The champion serves requests that name no version."""
         version = self.get_model(_versioned(model))
         body = json_body(given(version=version.version, reason=reason, commandId=new_id()))
-        self._transport.send("PUT", api("models", version.name, "aliases", alias), body)
+        warn_of_effects(self._transport.send("PUT", api("models", version.name, "aliases", alias), body))
 
     def delete_alias(self, name: str, alias: str) -> None:
-        self._transport.send("DELETE", api("models", name, "aliases", alias), commandId=new_id())
+        warn_of_effects(self._transport.send("DELETE", api("models", name, "aliases", alias), commandId=new_id()))
 
     def promote(
         self,
