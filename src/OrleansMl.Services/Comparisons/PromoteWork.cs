@@ -112,6 +112,8 @@ public sealed class PromoteWork(
                 IsPromoted = false,
                 Reason = $"the alias already points to the newer version {there}",
             };
+        if (request.ForwardOnly && await LaterMoves.FindAsync(model, found, stop) is { } later)
+            return found with { IsPromoted = false, Reason = later };
         if (
             request.Alias == PromotionPolicy.ChampionAlias
             && await AwaitsAsync(found, work.Id, stop) is { } why

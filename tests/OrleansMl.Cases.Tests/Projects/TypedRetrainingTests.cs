@@ -96,6 +96,15 @@ public sealed class TypedRetrainingTests(ProjectsSilo silo)
         AssertResult(await TrainAsync(_http, few, always), Promoted, trained: 2, served: 2);
         await RollBackAsync(1);
         AssertResult(await TrainAsync(_grains, few, always), Unchanged, trained: 2, served: 1);
+
+        // Nor does an automatic promotion that was waiting undo the rollback.
+        var task = await _admin.Work.SubmitAsync(
+            "promote",
+            $"{{ model: {_model}@4, if: any, forward_only: true }}",
+            cancellationToken: Cancel
+        );
+        task = await _admin.Work.WatchAsync(task.Id, Cancel).LastAsync(Cancel);
+        Assert.Contains("from version 2 to 1", task.Rejection);
     }
 
     [Fact]
