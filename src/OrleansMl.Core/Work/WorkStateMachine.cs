@@ -151,7 +151,8 @@ public sealed record WorkStateMachine
                 LostAttempts
                 + (
                     end.Outcome is AttemptOutcome.LeaseLost or AttemptOutcome.HandedOver
-                    && end.Error is not (Yielded or Continued)
+                    && end.Error != Yielded
+                    && end.Error != Continued
                         ? 1
                         : 0
                 ),

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Work;
@@ -20,7 +21,8 @@ internal sealed class RunPromotions(
     IModelSource source,
     RoutePush push,
     IProjects projects,
-    TimeProvider time
+    TimeProvider time,
+    IClusterUpgrade? upgrade = null
 )
 {
     private const int MaxAliasConflicts = 10;
@@ -152,6 +154,14 @@ internal sealed class RunPromotions(
         if (held != run.Promotion && !always)
             return new() { State = Rejected, Reason = held.Reason };
 
+        if (!always && await FindUnknownInputAsync(model, version, cancellationToken) is { } input)
+            return new()
+            {
+                State = Pending,
+                Reason =
+                    $"it needs the new input '{input}', which silos of the previous release cannot send. The same call after 'oml upgrade finish' decides the promotion",
+            };
+
         var canary = (await source.GetTrafficAsync(model.Name, cancellationToken))?.Canary;
         if (canary is { Phase: not (CanaryPhase.Promoted or CanaryPhase.RolledBack) })
             return new()
@@ -170,6 +180,28 @@ internal sealed class RunPromotions(
         };
         await RecordAsync(version, rejection, cancellationToken);
         return rejection;
+    }
+
+    /// <summary>Finds a new input during an upgrade from a release whose predictors cannot stay on an earlier version; null if there is none.</summary>
+    private async Task<string?> FindUnknownInputAsync(
+        ModelSnapshot model,
+        ModelVersionSnapshot version,
+        CancellationToken cancellationToken
+    )
+    {
+        if (upgrade is null || !await upgrade.IsOpenAsync(cancellationToken))
+            return null;
+
+        var served = await grains
+            .GetGrain<IModelVersionGrain>($"{model.Name}@{ModelRoutes.NumberOf(model, "")}")
+            .GetAsync(cancellationToken);
+        return served is null
+            ? null
+            : version
+                .Signature.Inputs.Where(input => !input.Optional)
+                .Select(input => input.Name)
+                .Except(served.Signature.Inputs.Select(input => input.Name))
+                .FirstOrDefault();
     }
 
     private async Task<RunPromotion> PromoteAsync(

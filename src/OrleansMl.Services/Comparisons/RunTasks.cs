@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
@@ -50,12 +51,18 @@ internal sealed class RunTasks(
         };
         var task = await StartAsync(grain, spec, cancellationToken);
 
-        var deadline = Task.Delay(MaxWait, time, cancellationToken);
-        while (task.EndedAt is null)
+        var started = time.GetTimestamp();
+        while (
+            task.EndedAt is null
+            && MaxWait - time.GetElapsedTime(started) is { Ticks: > 0 } remaining
+        )
         {
             var change = grain.WaitAsync(task.Revision, cancellationToken);
             change.Ignore();
-            if (await Task.WhenAny(change, deadline) == deadline || await change is not { } changed)
+            if (
+                !await TimedWait.ForAsync(change, remaining, time, cancellationToken)
+                || await change is not { } changed
+            )
                 break;
             task = changed;
         }

@@ -37,14 +37,17 @@ internal sealed partial class VersionSelector(
         }
         catch (InvalidInputException) when ((FindTraining?.Invoke() ?? before) is { } training)
         {
-            await Task.WhenAny(
-                training,
-                Task.Delay(
+            await training
+                .WaitAsync(
                     options.Timeout ?? DefaultTrainingWait,
                     TimeProvider.System,
                     cancellationToken
                 )
-            );
+                .ConfigureAwait(
+                    ConfigureAwaitOptions.SuppressThrowing
+                        | ConfigureAwaitOptions.ContinueOnCapturedContext
+                );
+            cancellationToken.ThrowIfCancellationRequested();
             return await SelectAsync(bind, cancellationToken);
         }
     }
