@@ -101,7 +101,8 @@ internal sealed class OnlineTrainer : TrainingAttempt
             // No checkpoint here: an attempt resumed from it would have no events left to verify the exported model with.
             if (_eventsConsumed == events)
                 return true;
-            if (received.Rows.Count > 0 && _eventsConsumed % every == 0)
+            var isVersionDue = received.Rows.Count > 0 && _eventsConsumed % every == 0;
+            if (isVersionDue)
                 Publish();
             if (Observer.HandOverRequested)
             {
@@ -110,7 +111,8 @@ internal sealed class OnlineTrainer : TrainingAttempt
                     WriteCheckpoint(ToCheckpoint);
                 return false;
             }
-            if (received.Rows.Count > 0 && CheckpointIsDue(received.Rows.Count))
+            // A version's events may expire or be erased before a crash, so a replay could not restore what it has learned.
+            if (isVersionDue || (received.Rows.Count > 0 && CheckpointIsDue(received.Rows.Count)))
                 WriteCheckpoint(ToCheckpoint);
         }
     }

@@ -39,7 +39,9 @@ public sealed class OnlineTrainingTests : IDisposable
             observer.Points.Where(point => point.Series == "validation").Select(point => point.Step)
         );
 
+        // The first version has a checkpoint, since its events may be gone after a crash.
         var (path, events) = observer.Checkpoints[1];
+        Assert.Equal(1000, events);
         var rest = new Events(Person);
         using var later = new RecordingObserver();
         var resumed = Train(rest, later, path);
