@@ -88,8 +88,8 @@ class Subject(ABC):
     def move_champion(self, version: int) -> None:
         self.api.put(f"{self.path}/aliases/champion", {"version": version})
 
-    def promote_if_better(self, version: int) -> None:
-        task = self.api.post(f"work/promote?workId={new_id()}", {"model": f"{self.name}@{version}"})
+    def promote_if_better(self, version: int, **options: str) -> None:
+        task = self.api.post(f"work/promote?workId={new_id()}", {"model": f"{self.name}@{version}", **options})
         self.api.finish(f"work/{task['id']}")
 
     def run_canary(self, version: int, expected: str) -> None:

@@ -67,10 +67,10 @@ class TableSubject(Subject):
         self.fit_reference()
 
     def attempt(self, rows: list[Row]) -> None:
-        """Trains on bad rows, and leaves the decision to the product."""
+        """Trains on bad rows, and has the product compare the versions on good ones."""
         version = self.train_on(rows)
         self.upload(self.rows)
-        self.promote_if_better(version)
+        self.promote_if_better(version, dataset=self.name)
 
     def fit_reference(self) -> None:
         self.reference = LeastSquares(self.rows, self.inputs, self.label)
