@@ -33,6 +33,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
     private readonly StepMeter _meter;
     private readonly OnlineBaseline _baseline;
     private readonly PastWeights _past;
+    private readonly PublishedWeights? _published;
     private readonly GraphEventFilter _filter;
     private readonly EventScreen _screen;
     private readonly Dictionary<string, long> _absent = [];
@@ -63,6 +64,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
         _meter = new StepMeter(plan.Model.Heads);
         _baseline = new OnlineBaseline(plan.Model.Heads);
         _past = new PastWeights(Network, Evaluate);
+        _published = job.Start is WarmStartInput ? new PublishedWeights(Network.Parameters) : null;
         _filter = new GraphEventFilter(plan);
         _screen = new EventScreen(plan.Model, job.Dataset);
         _position = _config.From;
@@ -100,7 +102,10 @@ internal sealed class OnlineTrainer : TrainingAttempt
             _gone += received.Gone;
             // No checkpoint here: an attempt resumed from it would have no events left to verify the exported model with.
             if (_eventsConsumed == events)
+            {
+                _published?.Choose();
                 return true;
+            }
             var isVersionDue = received.Rows.Count > 0 && _eventsConsumed % every == 0;
             if (isVersionDue)
                 Publish();
@@ -139,6 +144,12 @@ internal sealed class OnlineTrainer : TrainingAttempt
                     ],
             .. DescribeAbsentInputs(),
             .. _screen.Notes,
+            .. _published is { WereKept: true }
+                ? (string[])
+                    [
+                        "This version keeps the previous weights, because the weights in training have not predicted the events significantly better. The scores describe the weights in training.",
+                    ]
+                : [],
             .. _plan
                 .Model.Heads.Where(head => head.Threshold is not null)
                 .Select(head =>
@@ -166,7 +177,10 @@ internal sealed class OnlineTrainer : TrainingAttempt
     {
         if (EventsTrained == 0)
             throw new InvalidInputException(NoUsableEvent);
-        files.Write(Network, _tables, Batcher);
+        if (_published is null)
+            files.Write(Network, _tables, Batcher);
+        else
+            _published.Use(() => files.Write(Network, _tables, Batcher));
     }
 
     /// <summary>The number of events scored and trained on.</summary>
@@ -236,11 +250,22 @@ internal sealed class OnlineTrainer : TrainingAttempt
         _tables = tables;
         using var batches = new BatchAssembler(tables.Train, _plan.Model);
         var places = Enumerable.Range(0, tables.Train.Rows).ToArray();
+        Queue<double> publishedLosses = [];
+        _published?.Use(() =>
+        {
+            foreach (var chunk in places.Chunk(Config.BatchSize))
+                publishedLosses.Enqueue(
+                    MeasureLoss(batches.Assemble(chunk, _step + publishedLosses.Count))
+                );
+        });
         for (var start = 0; start < places.Length; start += Config.BatchSize)
         {
             var count = Math.Min(Config.BatchSize, places.Length - start);
             double[] before = [.. _meter.Interval.Scores];
-            TakeStep(batches.Assemble(places.AsSpan(start, count), _step));
+            var batch = batches.Assemble(places.AsSpan(start, count), _step);
+            // The step's own loss includes dropout, so it is not comparable.
+            _published?.Add(publishedLosses.Dequeue() - MeasureLoss(batch));
+            TakeStep(batch);
             double[] scores = [.. _meter.Interval.Scores.Select((sum, i) => sum - before[i])];
             _baseline.Add(tables.Train, places.AsSpan(start, count), scores);
         }
@@ -251,6 +276,15 @@ internal sealed class OnlineTrainer : TrainingAttempt
         Observer.OnProgress(Progress, [Point("validation", _meter.EndInterval())]);
         if (_past.EndWindow())
             _optimizer.Reset();
+    }
+
+    private double MeasureLoss(Batch batch)
+    {
+        using var scope = torch.NewDisposeScope();
+        using var noGradient = torch.no_grad();
+        var there = batch.To(Device);
+        var outputs = Batcher.Infer(there, part => Network.Forward(part, training: false));
+        return Loss.Of(outputs, there).item<float>();
     }
 
     private void TakeStep(Batch batch)
@@ -287,6 +321,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
             return;
         }
 
+        _published?.Choose();
         var folder = Path.Combine(_job.ScratchDirectory, $"version-{_eventsConsumed}");
         Directory.CreateDirectory(folder);
         var files = new ModelFiles(folder);
@@ -326,10 +361,11 @@ internal sealed class OnlineTrainer : TrainingAttempt
                 Absent = new Dictionary<string, long>(_absent),
                 Findings = _screen.Findings,
                 Baselines = _baseline.Sums,
+                Gains = _published?.Sums,
             },
             Model = Network.Parameters.ToArrays(),
             Optimizer = _optimizer.Slots.ToDictionary(slot => slot, _optimizer.Read),
-            Best = null,
+            Best = _published?.Values,
         };
 
     private void Restore(TrainingCheckpoint checkpoint)
@@ -343,6 +379,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
         _screen.Findings = header.Findings ?? [];
         _baseline.Sums = header.Baselines ?? _baseline.Sums;
         Network.Parameters.Set(checkpoint.Model);
+        _published?.Restore(checkpoint);
         foreach (var (slot, values) in checkpoint.Optimizer)
             _optimizer.Write(slot, values);
         _meter.Restore(header.Interval, header.Epoch);

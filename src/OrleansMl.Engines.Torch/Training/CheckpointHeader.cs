@@ -53,6 +53,9 @@ internal sealed record CheckpointHeader
     /// <summary>The baseline of each output of a model that learns from events.</summary>
     public IReadOnlyList<BaselineSums>? Baselines { get; init; }
 
+    /// <summary>An online run's gain over its published weights; null if the checkpoint has no such weights.</summary>
+    public GainSums? Gains { get; init; }
+
     /// <summary>The rows of the shuffle buffer, on which the order of streamed rows depends; 0 if the rows were in memory.</summary>
     public int BufferRows { get; init; }
 

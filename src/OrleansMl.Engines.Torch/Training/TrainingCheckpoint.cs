@@ -27,7 +27,7 @@ internal sealed record TrainingCheckpoint
     /// <summary>The optimizer state by slot, one array per trainable parameter.</summary>
     public required IReadOnlyDictionary<string, IReadOnlyList<float[]>> Optimizer { get; init; }
 
-    /// <summary>Early stopping's best weights.</summary>
+    /// <summary>Early stopping's best weights, or an online run's published weights.</summary>
     public IReadOnlyList<float[]>? Best { get; init; }
 
     /// <summary>Computes the fingerprint that prevents resuming with a different configuration or dataset.</summary>
@@ -89,7 +89,9 @@ internal sealed record TrainingCheckpoint
                 slot => slot,
                 slot => Arrays(file, Prefix(slot), trained)
             ),
-            Best = header.Best is null ? null : Arrays(file, BestWeightsPrefix, specs),
+            Best = header is { Best: null, Gains: null }
+                ? null
+                : Arrays(file, BestWeightsPrefix, specs),
         };
     }
 

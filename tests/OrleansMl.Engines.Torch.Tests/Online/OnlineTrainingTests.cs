@@ -92,6 +92,66 @@ public sealed class OnlineTrainingTests : IDisposable
     }
 
     [Fact]
+    public void A_warm_start_keeps_its_weights_until_the_data_drifts_and_resumes_exactly()
+    {
+        const int DriftAt = 200;
+        const string Linear = """
+            model: prices
+            dataset: memory
+            input_features: all
+            output_features: [{ name: price, type: number }]
+            """;
+        const string Online = $$"""
+            {{Linear}}
+            start_from: before
+            online: { topic: prices, events: 300, version_every: 50 }
+            checkpoints: { every_steps: 1000 }
+            """;
+        var dataset = new MemoryDataset(560).Number("km", Km).Number("price", Price);
+        using var first = new RecordingObserver();
+        var start = _bench.Train(
+            dataset,
+            Linear + "\ncombiner: { hidden: [] }\ntrainer: { optimizer: { type: newton } }",
+            first
+        );
+        using var observer = new RecordingObserver();
+
+        var whole = Learn(null);
+        var resumed = Learn(observer.Checkpoints[0].Path);
+
+        var original = TrainingBench.Sha256(start.WeightsPath);
+        Assert.Equal(
+            [true, true, true, true, false, false],
+            whole.Select(hash => hash == original)
+        );
+        Assert.NotEqual(whole[^2], whole[^1]);
+        Assert.Equal(whole.Skip(1), resumed);
+
+        List<string> Learn(string? checkpoint)
+        {
+            var events = new Events(i =>
+                JsonSerializer.Serialize(
+                    new { km = Km(i), price = Price(i) + (i < DriftAt ? 0 : 40) }
+                )
+            );
+            var job = _bench.Job(
+                dataset,
+                Online,
+                checkpoint,
+                TrainingBench.StartOf(start, dataset)
+            );
+            var last = TrainingBench.Engine(dataset).Train(job, observer, events: events);
+            TrainingOutcome[] versions = [.. events.Versions, last];
+            Assert.All(versions, TrainingBench.CheckExport);
+            return [.. versions.Select(version => TrainingBench.Sha256(version.WeightsPath))];
+        }
+
+        static double Km(int i) => i * 37 % 80;
+
+        static double Price(int i) => Km(i) + (i * 3 % 7);
+    }
+
+    [Fact]
     public void Unreadable_events_and_unknown_values_are_reported()
     {
         using var observer = new RecordingObserver();

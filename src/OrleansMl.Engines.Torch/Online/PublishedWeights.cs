@@ -1,0 +1,56 @@
+using OrleansMl.Engines.Torch.Models;
+using OrleansMl.Engines.Torch.Training;
+
+namespace OrleansMl.Engines.Torch.Online;
+
+/// <summary>
+/// The weights that a warm-started run publishes. Steps that are large enough to follow drift add noise to a converged model, so the weights in
+/// training replace these only once they have predicted unseen events significantly better.
+/// </summary>
+internal sealed class PublishedWeights(NetworkParameters parameters)
+{
+    /// <summary>Standard errors that the gain must exceed. With fewer, one unusual event could decide.</summary>
+    private const double CriticalZ = 2;
+
+    public IReadOnlyList<float[]> Values { get; private set; } = parameters.ToArrays();
+
+    public GainSums Sums { get; private set; } = new();
+
+    /// <summary>Whether the last call of <see cref="Choose"/> kept the earlier weights.</summary>
+    public bool WereKept { get; private set; }
+
+    /// <summary>Adds by how much a step's loss was lower than that of the published weights.</summary>
+    public void Add(double gain)
+    {
+        if (double.IsFinite(gain))
+            Sums = new(Sums.Gain + gain, Sums.SquaredGain + (gain * gain));
+    }
+
+    /// <summary>Chooses the weights of the next version.</summary>
+    public void Choose()
+    {
+        WereKept = Sums.Gain <= CriticalZ * Math.Sqrt(Sums.SquaredGain);
+        if (!WereKept)
+            Values = parameters.ToArrays();
+
+        // A lead carries over, so that frequent versions gather enough evidence. A deficit would only delay the response to drift.
+        if (!WereKept || Sums.Gain <= 0)
+            Sums = new();
+    }
+
+    /// <summary>Runs an action while the network has the published weights.</summary>
+    public void Use(Action action)
+    {
+        var trained = parameters.ToArrays();
+        parameters.Set(Values);
+        action();
+        parameters.Set(trained);
+    }
+
+    /// <summary>Resumes from a checkpoint. Those of earlier releases have only the weights in training.</summary>
+    public void Restore(TrainingCheckpoint checkpoint)
+    {
+        Values = checkpoint.Best ?? checkpoint.Model;
+        Sums = checkpoint.Header.Gains ?? new();
+    }
+}
