@@ -164,5 +164,24 @@ def test_imports_and_definitions_name_the_forecasts_views_and_models_that_read_t
     assert (replaced["id"], outcomes(replaced)["forecast"]) == (f"{name}@3", "stays")
 
     assert outcomes(change(silo, "feature-view", "create", name, view)) == {}
-    view.write_text(json.dumps({"dataset": f"{name}@1", "keys": ["store"], "time": "day"}))
+    silo.oml("feature-view", "publish", name)
+    before = predict(silo, f"{name}-staff", {"store": "Oslo"})
+    with pytest.warns(orleansml.OrleansMlWarning):
+        client.import_dataset(name, rows.rename(columns={"sold": "units"}))
+    assert "lacks the feature 'sold'" in silo.oml("feature-view", "publish", name, check=False).stderr
     assert outcomes(change(silo, "feature-view", "create", name, view)) == {f"model {name}-staff@1": "stays"}
+    silo.oml("feature-view", "publish", name)
+    assert predict(silo, f"{name}-staff", {"store": "Oslo"}) == before
+
+
+@pytest.mark.parametrize(("appended", "amount"), [("id,amount\n2,969.125", 969.125), ("id;amount\n2;969.125", 969125)])
+def test_only_a_file_that_can_have_decimal_commas_inherits_them(silo, tmp_path, appended, amount):
+    name = f"amounts-{uuid.uuid4().hex[:8]}"
+    (tmp_path / "first.csv").write_text("id;amount\n1;2,5\n")
+    (tmp_path / "next.csv").write_text(appended)
+    silo.oml("dataset", "import", name, tmp_path / "first.csv", "--test", 0, "--validation", 0)
+
+    silo.oml("dataset", "append", name, tmp_path / "next.csv")
+
+    silo.oml("dataset", "export", name, tmp_path / "all.csv")
+    assert sorted(pd.read_csv(tmp_path / "all.csv").amount) == [2.5, amount]

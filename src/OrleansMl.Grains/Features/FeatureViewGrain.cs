@@ -72,10 +72,7 @@ internal sealed partial class FeatureViewGrain(
         var state = _state.Current;
         var newest = state.Versions is [.., var last] ? last : null;
         var resolved = await views.ResolveAsync(Name, view, cancellationToken);
-        var isUnchanged =
-            newest is not null
-            && newest.Of == resolved.Base
-            && FeatureViewDocument.Parse(newest.Document).Meaning == view.Meaning;
+        var isUnchanged = newest is not null && resolved.Continues(Describe(newest));
         var version = new FeatureViewVersion
         {
             Version = isUnchanged ? newest!.Version : state.LastVersion + 1,

@@ -97,11 +97,15 @@ internal sealed class DatasetEffects(
         if (next.Parent is not null || lost.Count == 0)
             return Effect.Follows(usage.User, $"{action}.");
 
+        var consequence =
+            usage.Definition is FeatureViewSummary
+                ? " A view in use keeps its published values if it would lose a feature."
+                : "";
         var more =
             lost.Count > MaxListedColumns ? $" and {lost.Count - MaxListedColumns} more" : "";
         return Effect.AtRisk(
             usage.User,
-            $"{action}, in which these columns are missing or have another type: {string.Join(", ", lost.Take(MaxListedColumns))}{more}."
+            $"In the new version, these columns are missing or have another type: {string.Join(", ", lost.Take(MaxListedColumns))}{more}.{consequence}"
         );
     }
 

@@ -45,10 +45,7 @@ public sealed class FeatureViews(
         var resolved = await ResolveAsync(name, view, cancellationToken);
         if (current is null)
             return 1;
-        var isUnchanged =
-            current.Of == resolved.Base
-            && FeatureViewDocument.Parse(current.Document).Meaning == view.Meaning;
-        return isUnchanged ? current.Version : current.Version + 1;
+        return resolved.Continues(current) ? current.Version : current.Version + 1;
     }
 
     /// <summary>Resolves a view document, which may be unsaved, against its source.</summary>

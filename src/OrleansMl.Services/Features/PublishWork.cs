@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
@@ -9,6 +10,7 @@ using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Features;
@@ -21,6 +23,7 @@ public sealed class PublishWork(
     IArtifactReferences references,
     IEventLog events,
     IProjects projects,
+    Derivations derivations,
     TimeProvider time
 ) : IWork<PublishDocument, PublishResult>
 {
@@ -94,6 +97,8 @@ public sealed class PublishWork(
             );
             if (view.HasCurrentFile() && view.Table == met.Table!.Id)
                 return view;
+            await RequireSavedFeaturesAsync(view, met, stop);
+
             // Hold the served dataset version, because a starting silo rereads its columns. The hold also identifies orphaned files if this
             // process dies before the snapshot references them.
             var holder = HolderOf(view.Id, met.Table!.Id);
@@ -161,6 +166,26 @@ public sealed class PublishWork(
                 Facts = known with { Error = error.Message },
             };
         }
+    }
+
+    // A view without a list of features takes every column, so a renamed column would break the models that read it.
+    private async Task RequireSavedFeaturesAsync(
+        PublishedView view,
+        ResolvedFeatureView next,
+        CancellationToken stop
+    )
+    {
+        var saved = await grains
+            .GetGrain<IFeatureViewGrain>(view.Name)
+            .GetAsync(view.Version, stop);
+        if (next.FindLost(saved?.Features ?? []) is not { } lost)
+            return;
+
+        var uses = await derivations.FindUsesAsync(LineageNodeIds.OfView(view.Id), stop);
+        if (!uses.All(LineageStubs.IsPurged))
+            throw new InvalidInputException(
+                $"{next.Table!.Id} lacks the feature '{lost}', so the view keeps its published values for the models that read it. Import that column again, or save the view again and retrain them."
+            );
     }
 
     /// <summary>Describes the work that the cluster submits by itself to publish views.</summary>

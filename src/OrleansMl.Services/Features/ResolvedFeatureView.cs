@@ -86,6 +86,19 @@ internal sealed record ResolvedFeatureView(string Id, FeatureViewDocument Docume
         };
     }
 
+    /// <summary>Returns a saved feature that the source no longer provides; null if it has them all.</summary>
+    public string? FindLost(IReadOnlyList<FeatureDescription> saved) =>
+        saved
+            .Select(feature => feature.Name)
+            .Except(Features.Select(feature => feature.Name))
+            .FirstOrDefault();
+
+    /// <summary>Checks whether this definition can keep the number of a saved version, which models may read.</summary>
+    public bool Continues(FeatureViewSnapshot saved) =>
+        saved.Of == Base
+        && FeatureViewDocument.Parse(saved.Document).Meaning == Document.Meaning
+        && FindLost(saved.Features) is null;
+
     /// <summary>Returns a feature's index.</summary>
     /// <exception cref="InvalidInputException">The feature does not exist.</exception>
     public int PlaceOf(string feature)

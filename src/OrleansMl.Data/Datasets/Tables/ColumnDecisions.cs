@@ -41,7 +41,7 @@ internal sealed class ColumnDecisions
                 NumberText.Point,
                 NumberText.Comma
             )
-            ?? ParseMark(before?.DecimalMark);
+            ?? InheritMark(evidence, before, hasCommas);
         _separatorsMark = hasCommas ? NumberText.Point : null;
         _dayFirst =
             ParseOrder(options.DateOrder)
@@ -89,6 +89,24 @@ internal sealed class ColumnDecisions
             var kind => Text(name, evidence, kind, set is not null),
         };
         return reading with { IsSet = set is not null };
+    }
+
+    // The 969.125 of a comma-separated file must not become 969125 because an earlier file had decimal commas.
+    private static char? InheritMark(
+        IReadOnlyList<ColumnTypeEvidence> evidence,
+        TableOptions? before,
+        bool hasCommas
+    )
+    {
+        var mark = ParseMark(before?.DecimalMark);
+        var ambiguous = evidence
+            .Where(IsNumeric)
+            .Select(column => column.AmbiguousNumber?.Text)
+            .OfType<string>()
+            .ToList();
+        var hasOnlyPoints =
+            ambiguous.Count > 0 && ambiguous.TrueForAll(text => text.Contains(NumberText.Point));
+        return mark == NumberText.Comma && hasCommas && hasOnlyPoints ? null : mark;
     }
 
     private ColumnKind Kind(ColumnTypeEvidence evidence)
