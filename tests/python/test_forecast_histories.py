@@ -172,6 +172,60 @@ def test_fresh_exports_and_rolling_windows_are_followed(silo):
     assert "no longer has this series" in stores.check("Lima", 140)
 
 
+def growing(start, end):
+    """Returns series whose range is wide compared with their distance from 0."""
+    rows = days(start, end)
+    return rows.assign(units=rows.units + rows.index)
+
+
+def test_a_collapse_is_named_in_an_append_and_not_followed_in_a_replacement(silo):
+    stores = Stores(silo, growing(0, 140))
+    before, _ = stores.forecast("Oslo")
+
+    for end in [140, 152]:
+        stores.replace(pd.concat([growing(0, end - 6), days(end - 6, end).assign(units=0)]))
+        points, note = stores.forecast("Oslo")
+        assert points.equals(before)
+        assert f"0 at {DAYS[end - 1].date()}" in note
+
+    stores.replace(growing(0, 160))
+    assert stores.forecast("Oslo")[1] is None
+
+    named = f"2 at {DAYS[161].date()}"
+    with pytest.warns(Warning, match=named):
+        stores.append(days(160, 162).assign(units=2))
+    points, note = stores.forecast("Oslo")
+    assert pd.Timestamp(points.time[0]) == DAYS[162]
+    assert named in note
+
+    stores.train()
+    assert stores.forecast("Oslo")[1] is None
+
+
+def test_only_the_series_that_never_was_near_zero_has_a_note(silo):
+    rows = growing(0, 147)
+    rows.loc[(rows.store == "Rome") & (rows.index % 5 > 0), "units"] = 0
+    rows.loc[(rows.store == "Lima") & rows.day.isin(DAYS[[10, 145]]), "units"] = 5000
+    rows.loc[(rows.store == "Oslo") & (rows.day == DAYS[146]), "units"] = 0
+    stores = Stores(silo, rows[: len(PAST)])
+
+    for change in [stores.append, stores.replace]:
+        change(rows[len(PAST) :])
+        assert f"0 at {DAYS[146].date()}" in stores.forecast("Oslo")[1]
+        assert stores.forecast("Rome")[1] is None
+        assert stores.forecast("Lima")[1] is None
+
+
+def test_a_gap_is_named_until_it_is_filled(silo):
+    stores = Stores(silo)
+
+    for change in [stores.append, stores.replace]:
+        change(days(156, 162))
+        assert f"16 steps from {DAYS[140].date()} to {DAYS[155].date()}" in stores.check("Oslo", 162)
+        stores.append(days(140, 156))
+        assert stores.check("Oslo", 162) is None
+
+
 def test_the_history_in_use_survives_retention_and_a_restart_but_not_an_erasure(start_silo):
     silo = start_silo()
     stores = Stores(silo)

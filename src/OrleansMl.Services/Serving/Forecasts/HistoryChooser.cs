@@ -28,12 +28,12 @@ internal sealed class HistoryChooser(
     )
     {
         if (latest.Extends(trainedOn.Version) && files.FindMissingColumn(latest) is null)
-            return await ReadAsync(latest, cancellationToken);
+            return await ReadWithNotesAsync(latest, cancellationToken);
 
         var versions = await ListVersionsAsync(cancellationToken);
         var trained = await FindAsync(trainedOn.Version, cancellationToken);
         if (trained is null || trained.Extends(latest.Id.Version))
-            return await ReadAsync(latest, cancellationToken) with { Versions = versions };
+            return await ReadWithNotesAsync(latest, cancellationToken) with { Versions = versions };
 
         var reference = await ReadAsync(trained, cancellationToken) with { Versions = versions };
         var (chosen, reason) = await SearchAsync(
@@ -48,6 +48,14 @@ internal sealed class HistoryChooser(
                 () => new HistoryComparison(plan, reference.Table, chosen.Table).Complete(),
                 cancellationToken
             );
+        table = await AddNotesAsync(
+            chosen with
+            {
+                Table = table,
+            },
+            reference.Table,
+            cancellationToken
+        );
         if (reason is not null)
             table = table.With([
                 new(
@@ -124,8 +132,11 @@ internal sealed class HistoryChooser(
                 contradiction = (
                     await CompareAsync(earlier, history, cancellationToken)
                 ).Contradiction;
+                contradiction ??= await FindImplausibleAsync(trained, history, cancellationToken);
                 return (contradiction is null ? history : earlier, reason ?? contradiction);
             }
+
+            contradiction ??= await FindImplausibleAsync(trained, history, cancellationToken);
             if (contradiction is null)
                 return (history, reason);
 
@@ -174,13 +185,64 @@ internal sealed class HistoryChooser(
     )
     {
         var reader = await files.ReadAsync(candidate, trainedOn.Version, cancellationToken);
-        return new(candidate, await DedicatedThread.RunAsync(ToTable, cancellationToken));
+        return new(
+            candidate,
+            await DedicatedThread.RunAsync(() => reader.ToTable(plan.Grid!), cancellationToken)
+        );
+    }
 
-        SeriesTable ToTable()
+    private async Task<ChosenHistory> ReadWithNotesAsync(
+        HistoryCandidate candidate,
+        CancellationToken cancellationToken
+    )
+    {
+        var history = await ReadAsync(candidate, cancellationToken);
+        return history with
         {
-            var table = reader.ToTable(plan.Grid!);
-            return candidate.Id == trainedOn ? table : table.With(UnusualValues.Find(plan, table));
-        }
+            Table = await AddNotesAsync(history, trained: null, cancellationToken),
+        };
+    }
+
+    private Task<SeriesTable> AddNotesAsync(
+        ChosenHistory history,
+        SeriesTable? trained,
+        CancellationToken cancellationToken
+    ) =>
+        history.Source.Id == trainedOn
+            ? Task.FromResult(history.Table)
+            : DedicatedThread.RunAsync(
+                () =>
+                    history.Table.With(new RecentValues(plan, history.Table, trained).FindNotes()),
+                cancellationToken
+            );
+
+    /// <summary>Returns a clause that names a replacement's implausible values; null if most series have none.</summary>
+    private async Task<string?> FindImplausibleAsync(
+        ChosenHistory trained,
+        ChosenHistory replacement,
+        CancellationToken cancellationToken
+    )
+    {
+        var source = replacement.Source;
+        var root = source.Root;
+        var reason = await CheckAsync(replacement);
+        if (reason is null || root == source.Id.Version)
+            return reason;
+
+        // Appended values only get a note, so that they do not discard the sound import before them.
+        var imported = source with
+        {
+            Shards = [.. source.Shards.Where(shard => shard.SinceVersion == root)],
+        };
+        return await CheckAsync(await ReadAsync(imported, cancellationToken)) is null
+            ? null
+            : reason;
+
+        Task<string?> CheckAsync(ChosenHistory history) =>
+            DedicatedThread.RunAsync(
+                () => new RecentValues(plan, history.Table, trained.Table).FindContradiction(),
+                cancellationToken
+            );
     }
 
     private async Task<HistoryCandidate?> FindAsync(

@@ -21,7 +21,7 @@ internal static class StrayRows
     private const double MinRange = 0.1;
 
     /// <summary>A series that stays clear of 0 does not fall below this fraction of its minimum.</summary>
-    private const double Collapse = 0.25;
+    public const double Collapse = 0.25;
 
     private static readonly double[] Sentinels =
     [
