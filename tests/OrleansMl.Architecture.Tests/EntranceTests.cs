@@ -45,6 +45,7 @@ public sealed partial class EntranceTests
             "PartitionedSource",
             "ProtectedSource",
             "ExportedCsvSource",
+            "POST /datasets/{name}/import/check",
             "POST /datasets/{name}/import-path",
             "POST /datasets/{name}/import-source",
             "POST /datasets/{name}/sync",
@@ -55,6 +56,11 @@ public sealed partial class EntranceTests
         [
             "POST /labelings/{labeling}/labels",
             "POST /labelings/{labeling}/labels/import",
+        ],
+        ["a definition"] =
+        [
+            "POST /features/{view}/check",
+            "POST /topics/{topic}/learners/{learner}/check",
         ],
         ["a command"] =
         [

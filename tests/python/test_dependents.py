@@ -168,7 +168,7 @@ def test_imports_and_definitions_name_the_forecasts_views_and_models_that_read_t
     before = predict(silo, f"{name}-staff", {"store": "Oslo"})
     with pytest.warns(orleansml.OrleansMlWarning):
         client.import_dataset(name, rows.rename(columns={"sold": "units"}))
-    assert "lacks the feature 'sold'" in silo.oml("feature-view", "publish", name, check=False).stderr
+    assert "lacks the feature 'sold'" in silo.oml("feature-view", "publish", name, check=False).stdout
     assert outcomes(change(silo, "feature-view", "create", name, view)) == {f"model {name}-staff@1": "stays"}
     silo.oml("feature-view", "publish", name)
     assert predict(silo, f"{name}-staff", {"store": "Oslo"}) == before

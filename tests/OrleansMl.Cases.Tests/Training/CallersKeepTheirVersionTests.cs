@@ -18,7 +18,10 @@ public sealed class CallersKeepTheirVersionTests(CasesSilo silo)
         Assert.Equal(call.Done().Out, after.Done().Out);
 
         var moved = (await silo.Oml("model", "alias", "kept", "champion", "2")).Done();
-        Assert.Contains("warning: Version 2 requires the new input 'code'", moved.Error);
+        Assert.Contains(
+            "warning: callers of 'kept': Version 2 requires the new input 'code'",
+            moved.Error
+        );
         (await silo.Oml("predict", "kept", "--row", "weight=10.2", "code=B7")).Done();
     }
 
