@@ -87,6 +87,17 @@ def test_a_write_gets_503_while_the_replica_is_cut_off_or_the_primary_is_read_on
     assert (rejected.status, "read-only" in rejected.error) == (503, True)
 
 
+def test_a_fenced_silo_exits_even_if_the_membership_table_has_lost_its_death(database, tmp_path):
+    silos = Silos(ROOT, tmp_path, BUSY_MACHINE, database.connection)
+    with ExitStack() as cleanup:
+        silos.start([FIRST], Api({FIRST: silos.address_of(FIRST)}, silos.key), cleanup)
+
+        tags = "SELECT DISTINCT application_name FROM pg_stat_activity WHERE application_name LIKE 'oml-%'"
+        database.sql(f"INSERT INTO oml_fenced_silo (tag) {tags}")
+
+        assert until(lambda: silos.exits, "the exit")[0].code == 3
+
+
 def test_maintenance_that_loses_nothing_changes_nothing(database, start):
     database.make_asynchronous()
     api = start([FIRST])

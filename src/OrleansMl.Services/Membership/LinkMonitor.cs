@@ -114,7 +114,7 @@ internal sealed partial class LinkMonitor(
                 stop
             );
             if (isFenced is true && _refresh.IsCompleted)
-                _refresh = TryAsync(() => peers.RefreshAsync(stop));
+                _refresh = TryAsync(() => RefreshMembershipAsync(stop));
             if (isFenced is not null && links.IsSuspendable)
                 await TryAsync(() => ChangeSuspensionAsync(isFenced.Value, stop));
 
@@ -123,6 +123,19 @@ internal sealed partial class LinkMonitor(
                 await Task.Delay(Period / 2, time, stop);
             await _probeRequests.Reader.ReadAsync(stop);
         }
+    }
+
+    private async Task RefreshMembershipAsync(CancellationToken stop)
+    {
+        await peers.RefreshAsync(stop);
+
+        bool isDeclaredDead;
+        lock (_lock)
+            isDeclaredDead = _tracker.IsDeclaredDead;
+
+        // A failover can lose the declaration after the peers have read it. Orleans would then never end this silo.
+        if (isDeclaredDead)
+            await peers.EvictAsync(peers.Self);
     }
 
     private async Task ChangeSuspensionAsync(bool isFenced, CancellationToken stop)

@@ -47,6 +47,9 @@ internal sealed class LinkTracker(
             && peer.Report?.Unreachable.ContainsKey(self) is false
         );
 
+    /// <summary>Whether a peer or the fence has shown that this silo was declared dead.</summary>
+    public bool IsDeclaredDead => _isRemoved && _outdated is null;
+
     /// <summary>Whether every peer has either just probed the database, and so knows of an earlier rollback, or is cut off for lacking it.</summary>
     public bool ArePeersInformed =>
         _peers.Values.All(peer =>
