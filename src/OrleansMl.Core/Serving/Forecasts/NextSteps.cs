@@ -23,6 +23,7 @@ public sealed class NextSteps
     private readonly InferenceTensor[] _series;
     private readonly int _steps;
     private long[] _times = [];
+    private string? _caveat;
 
     /// <summary>Validates a request.</summary>
     /// <exception cref="InvalidInputException">The request does not fit the model.</exception>
@@ -85,6 +86,7 @@ public sealed class NextSteps
     public InferenceRequest ToRequest(SeriesTable table)
     {
         var last = new HistoryFeatures(_plan, table).LastOf(Key);
+        _caveat = table.Caveats[Key].FirstOrDefault(note => note.IsForNextSteps)?.Text;
         _times = [.. Enumerable.Range(1, _steps).Select(step => _plan.Grid!.TimeOf(last + step))];
         return new InferenceRequest
         {
@@ -120,7 +122,7 @@ public sealed class NextSteps
             TensorValues.Numbers(outputs[1]),
             TensorValues.Numbers(outputs[2])
         );
-        var note = SeriesKeys.TextsOf(outputs[3])[0];
+        var note = $"{_caveat} {SeriesKeys.TextsOf(outputs[3])[0]}".Trim();
         response.Release();
 
         return new SeriesForecast

@@ -1,6 +1,6 @@
 namespace OrleansMl.Silo.Tests.Security.Projects;
 
-/// <summary>The part of the <see cref="AccessTable"/> for learners, and for the grains that create topics and import models.</summary>
+/// <summary>The part of the <see cref="AccessTable"/> for learners and dry runs, and for the grains that create topics and import models.</summary>
 internal static class AppGrainAccess
 {
     public const string Text = """
@@ -25,6 +25,14 @@ internal static class AppGrainAccess
         ILearnerGrain.PredictAsync
         ILearnerGrain.LearnAsync
         ILearnerGrain.ResetAsync
+
+        reader trainer operator admin | shared
+        GET /api/v1/models/{model}/versions/{reference}/effects
+        GET /api/v1/models/{model}/aliases/{alias}/removal
+
+        trainer operator admin | own
+        POST /api/v1/datasets/{name}/import/check
+        POST /api/v1/features/{view}/check
 
         operator admin | own
         IModelImportGrain.UploadAsync

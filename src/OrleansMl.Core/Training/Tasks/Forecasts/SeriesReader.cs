@@ -240,7 +240,7 @@ public sealed class SeriesReader(ForecastPlan plan)
         if (plan.Gaps is not GapValue.Zero)
         {
             if (isUnusual && silence >= plan.Horizon)
-                _notes.Add(new(key, $"The series is stale: {stop}."));
+                _notes.Add(new(key, $"The series is stale: {stop}.") { IsForNextSteps = true });
             return own;
         }
 

@@ -51,7 +51,7 @@ public sealed record SeriesTable(
                 ' ',
                 Caveats[null]
                     .Concat(Caveats[key])
-                    .Where(note => !note.IsRoutine)
+                    .Where(note => note is { IsRoutine: false, IsForNextSteps: false })
                     .Select(note => note.Text)
             );
 
