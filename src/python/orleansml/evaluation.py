@@ -96,7 +96,9 @@ class Promotion(Evaluation, kinds=("promote",)):
 
     def _issue_warnings(self) -> None:
         super()._issue_warnings()
-        warn_of_effects(self.result or {})
+        effects = (self.result or {}).get("effects") or []
+        # The reason already says what callers will notice.
+        warn_of_effects({"effects": [each for each in effects if not each["dependent"].startswith("callers of ")]})
         if not self.promoted:
             warn(self._title(), DeploymentWarning)
 

@@ -97,6 +97,7 @@ internal sealed class EntranceCaller(ProjectSilo silo, string key, string token)
     private static MediaTypeHeaderValue ContentTypeOf(string route) =>
         new(
             route.EndsWith("/import", StringComparison.Ordinal)
+            || route.EndsWith("/import/check", StringComparison.Ordinal)
             || route.EndsWith("/file", StringComparison.Ordinal)
                 ? "multipart/form-data"
                 : "application/json"
