@@ -110,6 +110,7 @@ public static class GrainsSiloBuilderExtensions
         services.TryAddSingleton<DataResolver>();
         services.TryAddSingleton<SubmissionDefaults>();
         services.TryAddSingleton<RunSubmission>();
+        services.AddSingleton<RunPromotions>();
         services.TryAddSingleton<OnlineContinuations>();
         services.TryAddSingleton<ScoringSubmission>();
         services.TryAddSingleton<SiloSupport>();

@@ -13,7 +13,6 @@ internal static class ComparisonServiceCollectionExtensions
     )
     {
         var slots = roles.Contains(SiloRoles.Serve) ? 4 : 0;
-        services.AddSingleton<RunPromotions>();
         services.AddWork<EvaluateWork>(
             EvaluateWork.Kind,
             options =>
