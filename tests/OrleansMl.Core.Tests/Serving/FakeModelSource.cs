@@ -40,10 +40,12 @@ internal sealed class FakeModelSource : IModelSource
 
     public async Task<ModelSnapshot?> FindAsync(string model, CancellationToken cancellationToken)
     {
+        var gate = Gate;
+        var found = Models.GetValueOrDefault(model);
         _asked.Enqueue(model);
-        if (Gate is { } gate)
+        if (gate is not null)
             await gate;
-        return Fault is { } fault ? throw fault : Models.GetValueOrDefault(model);
+        return Fault is { } fault ? throw fault : found;
     }
 
     public Task<ServingPolicySnapshot> GetPolicyAsync(

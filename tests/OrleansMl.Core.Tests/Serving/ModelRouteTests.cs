@@ -107,6 +107,28 @@ public sealed class ModelRouteTests
     }
 
     [Fact]
+    public async Task An_unanswered_refresh_is_repeated_and_its_late_response_is_ignored()
+    {
+        var routes = Routes(options => options.WaitMilliseconds = 30_000);
+        _source.Add("paused", 1);
+        await LatestAsync(routes, "paused");
+        var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _source.Gate = gate.Task;
+        _time.Advance(TimeSpan.FromSeconds(5));
+        var unanswered = LatestAsync(routes, "paused");
+        while (_source.Asked("paused") < 2)
+            await Task.Delay(1, TestContext.Current.CancellationToken);
+        _source.Gate = null;
+        _source.Add("paused", 2);
+        _time.Advance(TimeSpan.FromSeconds(4));
+
+        Assert.Equal(2, await LatestAsync(routes, "paused"));
+
+        gate.SetResult();
+        Assert.Equal(2, await unanswered);
+    }
+
+    [Fact]
     public async Task An_old_route_waits_for_the_new_one()
     {
         var routes = Routes();

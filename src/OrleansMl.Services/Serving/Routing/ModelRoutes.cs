@@ -23,6 +23,9 @@ public sealed partial class ModelRoutes(
     Lazy<IVersionPredictor>? predictor = null
 ) : IDatabaseCache
 {
+    // A call to a silo that has stopped responding can stay unanswered long after its grains have moved.
+    private static readonly TimeSpan OverdueAfter = TimeSpan.FromSeconds(3);
+
     private readonly ConcurrentDictionary<string, ModelRoute> _routes = new();
     private readonly TimeSpan _refresh = TimeSpan.FromSeconds(options.Value.RefreshSeconds);
     private readonly TimeSpan _stale = TimeSpan.FromSeconds(options.Value.StaleSeconds);
@@ -159,11 +162,17 @@ public sealed partial class ModelRoutes(
     {
         lock (route)
         {
-            return route.Refreshing is { IsCompleted: false } running
-                ? running
-                : route.Refreshing = LoadAsync(model, route);
+            if (route.Refreshing is { IsCompleted: false } running && !IsOverdue(route))
+                return running;
+            route.RefreshStartedAt = time.GetTimestamp();
+            route.Refreshing = LoadAsync(model, route);
+            return route.Refreshing;
         }
     }
+
+    private bool IsOverdue(ModelRoute route) =>
+        route is { Current: not null, IsWarming: false }
+        && time.GetElapsedTime(route.RefreshStartedAt) > OverdueAfter;
 
     private async Task<RouteSnapshot> LoadAsync(string model, ModelRoute route)
     {
@@ -196,11 +205,11 @@ public sealed partial class ModelRoutes(
             {
                 Traffic = TrafficPlan.Create(snapshot, traffic),
             };
-            if (route.Current is { } previous)
+            if (route.Current is { } previous && previous.FetchedAt <= requestedAt)
                 await WarmAsync(route, previous, next);
-            route.Current = next;
+            var current = route.KeepNewer(next);
             Trim();
-            return next;
+            return current;
         }
         catch (Exception e) when (e is not NotFoundException)
         {
@@ -237,7 +246,7 @@ public sealed partial class ModelRoutes(
         var added = Targets(next).Except(Targets(previous)).ToList();
         if (predictor is null || added.Count == 0)
             return;
-        route.IsWarming = true;
+        route.BeginWarming();
         try
         {
             using var timeout = new CancellationTokenSource(_warm, time);
@@ -251,7 +260,7 @@ public sealed partial class ModelRoutes(
         }
         finally
         {
-            route.IsWarming = false;
+            route.EndWarming();
         }
     }
 
