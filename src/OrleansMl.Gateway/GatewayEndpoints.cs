@@ -76,6 +76,7 @@ public static class GatewayEndpoints
         DeviceGrpcService.MapProto(app);
         FederatedJobEndpoints.Map(app);
         FederatedDeviceEndpoints.Map(app);
+        PublicationEndpoints.Map(app);
         SimulationEndpoint.Map(app);
         WatchEndpoints.Map(app);
         PredictEndpoints.Map(app);

@@ -32,6 +32,7 @@ internal static class ModelCommand
             ModelReviewCommands.Approve(),
             ModelReviewCommands.Decline(),
             TrafficCommand.Build(),
+            ModelDevicesCommand.Build(),
             ServingCommand.Build(),
             RepositoryCommands.Index(),
             RepositoryCommands.Load(),

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Effects;
+using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
@@ -207,4 +208,33 @@ public interface IModelsClient
         string alias,
         CancellationToken cancellationToken = default
     ) => throw new NotSupportedException($"{GetType().Name} does not support dry runs.");
+
+    /// <inheritdoc cref="ModelsClient.ListPublicationsAsync"/>
+    Task<IReadOnlyList<DevicePublication>> ListPublicationsAsync(
+        string model,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support devices.");
+
+    /// <inheritdoc cref="ModelsClient.PublishToDevicesAsync"/>
+    Task<DevicePublication> PublishToDevicesAsync(
+        string model,
+        string alias,
+        PublicationRequest? request = null,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support devices.");
+
+    /// <inheritdoc cref="ModelsClient.UnpublishFromDevicesAsync"/>
+    Task<DevicePublication> UnpublishFromDevicesAsync(
+        string model,
+        string alias,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support devices.");
+
+    /// <inheritdoc cref="ModelsClient.ExportForDevicesAsync"/>
+    Task<long> ExportForDevicesAsync(
+        string model,
+        string alias,
+        string path,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support devices.");
 }

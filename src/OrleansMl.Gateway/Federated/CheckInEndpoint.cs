@@ -8,27 +8,20 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Selection;
+using OrleansMl.Gateway.Federated.Protocol;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Serving;
-using OrleansMl.Services.Federated.Selection;
 
 namespace OrleansMl.Gateway.Federated;
 
 /// <summary>Handles device check-ins, the most frequent request. The response content shared by a round's devices is serialized once.</summary>
 internal sealed class CheckInEndpoint(
-    DeviceSelector selector,
+    DeviceCheckIns checkIns,
     DeviceTasks tasks,
-    DeviceRates rates,
-    FederatedMetrics metrics,
     TimeProvider time,
     IOptions<GatewayOptions> options
 )
 {
-    /// <summary>The protocol's version.</summary>
-    public const int Protocol = 1;
-
-    private const int MaxWaitSeconds = 60;
-    private const int MaxOperators = 1_000;
     private const int MaxBytes = 64 * 1024;
     private const int InitialBufferSize = 1024;
 
@@ -43,7 +36,7 @@ internal sealed class CheckInEndpoint(
             Math.Min(MaxBytes, options.Value.MaxBodyBytes),
             areOthersPassedOver: true
         );
-        var result = await SelectAsync(request, context);
+        var result = await checkIns.SelectAsync(request, DeviceCaller.CallOf(context));
         using var written = new PooledBufferWriter(InitialBufferSize);
         if (result.IsAccepted)
             WriteTask(written, result.Round, DeviceCaller.Of(context).Number);
@@ -54,74 +47,6 @@ internal sealed class CheckInEndpoint(
         response.Headers.CacheControl = "no-store";
         response.ContentLength = written.Written.Length;
         await response.Body.WriteAsync(written.Written, context.RequestAborted);
-    }
-
-    /// <summary>Assigns a task to a device or returns when to retry.</summary>
-    /// <exception cref="DeviceRejection">It asks too often, or speaks another protocol.</exception>
-    public async ValueTask<SelectionResult> SelectAsync(CheckInRequest request, HttpContext context)
-    {
-        Require(
-            rates.TakeForSilo(),
-            "This silo has reached its rate limit for device check-ins. Try again later."
-        );
-        var device = DeviceCaller.Of(context);
-        var deviceRequest = new DeviceRequest(
-            device,
-            Check(request),
-            CapabilityNames.Read(request.Capabilities ?? [])
-        )
-        {
-            MemoryBytes = request.MemoryBytes,
-            Operators = request.Operators?.ToHashSet(),
-        };
-        var result =
-            request.WaitSeconds == 0
-                ? selector.CheckIn(deviceRequest)
-                : await selector.WaitAsync(
-                    deviceRequest,
-                    TimeSpan.FromSeconds(request.WaitSeconds),
-                    context.RequestAborted
-                );
-        if (result.IsAccepted)
-            metrics.Reached(result.Round, device.Number, DeviceStep.Task);
-        else
-            Require(
-                rates.TakeForDevice(device.Number, context.Connection.RemoteIpAddress),
-                $"Device {device.Number} is checking in too often. Wait for the retry interval before checking in again."
-            );
-        metrics.CheckedIn(result.IsAccepted);
-        if (result.Unmet is { } unmet)
-            metrics.Declined(unmet);
-        return result;
-    }
-
-    private static string? Check(CheckInRequest request)
-    {
-        if (request.Protocol != Protocol)
-            throw DeviceRejection.PlanOutdated(
-                $"protocol: this server supports version {Protocol}, got {request.Protocol}."
-            );
-        if (request.WaitSeconds is < 0 or > MaxWaitSeconds)
-            throw RequestException.Invalid(
-                $"waitSeconds: expected 0 to {MaxWaitSeconds}, got {request.WaitSeconds}."
-            );
-        if (request.MemoryBytes < 0)
-            throw RequestException.Invalid(
-                $"memoryBytes: expected 0 or more, got {request.MemoryBytes}."
-            );
-        if (request.Operators?.Count > MaxOperators)
-            throw RequestException.Invalid(
-                $"operators: expected at most {MaxOperators:N0} names, got {request.Operators.Count:N0}."
-            );
-        return request.Job is null ? null : QueryReading.Name(request.Job, "federated job");
-    }
-
-    private void Require(TimeSpan wait, string message)
-    {
-        if (wait <= TimeSpan.Zero)
-            return;
-        metrics.CheckInLimited();
-        throw DeviceRejection.TooMany(message, wait);
     }
 
     private void WriteTask(PooledBufferWriter into, RoundPlan round, long device)

@@ -46,14 +46,30 @@ internal sealed class DeviceAccess(
                 $"Too many device requests from this network. Try again in {wait.TotalSeconds:0.###} s.",
                 wait
             );
-        // Normally the keys are loaded before the silo accepts requests.
-        if (!keys.IsLoaded)
-            await rotation.RefreshAsync(context.RequestAborted);
+        await LoadKeysAsync(context.RequestAborted);
         if (!isOpen)
-            await RequireAsync(context);
+            await AdmitAsync(Authenticate(context), context.RequestAborted);
     }
 
-    private async ValueTask RequireAsync(HttpContext context)
+    /// <summary>Admits or rejects a device that its token or its backend has authenticated.</summary>
+    /// <exception cref="DeviceRejection">The device is barred.</exception>
+    public async ValueTask AdmitAsync(DeviceClaims device, CancellationToken cancellationToken)
+    {
+        await LoadKeysAsync(cancellationToken);
+        if (await barred.ContainsAsync(device.Number))
+            throw DeviceRejection.NotSelected(
+                $"Device {device.Number} is quarantined or blocked. An operator can restore its access."
+            );
+    }
+
+    private async ValueTask LoadKeysAsync(CancellationToken cancellationToken)
+    {
+        // Normally the keys are loaded before the silo accepts requests.
+        if (!keys.IsLoaded)
+            await rotation.RefreshAsync(cancellationToken);
+    }
+
+    private DeviceClaims Authenticate(HttpContext context)
     {
         if (context.Features.Get<DeviceCaller>() is not { } caller)
         {
@@ -71,9 +87,6 @@ internal sealed class DeviceAccess(
             caller = new DeviceCaller(claims);
             context.Features.Set(caller);
         }
-        if (await barred.ContainsAsync(caller.Claims.Number))
-            throw DeviceRejection.NotSelected(
-                $"Device {caller.Claims.Number} is quarantined or blocked. An operator can restore its access."
-            );
+        return caller.Claims;
     }
 }

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Gateway.Federated.Protocol;
 
 namespace OrleansMl.Gateway.Federated;
 
@@ -16,4 +17,12 @@ internal sealed class DeviceCaller(DeviceClaims claims)
                 "Internal error: this route needs an authenticated device, but was registered without the filter that authenticates devices (DeviceAccess)."
             )
         ).Claims;
+
+    /// <summary>Describes an HTTP or gRPC request to the code that all transports share.</summary>
+    public static DeviceCall CallOf(HttpContext context) =>
+        new(Of(context), context.RequestAborted)
+        {
+            Address = context.Connection.RemoteIpAddress,
+            Disconnect = context.Abort,
+        };
 }

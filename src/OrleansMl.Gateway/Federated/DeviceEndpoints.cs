@@ -4,6 +4,9 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Operations;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Gateway.Federated.Protocol;
+using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 
@@ -53,6 +56,7 @@ internal static class DeviceEndpoints
             .Produces<CheckInAnswer>()
             .ProducesErrors(400, 401, 403, 429);
         MapJobs(devices.MapGroup("/jobs/{job}"));
+        MapModels(devices.MapGroup("/models/{reference}"));
         var task = devices.MapGroup("/tasks/{task}");
         task.MapGet(
                 "/plan",
@@ -117,8 +121,8 @@ internal static class DeviceEndpoints
     {
         jobs.MapGet(
                 "/model",
-                async (string job, JobModelEndpoint endpoint, HttpContext context) =>
-                    JsonResults.Of(await endpoint.GetModelAsync(job, context))
+                async (string job, DeviceModels models, HttpContext context) =>
+                    Uncached(await models.GetModelAsync(job, DeviceCaller.CallOf(context)), context)
             )
             .WithSummary("Get a job's current model, also after the job has ended")
             .WithName("getDeviceModel")
@@ -126,8 +130,8 @@ internal static class DeviceEndpoints
             .ProducesErrors(400, 401, 403, 404, 409, 503);
         jobs.MapGet(
                 "/files/{sha256}",
-                (string job, string sha256, JobModelEndpoint endpoint, HttpContext context) =>
-                    endpoint.SendFileAsync(job, sha256, context)
+                (string job, string sha256, DeviceModels models, HttpContext context) =>
+                    SendFileAsync(job, sha256, models, context)
             )
             .WithSummary(
                 "Download a job's manifest, graphs, frozen weights or current weights. Supports range requests"
@@ -136,6 +140,48 @@ internal static class DeviceEndpoints
             .Produces<Stream>(StatusCodes.Status200OK, Tensors)
             .ProducesErrors(400, 401, 403, 404);
     }
+
+    private static void MapModels(RouteGroupBuilder aliases)
+    {
+        aliases
+            .MapGet(
+                "",
+                async (string reference, DeviceModels models, HttpContext context) =>
+                    Uncached(
+                        await models.GetAliasedAsync(reference, DeviceCaller.CallOf(context)),
+                        context
+                    )
+            )
+            .WithSummary("Get the device's version of MODEL@ALIAS, and the model's current job")
+            .WithName("getPublishedModel")
+            .Produces<AliasedModel>()
+            .ProducesErrors(400, 401, 403, 404, 503);
+        aliases
+            .MapGet("/files/{sha256}", SendFileAsync)
+            .WithSummary("Download a file of the device's version. Supports range requests")
+            .WithName("getPublishedFile")
+            .Produces<Stream>(StatusCodes.Status200OK, Tensors)
+            .ProducesErrors(400, 401, 403, 404);
+    }
+
+    private static IResult Uncached<T>(T model, HttpContext context)
+    {
+        context.Response.Headers.CacheControl = "no-store";
+        return JsonResults.Of(model);
+    }
+
+    private static async Task<IResult> SendFileAsync(
+        string reference,
+        string sha256,
+        DeviceModels models,
+        HttpContext context
+    ) =>
+        await ArtifactDownload.SendAsync(
+            await models.RequireFileAsync(reference, sha256, DeviceCaller.CallOf(context)),
+            fileName: null,
+            context.RequestServices.GetRequiredService<ILocalArtifacts>(),
+            context
+        );
 
     private static void ProducesErrors(
         this RouteHandlerBuilder route,

@@ -5,8 +5,10 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Selection;
+using OrleansMl.Gateway.Federated.Protocol;
 using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Services.Federated.Submission;
+using OrleansMl.Services.Publishing;
 
 namespace OrleansMl.Gateway.Federated;
 
@@ -35,7 +37,10 @@ internal static class FederatedEndpoints
         services.AddSingleton<CheckInEndpoint>();
         services.AddSingleton<WeightsDeltas>();
         services.AddSingleton<WeightsEndpoint>();
-        services.AddSingleton<JobModelEndpoint>();
+        services.AddSingleton<DeviceModels>();
+        services.TryAddSingleton<DevicePublications>();
+        services.AddSingleton<DeviceCheckIns>();
+        services.AddSingleton<SecureStepRelay>();
         services.AddSingleton<StepEndpoint>();
         services.AddSingleton<UpdateSpool>();
         services.AddSingleton<UpdateReceiver>();

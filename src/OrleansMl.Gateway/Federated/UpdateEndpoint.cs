@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Gateway.Federated.Protocol;
 using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Federated;
@@ -17,7 +18,8 @@ internal sealed class UpdateEndpoint(DeviceTasks tasks, UpdateReceiver receiver)
     /// <summary>Handles <c>HEAD …/update</c>.</summary>
     public IResult Describe(string task, HttpContext context)
     {
-        var claims = tasks.Require(task, context);
+        var call = DeviceCaller.CallOf(context);
+        var claims = tasks.Require(task, call);
         SetReceivedHeader(context, receiver.ReceivedOf(claims, Announced(context.Request)));
         return Results.Ok();
     }
@@ -25,7 +27,8 @@ internal sealed class UpdateEndpoint(DeviceTasks tasks, UpdateReceiver receiver)
     /// <summary>Handles <c>PUT …/update</c>.</summary>
     public async Task<IResult> TakeAsync(string task, HttpContext context)
     {
-        var claims = tasks.Require(task, context);
+        var call = DeviceCaller.CallOf(context);
+        var claims = tasks.Require(task, call);
         var request = context.Request;
         var content = Announced(request);
         if (request.ContentLength is not { } length)
@@ -43,7 +46,7 @@ internal sealed class UpdateEndpoint(DeviceTasks tasks, UpdateReceiver receiver)
             total,
             range is null ? null : range.From ?? total,
             request.Body,
-            context
+            call
         );
         if (progress.Answer is { } answer)
             return JsonResults.Of(answer);

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Gateway.Federated.Protocol;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
 
@@ -20,7 +21,8 @@ internal sealed class WeightsEndpoint(
     /// <summary>Handles <c>GET …/plan</c>.</summary>
     public async Task<IResult> PlanAsync(string task, HttpContext context)
     {
-        var round = await tasks.RequireRoundAsync(tasks.Require(task, context), context);
+        var call = DeviceCaller.CallOf(context);
+        var round = await tasks.RequireRoundAsync(tasks.Require(task, call), call);
         var tag = new EntityTagHeaderValue($"\"{round.Plan.Revision}\"");
         context.Response.Headers.ETag = tag.ToString();
         context.Response.Headers.CacheControl = "private, no-cache";
@@ -32,7 +34,7 @@ internal sealed class WeightsEndpoint(
     /// <summary>Handles <c>GET …/weights</c> with the full file or a delta from the device's weights. Both support range and conditional requests.</summary>
     public async Task<IResult> WeightsAsync(string task, HttpContext context)
     {
-        var round = await tasks.RequireBaseAsync(task, context);
+        var round = await tasks.RequireBaseAsync(task, DeviceCaller.CallOf(context));
         var device = DeviceCaller.Of(context).Number;
         // On completion, the length of the file, delta or range is known. Aborted downloads are not counted.
         context.Response.OnCompleted(() =>

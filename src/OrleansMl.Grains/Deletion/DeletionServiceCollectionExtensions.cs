@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Effects;
 using OrleansMl.Services.Deletion;
@@ -6,6 +7,7 @@ using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Deletion.Rules;
 using OrleansMl.Services.Effects;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Publishing;
 
 namespace OrleansMl.Grains.Deletion;
 
@@ -45,6 +47,8 @@ public static class DeletionServiceCollectionExtensions
             provider.GetRequiredService<IChangeEffects>
         ));
         services.AddSingleton<ModelEffects>();
+        services.AddSingleton<DeviceEffects>();
+        services.TryAddSingleton<DevicePublications>();
         services.AddSingleton<DatasetEffects>();
         services.AddSingleton<FeatureViewEffects>();
 

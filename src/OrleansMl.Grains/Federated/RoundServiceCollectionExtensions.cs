@@ -6,6 +6,7 @@ using OrleansMl.Services.Federated.Devices;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Federated.Updates;
+using OrleansMl.Services.Publishing;
 
 namespace OrleansMl.Grains.Federated;
 
@@ -33,6 +34,8 @@ internal static class RoundServiceCollectionExtensions
         services.TryAddSingleton<ISecureSteps, SecureSteps>();
         services.TryAddSingleton<StartModel>();
         services.TryAddSingleton<TrainingGraphs>();
+        services.TryAddSingleton<DevicePublications>();
+        services.TryAddSingleton<VersionPackager>();
         services.TryAddSingleton<StartCheck>();
         services.TryAddSingleton<IStartCheck>(provider =>
             provider.GetRequiredService<StartCheck>()

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Services.Deletion;
+using OrleansMl.Services.Publishing;
 
 namespace OrleansMl.Grains.Models;
 
@@ -117,6 +118,9 @@ internal sealed partial class ModelGrain : ITrashableModelGrain
                 await GrainFactory
                     .GetGrain<IDatasetGrain>(dataset.Name)
                     .ReleaseAsync(owner, cancellationToken);
+            await GrainFactory
+                .GetGrain<IDeviceVersionGrain>($"{Name}@{number}")
+                .DeleteAsync(cancellationToken);
             await references.ReleaseAsync(owner, cancellationToken);
             await VersionGrain(number).DeleteAsync(cancellationToken);
             await GrainFactory

@@ -24,6 +24,7 @@ internal sealed class ModelEffects(
     PipelinePlans pipelines,
     OnlineContinuations online,
     LearnerVersions learners,
+    DeviceEffects devices,
     TimeProvider time
 )
 {
@@ -41,6 +42,10 @@ internal sealed class ModelEffects(
             && await AssessTrafficAsync(change, alias, scan.Token) is { } traffic
         )
             yield return traffic;
+        await foreach (
+            var effect in devices.FindAsync(change, move, warning is not null, scan.Token)
+        )
+            yield return effect;
 
         foreach (var usage in await users.ListAsync(change.Resource, scan))
         {
@@ -69,7 +74,7 @@ internal sealed class ModelEffects(
         if (usage.Definition is FederatedJobSummary)
             return Effect.Stays(
                 user,
-                "The job's devices keep training and predicting with its own weights, which become a later version."
+                "It keeps training its own weights, which become a later version. Apps that name the job predict with them."
             );
         if (move.Resolve(usage.Reference) is not { } version)
             return Effect.AtRisk(

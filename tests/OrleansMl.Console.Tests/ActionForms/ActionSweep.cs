@@ -27,6 +27,7 @@ public sealed class ActionSweep(SweepSite site, Browser browser)
             new("models/{p}.rolling/canary"),
             new("models/{p}.rolling/end-canary?reason={typed}", "typed"),
             new("models/{p}.rolling/monitoring"),
+            new("models/{p}.rolling/publish"),
             new("new-federated-job?start={p}.model"),
             new("enroll-devices"),
             new("storage"),

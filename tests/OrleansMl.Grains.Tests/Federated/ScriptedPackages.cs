@@ -27,6 +27,11 @@ internal sealed class ScriptedPackages : IDevicePackages
         CancellationToken cancellationToken
     ) => Task.FromResult(Package!);
 
+    public Task<DevicePackage> BuildAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(Package!);
+
     public Task CancelAsync(string job, ModelVersionId start, string? tuning, long seed) =>
         Task.CompletedTask;
 }

@@ -71,7 +71,9 @@ public static class FederatedRelay
                 );
             case ("GET", ["jobs", var job, "model"]):
                 return RelayResponse.Json(await device.GetModelAsync(job, token));
-            case ("GET", ["jobs", var job, "files", var file]):
+            case ("GET", ["models", var reference]):
+                return RelayResponse.Json(await device.GetAliasedModelAsync(reference, token));
+            case ("GET", ["jobs" or "models", var job, "files", var file]):
                 return await transfers.DownloadAsync(
                     (offset, count, stop) =>
                         device.ReadFileAsync(job, ParseHash(file), offset, count, stop)

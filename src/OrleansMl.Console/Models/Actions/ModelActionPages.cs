@@ -17,6 +17,7 @@ internal static class ModelActionPages
         MapForm("quantize", OperationAccess.SubmitTask, ModelTaskForms.QuantizeAsync);
         MapForm("canary", OperationAccess.SetServingPolicy, CanaryForms.StartAsync);
         MapForm("end-canary", OperationAccess.ControlCanary, CanaryForms.EndAsync);
+        MapForm("publish", OperationAccess.PublishToDevices, PublishForm.DescribeAsync);
         MapForm("monitoring", OperationAccess.SetServingPolicy, MonitoringForm.DescribeAsync);
 
         void MapForm(

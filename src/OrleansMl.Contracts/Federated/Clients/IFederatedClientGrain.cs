@@ -47,7 +47,12 @@ public interface IFederatedClientGrain : IGrainWithStringKey
     [Alias("GetModel")]
     Task<CurrentModel> GetModelAsync(string job, CancellationToken cancellationToken);
 
-    /// <summary>Reads up to <see cref="MaxChunkBytes"/> of a job's manifest, graphs or current weights.</summary>
+    /// <summary>Returns the device's version of <c>MODEL@ALIAS</c>, and the model's current job.</summary>
+    /// <exception cref="NotFoundException">The model does not exist, or is not published to the device.</exception>
+    [Alias("GetAliasedModel")]
+    Task<AliasedModel> GetAliasedModelAsync(string reference, CancellationToken cancellationToken);
+
+    /// <summary>Reads up to <see cref="MaxChunkBytes"/> of the manifest, graphs or current weights of a job, or of <c>MODEL@ALIAS</c>.</summary>
     /// <exception cref="NotFoundException">The job does not publish this file.</exception>
     [Alias("ReadFile")]
     Task<FileChunk> ReadFileAsync(

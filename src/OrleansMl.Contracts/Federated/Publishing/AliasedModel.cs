@@ -45,4 +45,8 @@ public sealed record AliasedModel
     /// <summary>The time after which an idle device should request the model again.</summary>
     [Id(7)]
     public double RetryAfterSeconds { get; init; }
+
+    /// <summary>The training settings of the job that published the version, with which a device can fit its personal weights.</summary>
+    [Id(8)]
+    public DeviceWork? Work { get; init; }
 }

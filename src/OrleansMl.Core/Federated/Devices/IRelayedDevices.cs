@@ -18,6 +18,12 @@ public interface IRelayedDevices
         CancellationToken cancellationToken
     );
 
+    Task<AliasedModel> GetAliasedModelAsync(
+        DeviceClaims device,
+        string reference,
+        CancellationToken cancellationToken
+    );
+
     Task<FileChunk> ReadFileAsync(
         DeviceClaims device,
         string job,

@@ -26,6 +26,10 @@ public interface IDevicePackages
         CancellationToken cancellationToken
     );
 
+    /// <summary>Builds the files of an unchanged version, outside any job.</summary>
+    /// <exception cref="InvalidInputException">The task failed.</exception>
+    Task<DevicePackage> BuildAsync(ModelVersionId version, CancellationToken cancellationToken);
+
     /// <summary>Cancels the task, if it exists.</summary>
     Task CancelAsync(string job, ModelVersionId start, string? tuning, long seed);
 }

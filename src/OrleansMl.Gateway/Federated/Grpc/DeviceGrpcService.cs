@@ -11,6 +11,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Gateway.Federated.Grpc.Protocol;
+using OrleansMl.Gateway.Federated.Protocol;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.Grpc;
@@ -21,11 +22,11 @@ namespace OrleansMl.Gateway.Federated.Grpc;
 internal sealed class DeviceGrpcService(
     DeviceAccess access,
     DeviceRegistrar registrar,
-    CheckInEndpoint checkIns,
+    DeviceCheckIns checkIns,
     DeviceTasks tasks,
     UpdateReceiver updates,
-    StepEndpoint steps,
-    JobModelEndpoint models,
+    SecureStepRelay steps,
+    DeviceModels models,
     ILocalArtifacts artifacts,
     WeightsDeltas deltas,
     FederatedMetrics metrics,
@@ -93,8 +94,7 @@ internal sealed class DeviceGrpcService(
     public override Task<CheckInReply> CheckIn(CheckInCall request, ServerCallContext context) =>
         RunAsync(
             context,
-            isOpen: false,
-            async http =>
+            async call =>
             {
                 var response = await checkIns.SelectAsync(
                     new CheckInRequest
@@ -105,7 +105,7 @@ internal sealed class DeviceGrpcService(
                         MemoryBytes = request.MemoryBytes == 0 ? null : request.MemoryBytes,
                         Operators = request.Operators.Count == 0 ? null : request.Operators,
                     },
-                    http
+                    call
                 );
                 if (!response.IsAccepted)
                     return new CheckInReply
@@ -113,7 +113,7 @@ internal sealed class DeviceGrpcService(
                         RetryAfterSeconds = response.RetryAfterSeconds,
                         Reason = response.Reason,
                     };
-                var (round, device) = (response.Round, DeviceCaller.Of(http).Number);
+                var (round, device) = (response.Round, call.Device.Number);
                 return new CheckInReply
                 {
                     Task = tasks.Issue(round, device),
@@ -135,10 +135,9 @@ internal sealed class DeviceGrpcService(
     ) =>
         RunAsync(
             context,
-            isOpen: false,
-            async http =>
+            async call =>
             {
-                var round = await tasks.RequireBaseAsync(request.Task, http);
+                var round = await tasks.RequireBaseAsync(request.Task, call);
                 if (
                     request.Offset < 0
                     || request.Offset > (request.From.Length > 0 ? 0 : round.BaseBytes)
@@ -148,22 +147,22 @@ internal sealed class DeviceGrpcService(
                     );
                 if (
                     request.From.Length > 0
-                    && await deltas.FindAsync(round, request.From, http.RequestAborted) is { } delta
+                    && await deltas.FindAsync(round, request.From, call.Aborted) is { } delta
                     && delta.TryOpen() is { } difference
                 )
                 {
                     await using (difference)
                     {
-                        await SendAsync(difference, responseStream, http.RequestAborted);
-                        metrics.Sent(round, DeviceCaller.Of(http).Number, difference.Length);
+                        await SendAsync(difference, responseStream, call.Aborted);
+                        metrics.Sent(round, call.Device.Number, difference.Length);
                     }
                     return true;
                 }
-                using var lease = await artifacts.AcquireAsync(round.Base, http.RequestAborted);
+                using var lease = await artifacts.AcquireAsync(round.Base, call.Aborted);
                 await using var file = File.OpenRead(lease.Path);
                 file.Position = request.Offset;
-                await SendAsync(file, responseStream, http.RequestAborted);
-                metrics.Sent(round, DeviceCaller.Of(http).Number, round.BaseBytes - request.Offset);
+                await SendAsync(file, responseStream, call.Aborted);
+                metrics.Sent(round, call.Device.Number, round.BaseBytes - request.Offset);
                 return true;
             }
         );
@@ -171,11 +170,12 @@ internal sealed class DeviceGrpcService(
     public override Task<ModelReply> GetModel(ModelRequest request, ServerCallContext context) =>
         RunAsync(
             context,
-            isOpen: false,
-            async http => new ModelReply
+            async call => new ModelReply
             {
-                Model = JsonSerializer.Serialize(
-                    await models.GetModelAsync(request.Job, http),
+                Model = JsonSerializer.Serialize<object>(
+                    DeviceModels.NamesAlias(request.Job)
+                        ? await models.GetAliasedAsync(request.Job, call)
+                        : await models.GetModelAsync(request.Job, call),
                     ContractsJson.Options
                 ),
             }
@@ -188,11 +188,10 @@ internal sealed class DeviceGrpcService(
     ) =>
         RunAsync(
             context,
-            isOpen: false,
-            async http =>
+            async call =>
             {
-                var id = await models.RequireFileAsync(request.Job, request.Sha256, http);
-                using var lease = await artifacts.AcquireAsync(id, http.RequestAborted);
+                var id = await models.RequireFileAsync(request.Job, request.Sha256, call);
+                using var lease = await artifacts.AcquireAsync(id, call.Aborted);
                 await using var file = File.OpenRead(lease.Path);
                 if (request.Offset < 0 || request.Offset > file.Length)
                     throw RequestException.Invalid(
@@ -200,7 +199,7 @@ internal sealed class DeviceGrpcService(
                     );
 
                 file.Position = request.Offset;
-                await SendAsync(file, responseStream, http.RequestAborted);
+                await SendAsync(file, responseStream, call.Aborted);
                 return true;
             }
         );
@@ -214,10 +213,9 @@ internal sealed class DeviceGrpcService(
         RequestBodies.LiftServerLimit(context.GetHttpContext());
         return RunAsync(
             context,
-            isOpen: false,
-            async http =>
+            async call =>
             {
-                if (!await requestStream.MoveNext(http.RequestAborted))
+                if (!await requestStream.MoveNext(call.Aborted))
                     throw RequestException.Invalid(
                         "No message was received. Expected a message that names the task and contains the update's hash, size and data."
                     );
@@ -228,12 +226,12 @@ internal sealed class DeviceGrpcService(
                     );
                 await using var body = new ChunkStream(requestStream);
                 var progress = await updates.TakeAsync(
-                    tasks.Require(first.Task, http),
+                    tasks.Require(first.Task, call),
                     content,
                     first.Bytes,
                     from: null,
                     body,
-                    http
+                    call
                 );
                 return progress.Answer is { } response
                     ? new UpdateReply { Round = response.Round }
@@ -247,10 +245,9 @@ internal sealed class DeviceGrpcService(
     public override Task<StepReply> PutStep(StepMessage request, ServerCallContext context) =>
         RunAsync(
             context,
-            isOpen: false,
-            async http =>
+            async call =>
             {
-                await steps.SendAsync(request.Task, request.Step, request.Data.Memory, http);
+                await steps.SendAsync(request.Task, request.Step, request.Data.Memory, call);
                 return new StepReply();
             }
         );
@@ -258,12 +255,14 @@ internal sealed class DeviceGrpcService(
     public override Task<StepAnswer> GetStep(StepRequest request, ServerCallContext context) =>
         RunAsync(
             context,
-            isOpen: false,
-            async http =>
-                await steps.WaitAsync(request.Task, request.Step, http) is { } response
+            async call =>
+                await steps.WaitAsync(request.Task, request.Step, call) is { } response
                     ? new StepAnswer { Data = UnsafeByteOperations.UnsafeWrap(response) }
                     : new StepAnswer { Pending = true }
         );
+
+    private Task<T> RunAsync<T>(ServerCallContext call, Func<DeviceCall, Task<T>> run) =>
+        RunAsync(call, isOpen: false, http => run(DeviceCaller.CallOf(http)));
 
     private async Task<T> RunAsync<T>(
         ServerCallContext call,

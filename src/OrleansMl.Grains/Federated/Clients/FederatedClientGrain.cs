@@ -94,6 +94,16 @@ internal sealed class FederatedClientGrain(
         CancellationToken cancellationToken
     ) => await relay.GetModelAsync(await RequireAsync(cancellationToken), job, cancellationToken);
 
+    public async Task<AliasedModel> GetAliasedModelAsync(
+        string reference,
+        CancellationToken cancellationToken
+    ) =>
+        await relay.GetAliasedModelAsync(
+            await RequireAsync(cancellationToken),
+            reference,
+            cancellationToken
+        );
+
     public async Task<FileChunk> ReadFileAsync(
         string job,
         ArtifactId file,

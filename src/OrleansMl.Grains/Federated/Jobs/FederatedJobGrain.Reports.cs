@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Services.Federated.Devices;
+using OrleansMl.Services.Federated.Packaging;
 using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Federated.Updates;
 
@@ -58,8 +59,14 @@ internal sealed partial class FederatedJobGrain
         return Task.CompletedTask;
     }
 
-    public Task PreparedAsync(PreparedModel model, CancellationToken cancellationToken) =>
-        _rounds.PreparedAsync(model, cancellationToken);
+    public async Task PreparedAsync(PreparedModel model, CancellationToken cancellationToken)
+    {
+        if (_state.Current is { Spec: { } spec, Phase: FederatedJobPhase.Preparing, Start: null })
+            await new JobPublication(GrainFactory, spec, model).PublishStartAsync(
+                cancellationToken
+            );
+        await _rounds.PreparedAsync(model, cancellationToken);
+    }
 
     public Task SealedAsync(int round, LeafResult leaf, CancellationToken cancellationToken) =>
         _rounds.SealedAsync(round, leaf, cancellationToken);

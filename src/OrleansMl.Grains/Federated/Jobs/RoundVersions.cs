@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated;
+using OrleansMl.Services.Federated.Packaging;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Federated.Jobs;
@@ -56,6 +57,11 @@ internal static class RoundVersions
         var versions = new List<ModelVersionId>();
         foreach (var (name, model) in ClusterNames.Of(spec.Model).Zip(models))
             versions.Add((await RegisterAsync(name, model)).Id);
+        await new JobPublication(grains, spec, state.Start).PublishAsync(
+            versions[0],
+            result.Base,
+            cancellationToken
+        );
         return versions;
 
         Task<ModelVersionSnapshot> RegisterAsync(string name, ClusterModel model) =>

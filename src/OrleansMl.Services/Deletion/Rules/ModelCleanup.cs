@@ -9,6 +9,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Registry;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Services.Deletion.Planning;
+using OrleansMl.Services.Publishing;
 using OrleansMl.Services.Serving.Residency;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Work;
@@ -97,6 +98,7 @@ internal sealed class ModelCleanup(
         await PurgeAsync<IModelTrafficGrain>(model, version: null, cancellationToken);
         await PurgeAsync<IModelWatchGrain>(model, version: null, cancellationToken);
         await PurgeAsync<IModelResidencyGrain>(model, version: null, cancellationToken);
+        await PurgeAsync<IModelDevicesGrain>(model, version: null, cancellationToken);
         await rows.PurgeMonitoringAsync(model, cancellationToken);
 
         // The experiment that held the copies of the model's runs goes too, unless users have put something in it.

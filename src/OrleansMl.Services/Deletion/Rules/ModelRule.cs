@@ -7,6 +7,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Registry;
 using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Publishing;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Deletion.Rules;
@@ -188,6 +189,7 @@ internal sealed class ModelRule(
             )
         );
         dependents.AddRange(await FindDerivedAsync(resource, scan));
+        dependents.AddRange(await FindRolloutsAsync(model, version, scan));
         if ((await users.ListRoutedAsync(model, scan)).Contains(version))
         {
             dependents.Add(new($"the traffic policy of '{model.Name}'"));
@@ -230,6 +232,18 @@ internal sealed class ModelRule(
             UsedUntil = model.History.FirstOrDefault(change => change.From == version)?.At,
         };
     }
+
+    private async Task<IEnumerable<Dependent>> FindRolloutsAsync(
+        ModelSnapshot model,
+        int version,
+        ClusterScan scan
+    ) =>
+        from setting in await scan.OnceAsync(
+            model.Name,
+            () => Grains.GetGrain<IModelDevicesGrain>(model.Name).GetAsync(scan.Token)
+        )
+        where setting.Value.FindCanary(model, setting.Key) == version
+        select new Dependent($"the staged rollout to the devices of '{model.Name}@{setting.Key}'");
 
     private async Task<bool> IsRetainedAsync(
         ResourceRef resource,

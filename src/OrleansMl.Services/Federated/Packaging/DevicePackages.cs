@@ -42,7 +42,7 @@ internal sealed class DevicePackages(
             );
     }
 
-    public async Task<DevicePackage> BuildAsync(
+    public Task<DevicePackage> BuildAsync(
         string job,
         ModelVersionId start,
         string? tuning,
@@ -51,6 +51,24 @@ internal sealed class DevicePackages(
     )
     {
         var (task, spec) = TaskOf(job, new PackageRequest(start, tuning, seed));
+        return RunAsync(task, spec, cancellationToken);
+    }
+
+    public Task<DevicePackage> BuildAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    )
+    {
+        var (task, spec) = TaskOf($"{version}", new PackageRequest(version));
+        return RunAsync(task, spec with { SubmittedBy = $"devices/{version}" }, cancellationToken);
+    }
+
+    private async Task<DevicePackage> RunAsync(
+        IWorkGrain task,
+        WorkSpec spec,
+        CancellationToken cancellationToken
+    )
+    {
         if (await task.GetAsync(cancellationToken) is { Phase: WorkPhase.Failed })
             await AwaitedWork.StartAsync(task.ResumeAsync, cancellationToken);
 

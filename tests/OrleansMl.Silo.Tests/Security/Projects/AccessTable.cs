@@ -493,5 +493,7 @@ internal static class AccessTable
         """;
 
     public static IReadOnlyList<Entrance> Entrances { get; } =
-        Entrance.ParseTable($"{Text}\n\n{ClusterAdminAccess.Text}\n\n{AppGrainAccess.Text}");
+        Entrance.ParseTable(
+            $"{Text}\n\n{ClusterAdminAccess.Text}\n\n{AppGrainAccess.Text}\n\n{PublicationAccess.Text}"
+        );
 }

@@ -9,6 +9,7 @@ internal static class RelayedDeviceAccess
         IFederatedClientGrain.ForgetAsync
         IFederatedClientGrain.CheckInAsync
         IFederatedClientGrain.GetModelAsync
+        IFederatedClientGrain.GetAliasedModelAsync
         IFederatedClientGrain.ReadFileAsync
         IFederatedClientGrain.GetPlanAsync
         IFederatedClientGrain.ReadWeightsAsync

@@ -6,7 +6,7 @@ using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Gateway.Datasets;
 
-namespace OrleansMl.Gateway.Federated;
+namespace OrleansMl.Gateway.Federated.Protocol;
 
 /// <summary>Stores large and partial updates on disk, one per device, until the task ends. Thread-safe.</summary>
 internal sealed class UpdateSpool : IDisposable

@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
@@ -6,17 +5,17 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Gateway.Operations;
 
-namespace OrleansMl.Gateway.Federated;
+namespace OrleansMl.Gateway.Federated.Protocol;
 
 /// <summary>The device protocol for grain calls. Shares its implementation, limits and errors with the HTTP endpoints.</summary>
 internal sealed class RelayedDevices(
     DeviceAccess access,
-    CheckInEndpoint checkIns,
+    DeviceCheckIns checkIns,
     DeviceTasks tasks,
     UpdateReceiver updates,
     UpdateSpool spool,
-    StepEndpoint steps,
-    JobModelEndpoint models,
+    SecureStepRelay steps,
+    DeviceModels models,
     ILocalArtifacts artifacts,
     FederatedMetrics metrics,
     TimeProvider time
@@ -32,14 +31,14 @@ internal sealed class RelayedDevices(
     ) =>
         RunAsync(
             device,
-            async context =>
+            async call =>
             {
                 var result = await checkIns.SelectAsync(
                     request with
                     {
                         WaitSeconds = Math.Min(request.WaitSeconds, MaxWaitSeconds),
                     },
-                    context
+                    call
                 );
                 if (!result.IsAccepted)
                     return new CheckInResponse
@@ -62,7 +61,13 @@ internal sealed class RelayedDevices(
         DeviceClaims device,
         string job,
         CancellationToken cancellationToken
-    ) => RunAsync(device, context => models.GetModelAsync(job, context), cancellationToken);
+    ) => RunAsync(device, call => models.GetModelAsync(job, call), cancellationToken);
+
+    public Task<AliasedModel> GetAliasedModelAsync(
+        DeviceClaims device,
+        string reference,
+        CancellationToken cancellationToken
+    ) => RunAsync(device, call => models.GetAliasedAsync(reference, call), cancellationToken);
 
     public Task<FileChunk> ReadFileAsync(
         DeviceClaims device,
@@ -74,9 +79,9 @@ internal sealed class RelayedDevices(
     ) =>
         RunAsync(
             device,
-            async context =>
+            async call =>
                 await ReadAsync(
-                    await models.RequireFileAsync(job, file.Hex, context),
+                    await models.RequireFileAsync(job, file.Hex, call),
                     offset,
                     count,
                     cancellationToken
@@ -91,8 +96,7 @@ internal sealed class RelayedDevices(
     ) =>
         RunAsync(
             device,
-            async context =>
-                (await tasks.RequireRoundAsync(tasks.Require(task, context), context)).Plan,
+            async call => (await tasks.RequireRoundAsync(tasks.Require(task, call), call)).Plan,
             cancellationToken
         );
 
@@ -105,9 +109,9 @@ internal sealed class RelayedDevices(
     ) =>
         RunAsync(
             device,
-            async context =>
+            async call =>
             {
-                var round = await tasks.RequireBaseAsync(task, context);
+                var round = await tasks.RequireBaseAsync(task, call);
                 var chunk = await ReadAsync(round.Base, offset, count, cancellationToken);
                 metrics.Sent(round, device.Number, chunk.Content.Length);
                 return chunk;
@@ -123,9 +127,9 @@ internal sealed class RelayedDevices(
     ) =>
         RunAsync(
             device,
-            async context =>
+            async call =>
             {
-                var claims = tasks.Require(task, context);
+                var claims = tasks.Require(task, call);
                 RequireChunk(chunk.Offset, chunk.Content.Length);
                 if (chunk.Offset > chunk.TotalBytes - chunk.Content.Length)
                     throw RequestException.Invalid(
@@ -142,7 +146,7 @@ internal sealed class RelayedDevices(
                     chunk.TotalBytes,
                     from,
                     body,
-                    context
+                    call
                 );
                 return new UpdateUpload
                 {
@@ -161,7 +165,7 @@ internal sealed class RelayedDevices(
     ) =>
         RunAsync(
             device,
-            context => Task.FromResult(updates.ReceivedOf(tasks.Require(task, context), sha256)),
+            call => Task.FromResult(updates.ReceivedOf(tasks.Require(task, call), sha256)),
             cancellationToken
         );
 
@@ -174,10 +178,10 @@ internal sealed class RelayedDevices(
     ) =>
         RunAsync(
             device,
-            async context =>
+            async call =>
             {
                 RequireChunk(0, message.Length);
-                await steps.SendAsync(task, step, message, context);
+                await steps.SendAsync(task, step, message, call);
                 return true;
             },
             cancellationToken
@@ -191,7 +195,7 @@ internal sealed class RelayedDevices(
     ) =>
         RunAsync(
             device,
-            async context => (await steps.WaitAsync(task, step, context))?.ToArray(),
+            async call => (await steps.WaitAsync(task, step, call))?.ToArray(),
             cancellationToken
         );
 
@@ -223,16 +227,14 @@ internal sealed class RelayedDevices(
     /// <summary>Runs a request as the device, and throws only exceptions that can reach a caller on another silo.</summary>
     private async Task<T> RunAsync<T>(
         DeviceClaims device,
-        Func<HttpContext, Task<T>> handle,
+        Func<DeviceCall, Task<T>> handle,
         CancellationToken cancellationToken
     )
     {
-        var context = new DefaultHttpContext { RequestAborted = cancellationToken };
-        context.Features.Set(new DeviceCaller(device));
         try
         {
-            await access.AdmitAsync(context, isOpen: false);
-            return await handle(context);
+            await access.AdmitAsync(device, cancellationToken);
+            return await handle(new DeviceCall(device, cancellationToken));
         }
         catch (Exception error) when (!IsContract(error))
         {

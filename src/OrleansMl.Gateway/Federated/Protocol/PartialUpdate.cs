@@ -1,9 +1,8 @@
-using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Gateway.Datasets;
 
-namespace OrleansMl.Gateway.Federated;
+namespace OrleansMl.Gateway.Federated.Protocol;
 
 /// <summary>An update on disk that may come in parts. One request writes at a time, see <see cref="UpdateWriteLock"/>.</summary>
 internal sealed class PartialUpdate : IDisposable
@@ -43,13 +42,13 @@ internal sealed class PartialUpdate : IDisposable
     /// Acquires the write lock and aborts any current writer: a device that resends has abandoned its earlier connection, which the server may
     /// not have noticed.
     /// </summary>
-    public async Task<UpdateWriteLock> TakeOverAsync(HttpContext context)
+    public async Task<UpdateWriteLock> TakeOverAsync(DeviceCall call)
     {
-        var turn = new UpdateWriteLock(this, context);
+        var turn = new UpdateWriteLock(this, call);
         try
         {
             if (Interlocked.Exchange(ref _turn, turn) is { } before)
-                await before.EndAsync().WaitAsync(context.RequestAborted);
+                await before.EndAsync().WaitAsync(call.Aborted);
             return turn;
         }
         catch

@@ -4,13 +4,13 @@ using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Services.Federated.Selection;
 
-namespace OrleansMl.Gateway.Federated;
+namespace OrleansMl.Gateway.Federated.Protocol;
 
 /// <summary>Resolves the device tasks named in routes.</summary>
 internal sealed class DeviceTasks(
     DeviceTokens tokens,
     DeviceSelector selector,
-    JobModelEndpoint jobs,
+    DeviceModels jobs,
     FederatedMetrics metrics
 )
 {
@@ -22,9 +22,9 @@ internal sealed class DeviceTasks(
 
     /// <summary>Verifies that a task belongs to the calling device.</summary>
     /// <exception cref="DeviceRejection">It is none, another's, or long over.</exception>
-    public TaskClaims Require(string name, HttpContext context)
+    public TaskClaims Require(string name, DeviceCall call)
     {
-        var device = DeviceCaller.Of(context).Number;
+        var device = call.Device.Number;
         var verdict = tokens.VerifyTask(name, out var task);
         if (verdict == TokenVerdict.Unknown)
             throw DeviceRejection.NotSelected(
@@ -39,14 +39,14 @@ internal sealed class DeviceTasks(
 
     /// <summary>Returns a task's round, provided that the task is still open.</summary>
     /// <exception cref="DeviceRejection">It is over, or this silo doesn't know it.</exception>
-    public async ValueTask<RoundPlan> RequireRoundAsync(TaskClaims task, HttpContext context)
+    public async ValueTask<RoundPlan> RequireRoundAsync(TaskClaims task, DeviceCall call)
     {
         RequireOpen(task);
         if (selector.Find(task.Job, task.Round) is { } round)
             return round;
 
         // A silo that started after the job ended never learns of its rounds.
-        if (await jobs.HasEndedAsync(task.Job, context.RequestAborted))
+        if (await jobs.HasEndedAsync(task.Job, call.Aborted))
             throw Closed(task);
         throw new DeviceRejection(
             StatusCodes.Status503ServiceUnavailable,
@@ -57,10 +57,10 @@ internal sealed class DeviceTasks(
     }
 
     /// <summary>As <see cref="RequireRoundAsync"/>, for a device that requests the weights.</summary>
-    public async ValueTask<RoundPlan> RequireBaseAsync(string name, HttpContext context)
+    public async ValueTask<RoundPlan> RequireBaseAsync(string name, DeviceCall call)
     {
-        var round = await RequireRoundAsync(Require(name, context), context);
-        metrics.Reached(round, DeviceCaller.Of(context).Number, DeviceStep.Weights);
+        var round = await RequireRoundAsync(Require(name, call), call);
+        metrics.Reached(round, call.Device.Number, DeviceStep.Weights);
         return round;
     }
 

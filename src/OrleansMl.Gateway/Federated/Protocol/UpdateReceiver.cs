@@ -10,7 +10,7 @@ using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Services.Federated.Selection;
 
-namespace OrleansMl.Gateway.Federated;
+namespace OrleansMl.Gateway.Federated.Protocol;
 
 /// <summary>Receives updates, buffering small ones in memory and large or partial ones on disk. Acceptance is durable before it is acknowledged.</summary>
 internal sealed class UpdateReceiver(
@@ -48,7 +48,7 @@ internal sealed class UpdateReceiver(
         long total,
         long? from,
         Stream body,
-        HttpContext context
+        DeviceCall call
     )
     {
         // The response to an earlier upload may have been lost; there is no need to read the body again.
@@ -59,11 +59,8 @@ internal sealed class UpdateReceiver(
             tasks.RequireOpen(task);
         RequireSize(task, total);
         return from is null && total <= MaxMemory
-            ? new UpdateProgress(
-                await TakeWholeAsync(task, content, (int)total, body, context),
-                total
-            )
-            : await TakePartAsync(task, content, total, from, body, context);
+            ? new UpdateProgress(await TakeWholeAsync(task, content, (int)total, body, call), total)
+            : await TakePartAsync(task, content, total, from, body, call);
     }
 
     private async Task<UpdateAnswer> TakeWholeAsync(
@@ -71,7 +68,7 @@ internal sealed class UpdateReceiver(
         ArtifactId announced,
         int length,
         Stream body,
-        HttpContext context
+        DeviceCall call
     )
     {
         var buffer = ArrayPool<byte>.Shared.Rent(length);
@@ -82,7 +79,7 @@ internal sealed class UpdateReceiver(
             {
                 var count = await body.ReadAsync(
                     buffer.AsMemory(read, length - read),
-                    context.RequestAborted
+                    call.Aborted
                 );
                 if (count == 0)
                     throw RequestException.Invalid(
@@ -101,7 +98,7 @@ internal sealed class UpdateReceiver(
                     Bytes = length,
                     Data = buffer.AsMemory(0, length),
                 },
-                context
+                call
             );
         }
         finally
@@ -116,13 +113,13 @@ internal sealed class UpdateReceiver(
         long total,
         long? from,
         Stream body,
-        HttpContext context
+        DeviceCall call
     )
     {
         while (true)
         {
             var update = spool.Open(task, announced, total);
-            using var turn = await update.TakeOverAsync(context);
+            using var turn = await update.TakeOverAsync(call);
             // The previous request completed in the meantime.
             if (update.IsDropped)
                 continue;
@@ -140,7 +137,7 @@ internal sealed class UpdateReceiver(
                 metrics.RecordBytesReceived(task, update.Received - before);
             }
             return new UpdateProgress(
-                update.Received == total ? await SubmitAsync(task, update, turn, context) : null,
+                update.Received == total ? await SubmitAsync(task, update, turn, call) : null,
                 update.Received
             );
         }
@@ -151,7 +148,7 @@ internal sealed class UpdateReceiver(
         TaskClaims task,
         PartialUpdate update,
         UpdateWriteLock turn,
-        HttpContext context
+        DeviceCall call
     )
     {
         try
@@ -165,7 +162,7 @@ internal sealed class UpdateReceiver(
                     Bytes = update.Total,
                     File = update.Path,
                 },
-                context
+                call
             );
             spool.Drop(update);
             return response;
@@ -181,7 +178,7 @@ internal sealed class UpdateReceiver(
         TaskClaims task,
         ArtifactId announced,
         UpdateBody body,
-        HttpContext context
+        DeviceCall call
     )
     {
         if (body.Content != announced)
@@ -194,7 +191,7 @@ internal sealed class UpdateReceiver(
         var round = selector.Find(task.Job, task.Round);
         if (round is not null)
             metrics.Reached(round, task.Device, DeviceStep.Sent);
-        var response = await intake.SubmitAsync(task, body, context.RequestAborted);
+        var response = await intake.SubmitAsync(task, body, call.Aborted);
         if (response.Refusal is { } rejection)
             throw Reject(task, rejection, response.Error ?? rejection, body.Bytes);
         selector.Finish(task, new AcceptedUpdate(announced, response.Round));

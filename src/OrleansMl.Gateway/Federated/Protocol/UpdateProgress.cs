@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Federated;
 
-namespace OrleansMl.Gateway.Federated;
+namespace OrleansMl.Gateway.Federated.Protocol;
 
 /// <summary>The progress of an update's upload.</summary>
 /// <param name="Answer">The update's outcome; null if the upload is incomplete.</param>

@@ -1,13 +1,12 @@
 using System.Buffers;
 using System.Security.Cryptography;
-using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Gateway.Operations;
 
-namespace OrleansMl.Gateway.Federated;
+namespace OrleansMl.Gateway.Federated.Protocol;
 
 /// <summary>A request's exclusive right to write a partial update, held until disposal.</summary>
-internal sealed class UpdateWriteLock(PartialUpdate update, HttpContext context) : IDisposable
+internal sealed class UpdateWriteLock(PartialUpdate update, DeviceCall call) : IDisposable
 {
     private const int BufferBytes = 128 * 1024;
     private readonly TaskCompletionSource _ended = new(
@@ -30,7 +29,7 @@ internal sealed class UpdateWriteLock(PartialUpdate update, HttpContext context)
         try
         {
             int read;
-            while ((read = await body.ReadAsync(buffer, context.RequestAborted)) > 0)
+            while ((read = await body.ReadAsync(buffer, call.Aborted)) > 0)
             {
                 if (update.Received + read > update.Total)
                     throw RequestException.Invalid(
@@ -41,7 +40,7 @@ internal sealed class UpdateWriteLock(PartialUpdate update, HttpContext context)
                     file,
                     buffer.AsMemory(0, read),
                     update.Received,
-                    context.RequestAborted
+                    call.Aborted
                 );
                 update.Received += read;
             }
@@ -63,7 +62,7 @@ internal sealed class UpdateWriteLock(PartialUpdate update, HttpContext context)
                 BufferSize = 0,
             }
         );
-        return ArtifactId.FromDigest(await SHA256.HashDataAsync(file, context.RequestAborted));
+        return ArtifactId.FromDigest(await SHA256.HashDataAsync(file, call.Aborted));
     }
 
     /// <summary>Aborts the request's connection and waits until it stops writing.</summary>
@@ -73,7 +72,7 @@ internal sealed class UpdateWriteLock(PartialUpdate update, HttpContext context)
         {
             // Once ended, the connection may serve another request.
             if (!_ended.Task.IsCompleted)
-                context.Abort();
+                call.Disconnect?.Invoke();
         }
         return _ended.Task;
     }

@@ -1,0 +1,46 @@
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Services.Federated.Submission;
+using OrleansMl.Services.Publishing;
+
+namespace OrleansMl.Services.Federated.Packaging;
+
+/// <summary>Publishes a job's versions to its devices, with the graphs that they have already downloaded for training.</summary>
+internal sealed class JobPublication(IGrainFactory grains, FederatedSpec spec, PreparedModel start)
+{
+    /// <summary>Publishes the start version, unless it is another model's or the job has replaced its outputs.</summary>
+    public Task PublishStartAsync(CancellationToken cancellationToken) =>
+        start.Package is { HasNewOutputs: false } && start.Start.Name == spec.Model.RegisterAs
+            ? PublishAsync(start.Start, start.Base, cancellationToken)
+            : Task.CompletedTask;
+
+    public Task PublishAsync(
+        ModelVersionId version,
+        ArtifactId weights,
+        CancellationToken cancellationToken
+    )
+    {
+        // The weights of a clustered job hold several models.
+        if (start.Package is not { } package || spec.Model.Clusters > 1)
+            return Task.CompletedTask;
+
+        var work = new DeviceWork
+        {
+            Epochs = spec.Work.Epochs,
+            Steps = spec.Work.Steps,
+            Batch = spec.Work.Batch,
+            LearningRate = spec.Work.LearningRate,
+            MaxExamples = spec.Work.MaxExamples,
+        };
+        var files = new DeviceVersionFiles(
+            start.Describe(spec.Work),
+            new DeviceFile { Sha256 = weights, Bytes = start.BaseBytes },
+            package.Files,
+            work
+        );
+        return grains
+            .GetGrain<IDeviceVersionGrain>($"{version}")
+            .AddJobAsync(spec.Name, spec.Cohort, files, cancellationToken);
+    }
+}
