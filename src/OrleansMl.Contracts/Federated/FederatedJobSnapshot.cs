@@ -127,4 +127,8 @@ public sealed record FederatedJobSnapshot
     /// <summary>The number of failed rounds that cost no privacy budget.</summary>
     [Id(37)]
     public int UnchargedRounds { get; init; }
+
+    /// <summary>Whether <see cref="Version"/> was promoted, and why. Null without promotion rules, or if an earlier release registered it.</summary>
+    [Id(38)]
+    public PromotionDecision? Promotion { get; init; }
 }

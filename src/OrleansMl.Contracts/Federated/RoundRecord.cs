@@ -83,4 +83,11 @@ public sealed record RoundRecord
     /// <summary>What the round measured instead of training: <c>evaluation</c> or <c>statistics</c>. Null for a training round.</summary>
     [Id(31)]
     public string? Measured { get; init; }
+
+    /// <summary>
+    /// The number of examples that the devices skipped, by <c>missing.COLUMN</c> or <c>invalid.COLUMN</c>. Null if there were none, and with
+    /// differential privacy or secure aggregation.
+    /// </summary>
+    [Id(32)]
+    public IReadOnlyDictionary<string, long>? SkippedExamples { get; init; }
 }

@@ -31,7 +31,8 @@ public sealed record SecureSpec
     /// </summary>
     [Id(2)]
     [Key(
-        "The integer width used to sum masked updates: 32 or 64 bits. Sums are computed modulo 2^32 or 2^64, respectively."
+        "The integer width used to sum masked updates: 32 or 64 bits. Sums are computed modulo 2^32 or 2^64, respectively.",
+        Unset = "32, or 64 if the sum needs it"
     )]
     [Range(32, 64)]
     public int RingBits { get; init; } = 32;

@@ -10,6 +10,9 @@ public sealed record DeviceRow
 
     public DeviceStatus Status { get; init; }
 
+    /// <summary>The status that a forgotten device gets if it rejoins; null for other devices, and once its hash has expired.</summary>
+    public DeviceStatus? KeptStatus { get; init; }
+
     /// <summary>The number of updates rejected for their content.</summary>
     public int Refusals { get; init; }
 

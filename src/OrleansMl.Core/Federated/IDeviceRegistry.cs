@@ -3,7 +3,7 @@ namespace OrleansMl.Core.Federated;
 /// <summary>Stores one row per device and keeps none in memory.</summary>
 public interface IDeviceRegistry
 {
-    /// <summary>Adds a device, or updates the last-seen date and labels of the one with this secret.</summary>
+    /// <summary>Adds a device, or updates the last-seen date and labels of the one with this secret. A forgotten device is returned unchanged.</summary>
     /// <param name="secretHash">The first 16 bytes of the secret's SHA-256.</param>
     /// <exception cref="Contracts.OverloadedException">The labels would exceed the limit on distinct label sets.</exception>
     Task<DeviceRow> RegisterAsync(
@@ -61,10 +61,32 @@ public interface IDeviceRegistry
     /// <summary>Adds rejection and byte counts, and quarantines active devices with too many rejections.</summary>
     Task ReportAsync(IReadOnlyList<DeviceReport> reports, CancellationToken cancellationToken);
 
-    /// <summary>Changes whether a device may take part.</summary>
+    /// <summary>Changes whether a device may take part; for a forgotten one, once it rejoins.</summary>
     /// <exception cref="Contracts.NotFoundException">No such device.</exception>
     Task SetStatusAsync(long number, DeviceStatus status, CancellationToken cancellationToken);
 
     /// <summary>Numbers of devices that are quarantined or blocked, newest first.</summary>
     Task<IReadOnlyList<long>> ListBarredAsync(int limit, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Erases a device's labels and history. It keeps its hash, number, project, reputation and privacy spending, so that rejoining evades
+    /// no limit. Idempotent.
+    /// </summary>
+    Task ForgetAsync(long number, CancellationToken cancellationToken);
+
+    /// <summary>Gives a forgotten device its earlier status. Has no effect on other devices.</summary>
+    Task RejoinAsync(ReadOnlyMemory<byte> secretHash, CancellationToken cancellationToken);
+
+    /// <summary>Restarts the retention of a forgotten device that still sends requests, because its SDK would otherwise enrol it again.</summary>
+    Task KeepForgottenAsync(long number, CancellationToken cancellationToken);
+
+    /// <summary>Lists the forgotten devices that are barred, or whose retention began on or after a day.</summary>
+    Task<IReadOnlyList<long>> ListForgottenAsync(
+        DateTimeOffset since,
+        int limit,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Erases all that is left of the forgotten devices whose retention began before a day, unless they are barred.</summary>
+    Task ExpireForgottenAsync(DateTimeOffset before, CancellationToken cancellationToken);
 }

@@ -53,4 +53,7 @@ public sealed record RoundOffer
     /// <summary>The job's pause between two rounds.</summary>
     [Id(11)]
     public double PauseSeconds { get; init; }
+
+    /// <summary>Compares two offers of one round, whose label sets can only grow.</summary>
+    public bool HasSameLabelSets(RoundOffer other) => LabelSets?.Count == other.LabelSets?.Count;
 }

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Core.Federated;
@@ -6,7 +7,7 @@ using OrleansMl.Core.Federated.Devices;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>This silo's cache of quarantined and blocked devices. It is refreshed only when a device request finds it stale. Thread-safe.</summary>
+/// <summary>This silo's cache of quarantined, blocked and forgotten devices. It is refreshed only when a device request finds it stale. Thread-safe.</summary>
 internal sealed partial class BarredDevices(
     IDeviceRegistry registry,
     TimeProvider time,
@@ -17,27 +18,46 @@ internal sealed partial class BarredDevices(
     private readonly TimeSpan _refresh = TimeSpan.FromSeconds(options.Value.BarredRefreshSeconds);
     private readonly Lock _gate = new();
     private FrozenSet<long>? _barred;
+    private ImmutableHashSet<long> _forgotten = [];
     private long _readAt;
     private Task? _reading;
 
-    public ValueTask<bool> ContainsAsync(long device)
+    /// <exception cref="DeviceRejection">The device is barred or forgotten.</exception>
+    public async ValueTask RequireAdmittedAsync(long device)
     {
-        var barred = Volatile.Read(ref _barred);
-        if (barred is null)
-            return new(ReadFirstAsync(device));
-        if (time.GetElapsedTime(Volatile.Read(ref _readAt)) >= _refresh)
+        if (Volatile.Read(ref _barred) is null)
+            await Read();
+        else if (time.GetElapsedTime(Volatile.Read(ref _readAt)) >= _refresh)
             _ = Read();
-        return new(barred.Contains(device));
+
+        // Fail open during a database outage: updates cannot be accepted until it ends anyway.
+        var isBarred = Volatile.Read(ref _barred)?.Contains(device) ?? false;
+        if (Volatile.Read(ref _forgotten).Contains(device))
+        {
+            // The device may have rejoined through another silo, and a stale denial would make it erase its state.
+            var row = await Task.Run(() => registry.FindAsync(device, CancellationToken.None));
+            if (row is { Status: DeviceStatus.Deleted })
+                throw DeviceRejection.Forgotten();
+            isBarred = row is { Status: not DeviceStatus.Active };
+        }
+
+        if (isBarred)
+            throw DeviceRejection.NotSelected(
+                $"Device {device} is quarantined or blocked. An operator can restore its access."
+            );
     }
 
     /// <summary>Invalidates the cache after a device was barred or released on this silo.</summary>
-    public void Forget() => Volatile.Write(ref _barred, null);
+    public void Invalidate() => Volatile.Write(ref _barred, null);
 
-    private async Task<bool> ReadFirstAsync(long device)
+    /// <summary>Forgets a device, with immediate effect on this silo.</summary>
+    public async Task ForgetAsync(long device, CancellationToken cancellationToken)
     {
-        await Read();
-        // Fail open during a database outage: updates cannot be accepted until it ends anyway.
-        return Volatile.Read(ref _barred)?.Contains(device) ?? false;
+        await registry.ForgetAsync(device, cancellationToken);
+
+        // A read that began earlier would overwrite the addition.
+        await (Volatile.Read(ref _reading) ?? Task.CompletedTask);
+        ImmutableInterlocked.Update(ref _forgotten, forgotten => forgotten.Add(device));
     }
 
     private Task Read()
@@ -57,10 +77,17 @@ internal sealed partial class BarredDevices(
         Volatile.Write(ref _readAt, time.GetTimestamp());
         try
         {
+            // Devices that were forgotten earlier have no valid token.
+            var forgotten = await registry.ListForgottenAsync(
+                time.GetUtcNow().AddDays(-options.Value.TokenDays),
+                options.Value.MaxBarred,
+                CancellationToken.None
+            );
             var barred = await registry.ListBarredAsync(
                 options.Value.MaxBarred,
                 CancellationToken.None
             );
+            Volatile.Write(ref _forgotten, [.. forgotten]);
             Volatile.Write(ref _barred, barred.ToFrozenSet());
         }
         catch (Exception error)

@@ -52,15 +52,16 @@ internal sealed class DeviceAccess(
     }
 
     /// <summary>Admits or rejects a device that its token or its backend has authenticated.</summary>
-    /// <exception cref="DeviceRejection">The device is barred.</exception>
+    /// <exception cref="DeviceRejection">The device is barred or forgotten.</exception>
     public async ValueTask AdmitAsync(DeviceClaims device, CancellationToken cancellationToken)
     {
         await LoadKeysAsync(cancellationToken);
-        if (await barred.ContainsAsync(device.Number))
-            throw DeviceRejection.NotSelected(
-                $"Device {device.Number} is quarantined or blocked. An operator can restore its access."
-            );
+        await barred.RequireAdmittedAsync(device.Number);
     }
+
+    /// <summary>Forgets the device whose token the request carries, even if it is barred.</summary>
+    public Task ForgetCallerAsync(HttpContext context) =>
+        barred.ForgetAsync(Authenticate(context).Number, context.RequestAborted);
 
     private async ValueTask LoadKeysAsync(CancellationToken cancellationToken)
     {

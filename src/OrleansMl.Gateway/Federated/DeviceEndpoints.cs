@@ -55,6 +55,7 @@ internal static class DeviceEndpoints
             .Accepts<CheckInRequest>("application/json")
             .Produces<CheckInAnswer>()
             .ProducesErrors(400, 401, 403, 429);
+        MapForget(devices);
         MapJobs(devices.MapGroup("/jobs/{job}"));
         MapModels(devices.MapGroup("/models/{reference}"));
         var task = devices.MapGroup("/tasks/{task}");
@@ -116,6 +117,24 @@ internal static class DeviceEndpoints
             .Produces<PartReceived>(StatusCodes.Status202Accepted)
             .ProducesErrors(401, 403, 409, 413, 416, 422);
     }
+
+    // The handler checks the token itself, because a barred device may ask to be forgotten too.
+    private static void MapForget(RouteGroupBuilder devices) =>
+        devices
+            .MapPost(
+                "/forget",
+                async (DeviceAccess access, HttpContext context) =>
+                {
+                    await access.ForgetCallerAsync(context);
+                    return Results.Text("{}", "application/json");
+                }
+            )
+            .WithMetadata(AllowAnonymousDevice.Metadata)
+            .WithSummary("Erase the calling device's labels and history, and keep it out")
+            .WithName("forgetDevice")
+            .TakesNoBody()
+            .Produces(StatusCodes.Status200OK)
+            .ProducesErrors(401);
 
     private static void MapJobs(RouteGroupBuilder jobs)
     {

@@ -44,8 +44,12 @@ internal sealed class DeviceOperations(
     )
     {
         await ShowAsync(number, context);
-        await registry.SetStatusAsync(number, status, context.RequestAborted);
-        barred.Forget();
+        if (status is DeviceStatus.Deleted)
+            await barred.ForgetAsync(number, context.RequestAborted);
+        else
+            await registry.SetStatusAsync(number, status, context.RequestAborted);
+
+        barred.Invalidate();
         return await ShowAsync(number, context);
     }
 

@@ -43,7 +43,7 @@ internal sealed class DeviceRegistrar(
     {
         var secret = DeviceSecrets.Hash(request.Secret);
         var labels = DeviceLabels.Check(request.Labels ?? new Dictionary<string, string>());
-        var enrolment = await RequireAsync(context, secret);
+        var enrolment = await RequireAsync(context, secret, request.Rejoin);
         labels = enrolment is null
             ? await RenewLabelsAsync(secret, labels, context.RequestAborted)
             : DeviceProjects.With(
@@ -52,8 +52,17 @@ internal sealed class DeviceRegistrar(
             );
         foreach (var attestation in attestations)
             await attestation.CheckAsync(request with { Labels = labels }, context.RequestAborted);
+        if (request.Rejoin)
+            await registry.RejoinAsync(secret, context.RequestAborted);
+
         var device = await registry.RegisterAsync(secret, labels, context.RequestAborted);
-        if (device.Status is DeviceStatus.Blocked or DeviceStatus.Deleted)
+        if (device.Status is DeviceStatus.Deleted)
+        {
+            await registry.KeepForgottenAsync(device.Number, context.RequestAborted);
+            throw DeviceRejection.Forgotten();
+        }
+
+        if (device.Status is DeviceStatus.Blocked)
             throw DeviceRejection.NotSelected($"Device {device.Number} is blocked.");
         return Issue(device);
     }
@@ -111,7 +120,8 @@ internal sealed class DeviceRegistrar(
 
     private async Task<EnrolmentClaims?> RequireAsync(
         HttpContext context,
-        ReadOnlyMemory<byte> secret
+        ReadOnlyMemory<byte> secret,
+        bool rejoins
     )
     {
         var shown = DeviceRecognition.GetBearerToken(context.Request).ToString();
@@ -137,11 +147,13 @@ internal sealed class DeviceRegistrar(
         }
         foreach (var devices in known)
         {
-            if (await devices.FindAsync(secret, context.RequestAborted) is not null)
+            // A forgotten device has lost the labels of its enrolment token, so it needs one to rejoin.
+            var device = await devices.FindAsync(secret, context.RequestAborted);
+            if (device is not null && !(rejoins && device.Status is DeviceStatus.Deleted))
                 return null;
         }
         throw DeviceRejection.Unauthorized(
-            "A new device must send an enrolment token as 'Authorization: Bearer omle_…'. Request one from an operator.",
+            "A new or forgotten device must send an enrolment token as 'Authorization: Bearer omle_…'. Request one from an operator.",
             "enrolment"
         );
     }

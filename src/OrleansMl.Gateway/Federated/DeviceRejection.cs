@@ -33,6 +33,14 @@ internal sealed class DeviceRejection(
     public static DeviceRejection NotSelected(string message) =>
         new(StatusCodes.Status403Forbidden, UpdateRefusals.NotSelected, message);
 
+    public static DeviceRejection Forgotten() =>
+        new(
+            StatusCodes.Status403Forbidden,
+            UpdateRefusals.NotSelected,
+            "This device was forgotten. It takes part again only if the app enrols it on purpose.",
+            DeviceRejectedException.ForgottenReason
+        );
+
     public static DeviceRejection RoundClosed(string message, TimeSpan wait) =>
         new(StatusCodes.Status409Conflict, UpdateRefusals.RoundClosed, message, retryAfter: wait);
 

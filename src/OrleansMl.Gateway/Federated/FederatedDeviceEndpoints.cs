@@ -31,6 +31,11 @@ internal static class FederatedDeviceEndpoints
         Change("quarantine", DeviceStatus.Quarantined, "Quarantine a device until it is released");
         Change("release", DeviceStatus.Active, "Release a device so that it can take part again");
         Change("block", DeviceStatus.Blocked, "Exclude a device permanently");
+        Change(
+            "forget",
+            DeviceStatus.Deleted,
+            "Erase a device's labels and history, and keep it out until it rejoins"
+        );
         federated
             .MapPost(
                 "/enrolments",

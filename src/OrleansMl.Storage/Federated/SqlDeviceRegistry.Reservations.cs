@@ -80,7 +80,7 @@ internal sealed partial class SqlDeviceRegistry
                 if (!refund || ended.Count == 0)
                     return 0;
 
-                // A deleted device's row was reset in the meantime.
+                // An earlier release resets the row of a device that it forgets.
                 return await connection.RunManyAsync(
                     "UPDATE oml_federated_device SET privacy_rho = CASE WHEN privacy_rho > @rho THEN privacy_rho - @rho ELSE 0 END WHERE number = @number",
                     [

@@ -19,7 +19,7 @@ internal sealed partial class SqlDeviceRegistry(
     private const int SecretHashBytes = 16;
     private const int MaxRegistrations = 10_000;
     private const string Columns =
-        "number, label_set, status, refusals, seen_day, last_round_day, rounds, reputation, privacy_rho, refused_day, bytes_down, bytes_up";
+        "number, label_set, status, refusals, seen_day, last_round_day, rounds, reputation, privacy_rho, refused_day, bytes_down, bytes_up, forgotten_day, kept_status";
 
     // Label sets are immutable and never deleted, so this cache needs no invalidation.
     private readonly ConcurrentDictionary<string, int> _labelSets = new();
@@ -48,7 +48,7 @@ internal sealed partial class SqlDeviceRegistry(
                     $"The hash of a device's secret has {hash.Length} bytes, expected {SecretHashBytes}."
                 );
         var hashes = secretHashes.Select(hash => Convert.ToHexStringLower(hash.Span)).ToArray();
-        var labelSet = await LabelSetAsync(labels, cancellationToken);
+        var labelSet = await LabelSetAsync(labels, options.MaxLabelSets, cancellationToken);
         var rows = await database.TransactAsync(
             "register devices",
             (connection, token) => RegisterAsync(connection, hashes, labelSet, token),
@@ -85,21 +85,13 @@ internal sealed partial class SqlDeviceRegistry(
         CancellationToken cancellationToken
     )
     {
-        // Erasure is permanent. The secret's placeholder is unique and shorter than any hash.
-        const string Forget =
-            ", secret_hash = @nothing, label_set = 0, refusals = 0, seen_day = 0, last_round_day = 0, rounds = 0, reputation = 1, privacy_rho = 0, refused_day = 0, bytes_down = 0, bytes_up = 0";
-        var deleted = status == DeviceStatus.Deleted;
+        ArgumentOutOfRangeException.ThrowIfEqual(status, DeviceStatus.Deleted);
         var changed = await database.RunAsync(
             "write a device's status",
-            $"UPDATE oml_federated_device SET status = @status{(deleted ? Forget : "")} WHERE number = @number AND (status <> {(int)DeviceStatus.Deleted} OR @status = {(int)DeviceStatus.Deleted})",
+            "UPDATE oml_federated_device SET status = CASE WHEN status = 3 THEN 3 ELSE @status END, kept_status = CASE WHEN status = 3 THEN @status ELSE 0 END WHERE number = @number AND (status <> 3 OR forgotten_day > 0)",
             cancellationToken,
-            [
-                ("number", number),
-                ("status", (int)status),
-                .. deleted
-                    ? [("nothing", BitConverter.GetBytes(number))]
-                    : Array.Empty<(string, object?)>(),
-            ]
+            ("number", number),
+            ("status", (int)status)
         );
         if (changed == 0)
             throw new NotFoundException($"Device {number} was not found or has been deleted.");
@@ -153,7 +145,7 @@ internal sealed partial class SqlDeviceRegistry(
         var secrets = database.SelectBytes("@secrets");
         // Update known devices separately: a conflicting insert would consume a sequence number, and gaps slow down sampling.
         await connection.RunAsync(
-            $"UPDATE oml_federated_device SET label_set = @labels, seen_day = @day WHERE secret_hash IN ({secrets}) AND (label_set <> @labels OR seen_day <> @day)",
+            $"UPDATE oml_federated_device SET label_set = @labels, seen_day = @day WHERE secret_hash IN ({secrets}) AND status <> 3 AND (label_set <> @labels OR seen_day <> @day)",
             token,
             values
         );
@@ -164,7 +156,11 @@ internal sealed partial class SqlDeviceRegistry(
         );
         var rows = await connection.QueryAsync(
             $"SELECT {Columns}, secret_hash FROM oml_federated_device WHERE secret_hash IN ({secrets})",
-            row => (Hash: Convert.ToHexStringLower(row.GetFieldValue<byte[]>(12)), Row: Read(row)),
+            row =>
+                (
+                    Hash: Convert.ToHexStringLower(row.GetFieldValue<byte[]>(row.FieldCount - 1)),
+                    Row: Read(row)
+                ),
             token,
             values[0]
         );
@@ -173,6 +169,7 @@ internal sealed partial class SqlDeviceRegistry(
 
     private async Task<int> LabelSetAsync(
         IReadOnlyDictionary<string, string> labels,
+        int maxSets,
         CancellationToken cancellationToken
     )
     {
@@ -192,7 +189,7 @@ internal sealed partial class SqlDeviceRegistry(
                     "INSERT INTO oml_federated_label_set (labels) SELECT @labels WHERE (SELECT count(*) FROM oml_federated_label_set) < @max AND NOT EXISTS (SELECT 1 FROM oml_federated_label_set WHERE labels = @labels) ON CONFLICT (labels) DO NOTHING",
                     token,
                     ("labels", text),
-                    ("max", options.MaxLabelSets)
+                    ("max", maxSets)
                 );
                 return await connection.ScalarAsync(
                     "SELECT id FROM oml_federated_label_set WHERE labels = @labels",
@@ -215,6 +212,7 @@ internal sealed partial class SqlDeviceRegistry(
             Number = row.GetInt64(0),
             LabelSet = row.GetInt32(1),
             Status = (DeviceStatus)row.GetInt32(2),
+            KeptStatus = row.GetInt32(12) > 0 ? (DeviceStatus)row.GetInt32(13) : null,
             Refusals = row.GetInt32(3),
             Seen = Date(row.GetInt32(4)),
             LastRound = row.GetInt32(5) is var day and > 0 ? Date(day) : null,

@@ -28,7 +28,7 @@ internal sealed partial class SqlUpdateLedger
                 if (leaves.Count == 0)
                     return 0;
                 var devices =
-                    $"status <> {(int)DeviceStatus.Deleted} AND number IN (SELECT device FROM oml_federated_update {Round} AND leaf IN ({string.Join(',', leaves)}))";
+                    $"number IN (SELECT device FROM oml_federated_update {Round} AND leaf IN ({string.Join(',', leaves)}))";
                 // Lock devices in a fixed order to avoid deadlocks between jobs.
                 await connection.RunAsync(
                     _database.LockRow(
@@ -38,7 +38,7 @@ internal sealed partial class SqlUpdateLedger
                     which
                 );
                 await connection.RunAsync(
-                    $"UPDATE oml_federated_device SET privacy_rho = privacy_rho + @rho, rounds = rounds + 1, last_round_day = @day, seen_day = @day WHERE {devices}",
+                    $"UPDATE oml_federated_device SET privacy_rho = privacy_rho + @rho, rounds = rounds + 1, last_round_day = @day, seen_day = @day WHERE {devices} AND status <> {(int)DeviceStatus.Deleted}",
                     token,
                     [
                         .. which,
@@ -46,6 +46,14 @@ internal sealed partial class SqlUpdateLedger
                         ("day", SqlDeviceRegistry.Day(_time.GetUtcNow())),
                     ]
                 );
+                // A device that was forgotten after its update still pays for it.
+                if (privacyRho > 0)
+                    await connection.RunAsync(
+                        $"UPDATE oml_federated_device SET privacy_rho = privacy_rho + @rho WHERE {devices} AND forgotten_day > 0",
+                        token,
+                        [.. which, ("rho", privacyRho)]
+                    );
+
                 return await EmptyAsync(connection, job, round, token);
             },
             cancellationToken

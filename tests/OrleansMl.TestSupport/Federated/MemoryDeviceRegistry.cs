@@ -15,6 +15,7 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
     private readonly Dictionary<string, long> _secrets = [];
     private readonly SortedDictionary<long, DeviceRow> _devices = [];
     private readonly Dictionary<long, DateOnly> _rejected = [];
+    private readonly Dictionary<long, DateOnly> _forgotten = [];
     private readonly List<LabelSet> _labelSets = [];
     private readonly Dictionary<(string Job, int Round, long Device), double> _reserved = [];
 
@@ -190,7 +191,7 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
                 {
                     foreach (var report in reports)
                     {
-                        if (Find(report.Device) is { } device)
+                        if (Find(report.Device) is { Status: not DeviceStatus.Deleted } device)
                             _devices[report.Device] = After(device, report);
                     }
                 }
@@ -203,13 +204,16 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
     {
         lock (_gate)
             foreach (var device in devices.Select(Find).OfType<DeviceRow>())
-                _devices[device.Number] = _devices[device.Number] with
-                {
-                    PrivacyRho = device.PrivacyRho + privacyRho,
-                    Rounds = device.Rounds + 1,
-                    LastRound = Today,
-                    Seen = Today,
-                };
+                if (device.Status is DeviceStatus.Deleted)
+                    AddRho(device.Number, privacyRho);
+                else
+                    _devices[device.Number] = _devices[device.Number] with
+                    {
+                        PrivacyRho = device.PrivacyRho + privacyRho,
+                        Rounds = device.Rounds + 1,
+                        LastRound = Today,
+                        Seen = Today,
+                    };
     }
 
     public Task SetStatusAsync(
@@ -225,12 +229,18 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
                 {
                     if (
                         !_devices.TryGetValue(number, out var device)
-                        || (device.Status == DeviceStatus.Deleted && status != device.Status)
+                        || device is { Status: DeviceStatus.Deleted, KeptStatus: null }
                     )
                         throw new NotFoundException($"no device {number}");
-                    _devices[number] = device with { Status = status };
-                    if (status == DeviceStatus.Deleted)
-                        Forget(number);
+                    _devices[number] = device.KeptStatus is null
+                        ? device with
+                        {
+                            Status = status,
+                        }
+                        : device with
+                        {
+                            KeptStatus = status,
+                        };
                 }
                 return Task.CompletedTask;
             }
@@ -249,6 +259,85 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
                     .Take(limit),
             ]);
     }
+
+    public Task ForgetAsync(long number, CancellationToken cancellationToken)
+    {
+        lock (_gate)
+        {
+            if (
+                _devices.GetValueOrDefault(number)
+                is not { Status: not DeviceStatus.Deleted } device
+            )
+                return Task.CompletedTask;
+
+            var project = _labelSets
+                .Where(set => set.Id == device.LabelSet)
+                .SelectMany(set => set.Labels)
+                .Where(label => label.Key == DeviceProjects.Label)
+                .ToDictionary();
+            _forgotten[number] = Today;
+            _devices[number] = new()
+            {
+                Number = number,
+                LabelSet = project.Count == 0 ? 0 : LabelSetOf(project),
+                Status = DeviceStatus.Deleted,
+                KeptStatus = device.Status,
+                Seen = new(1970, 1, 1),
+                Reputation = device.Reputation,
+                PrivacyRho = device.PrivacyRho,
+            };
+        }
+        return Task.CompletedTask;
+    }
+
+    public async Task RejoinAsync(
+        ReadOnlyMemory<byte> secretHash,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            await FindAsync(secretHash, cancellationToken)
+            is not { KeptStatus: { } status, Number: var number }
+        )
+            return;
+
+        lock (_gate)
+        {
+            _forgotten.Remove(number);
+            _devices[number] = _devices[number] with { Status = status, KeptStatus = null };
+        }
+    }
+
+    public Task KeepForgottenAsync(long number, CancellationToken cancellationToken)
+    {
+        lock (_gate)
+            if (_forgotten.ContainsKey(number))
+                _forgotten[number] = Today;
+        return Task.CompletedTask;
+    }
+
+    public Task<IReadOnlyList<long>> ListForgottenAsync(
+        DateTimeOffset since,
+        int limit,
+        CancellationToken cancellationToken
+    )
+    {
+        lock (_gate)
+            return Task.FromResult<IReadOnlyList<long>>([
+                .. _forgotten.Keys.Where(number => IsKept(number, since)).Take(limit),
+            ]);
+    }
+
+    public Task ExpireForgottenAsync(DateTimeOffset before, CancellationToken cancellationToken)
+    {
+        lock (_gate)
+            _forgotten.Keys.Where(number => !IsKept(number, before)).ToList().ForEach(Expire);
+        return Task.CompletedTask;
+    }
+
+    private bool IsKept(long number, DateTimeOffset since) =>
+        _forgotten[number] >= DateOnly.FromDateTime(since.UtcDateTime)
+        || _devices[number].KeptStatus is not DeviceStatus.Active;
 
     private IEnumerable<DeviceRow> Active(IReadOnlyList<int>? labelSets) =>
         _devices.Values.Where(device =>
@@ -279,6 +368,8 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
         var secret = Convert.ToHexStringLower(secretHash.Span);
         if (!_secrets.TryGetValue(secret, out var number))
             _secrets[secret] = number = _devices.Count + 1;
+        if (_forgotten.ContainsKey(number))
+            return _devices[number];
         var device = _devices.TryGetValue(number, out var known)
             ? known with
             {
@@ -294,8 +385,9 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
         return _devices[number] = device;
     }
 
-    private void Forget(long number)
+    private void Expire(long number)
     {
+        _forgotten.Remove(number);
         foreach (var (secret, _) in _secrets.Where(known => known.Value == number).ToArray())
             _secrets.Remove(secret);
         _rejected.Remove(number);

@@ -62,6 +62,9 @@ public static class FederatedRelay
         {
             case ("POST", ["devices"]):
                 return await EnrolAsync(device, request, token);
+            case ("POST", ["forget"]):
+                await device.ForgetAsync(token);
+                return RelayResponse.Json(new { });
             case ("POST", ["check-in"]):
                 return RelayResponse.Json(
                     await device.CheckInAsync(
@@ -118,13 +121,16 @@ public static class FederatedRelay
         CancellationToken token
     )
     {
-        var sent = (await ReadAsync<DeviceRegistration>(request, token)).Labels;
+        var registration = await ReadAsync<DeviceRegistration>(request, token);
+        var sent = registration.Labels;
         var labels = sent is null ? [] : new Dictionary<string, string>(sent);
         foreach (var (name, value) in request.Labels)
             labels[name] = value;
 
         // The SDK expects a token, but it is the backend that authenticates the device.
-        var status = await device.EnrolAsync(labels, token);
+        var status = registration.Rejoin
+            ? await device.RejoinAsync(labels, token)
+            : await device.EnrolAsync(labels, token);
         return RelayResponse.Json(
             new DeviceRegistered
             {

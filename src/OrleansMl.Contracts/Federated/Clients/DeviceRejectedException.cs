@@ -5,6 +5,9 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.DeviceRejectedException")]
 public sealed class DeviceRejectedException : Exception
 {
+    /// <summary>The <see cref="Reason"/> with which every request of a forgotten device is denied.</summary>
+    public const string ForgottenReason = "forgotten";
+
     /// <summary>Creates the exception with an empty message.</summary>
     public DeviceRejectedException() { }
 

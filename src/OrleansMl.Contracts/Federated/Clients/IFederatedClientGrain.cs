@@ -21,8 +21,17 @@ public interface IFederatedClientGrain : IGrainWithStringKey
     /// <param name="labels">Up to 16 labels by which jobs select devices.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="InvalidInputException">The labels are invalid, or the ID has more than 256 characters.</exception>
+    /// <exception cref="DeviceRejectedException">The device was forgotten; see <see cref="RejoinAsync"/>.</exception>
     [Alias("Enrol")]
     Task<FederatedClientStatus> EnrolAsync(
+        IReadOnlyDictionary<string, string> labels,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Performs <see cref="EnrolAsync"/> even for a forgotten device. Call it only when the user asks to take part again.</summary>
+    /// <inheritdoc cref="EnrolAsync" path="/param"/>
+    [Alias("Rejoin")]
+    Task<FederatedClientStatus> RejoinAsync(
         IReadOnlyDictionary<string, string> labels,
         CancellationToken cancellationToken
     );
@@ -32,8 +41,8 @@ public interface IFederatedClientGrain : IGrainWithStringKey
     Task<FederatedClientStatus?> GetAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Erases the device's labels, its history and the link to its ID. Rounds keep the updates that they have accepted. If the ID enrols
-    /// again, it is a new device with a new privacy budget.
+    /// Erases the device's labels and history, and denies its requests until <see cref="RejoinAsync"/>. Rounds keep the updates that they
+    /// have accepted. The hash of the ID, the privacy spending and any block are kept for <c>OrleansMl:Federated:Devices:ForgottenDays</c>.
     /// </summary>
     [Alias("Forget")]
     Task ForgetAsync(CancellationToken cancellationToken);

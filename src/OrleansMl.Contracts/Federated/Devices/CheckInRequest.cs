@@ -31,4 +31,8 @@ public sealed record CheckInRequest
     /// <summary>The ONNX operators that the device's runtime has, or null if it has all of them.</summary>
     [Id(5)]
     public IReadOnlyList<string>? Operators { get; init; }
+
+    /// <summary>Why the device cannot train, or null if it can. Also send the capability <c>measure_only</c>, because earlier releases ignore this field.</summary>
+    [Id(10)]
+    public DeviceDecline? Declined { get; init; }
 }

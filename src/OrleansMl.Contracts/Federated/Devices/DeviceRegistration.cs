@@ -17,4 +17,7 @@ public sealed record DeviceRegistration
     /// <c>IDeviceAttestation</c> implementation for verification.
     /// </summary>
     public string? Attestation { get; init; }
+
+    /// <summary>Whether to enrol the device even if it was forgotten. Set it only when the user asks to take part again, never for a renewal.</summary>
+    public bool Rejoin { get; init; }
 }

@@ -122,6 +122,13 @@ public sealed record FederatedDocument : IUsesResources
 
         // A job without a model still needs a name by which keys that are limited to some models see it.
         var spec = SpecOf(content, text, start?.Model ?? made?.Model ?? content.Name, reading);
+        if (
+            spec.Secure is { } secure
+            && !reading.Places.ContainsKey("secure.ring_bits")
+            && TrustRules.FindOverflow(spec, secure) is not null
+        )
+            spec = spec with { Secure = secure with { RingBits = 64 } };
+
         var dataset = content.Evaluation?.Dataset;
         var references = new JobReferences(
             content.Model is not null,

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Rounds.Robust;
 using OrleansMl.Core.Federated.Rounds.Strategies;
 
@@ -60,7 +61,11 @@ public static class FederatedNotes
             declined
                 .OrderByDescending(static count => count.Value)
                 .ThenBy(static count => count.Key, StringComparer.Ordinal)
-                .Select(static count => $"{count.Value:N0} for lack of {count.Key}")
+                .Select(static count =>
+                    count.Key == ReportedNames.Other
+                        ? $"{count.Value:N0} for other reasons"
+                        : $"{count.Value:N0} for lack of {count.Key}"
+                )
         );
     }
 

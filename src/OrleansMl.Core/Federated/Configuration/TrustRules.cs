@@ -111,19 +111,23 @@ internal static class TrustRules
     }
 
     /// <summary>Explains why the sum of all updates could overflow the ring, or returns null if it cannot.</summary>
-    private static string? FindOverflow(FederatedSpec spec, SecureSpec secure)
+    public static string? FindOverflow(FederatedSpec spec, SecureSpec secure)
     {
         try
         {
-            new RingQuantizer(secure.RingBits, secure.Levels, secure.ValueRange).Check(
-                (int)Math.Ceiling(spec.Cohort.Size * spec.Cohort.Overprovision),
-                // With differential privacy, all updates have equal weight.
-                spec.Privacy
-                    is null
-                    ? spec.Work.MaxExamples
-                    : 1
-            );
-            return null;
+            var devices = (int)Math.Ceiling(spec.Cohort.Size * spec.Cohort.Overprovision);
+            var fits = new RingQuantizer(
+                secure.RingBits,
+                secure.Levels,
+                secure.ValueRange
+            ).LargestWeight(devices);
+
+            // With differential privacy, all updates have equal weight.
+            var weight = spec.Privacy is null ? spec.Work.MaxExamples : 1;
+            if (weight <= fits)
+                return null;
+
+            return $"{secure.RingBits}-bit integers can't hold the sum of {devices} updates with {secure.Levels} levels and a weight of up to {weight}: the largest weight that avoids overflow is {fits}. Lower work.max_examples or secure.levels, or set ring_bits: 64.";
         }
         catch (ArgumentException error)
         {

@@ -30,6 +30,14 @@ public sealed class DeviceOptions : ICheckedOptions
     public double TokenDays { get; set; } = 7;
 
     /// <summary>
+    /// How many days after its last request a forgotten device is still recognized, so that it stays out and keeps its privacy spending. It
+    /// is kept longer while it is blocked, its token is valid, or a job from that time has not ended. The value must be from 1 to 10,000.
+    /// </summary>
+    /// <value>The default is 400.</value>
+    [Range(1, 10_000)]
+    public int ForgottenDays { get; set; } = 400;
+
+    /// <summary>
     /// Maximum number of devices that may keep a request open on this silo while they wait for work. Each waiting device uses a connection
     /// and about 500 bytes of memory. A device beyond the limit gets an immediate response that says when to retry. The value must be from
     /// 0 to 1,000,000.

@@ -135,7 +135,7 @@ public static class MeasuredStatistics
         return column.Column.Max!.Value;
     }
 
-    private static double EdgeOf(FederatedColumn column, double bin) =>
+    internal static double EdgeOf(FederatedColumn column, double bin) =>
         double.Lerp(column.Column.Min!.Value, column.Column.Max!.Value, bin / column.Counts.Count);
 
     private static IEnumerable<string> FindNotes(FederatedColumn column, MeasuredSums sums)

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Reports;
 
 namespace OrleansMl.Core.Federated.Measurements;
 
@@ -6,6 +7,7 @@ namespace OrleansMl.Core.Federated.Measurements;
 public static class StatisticsText
 {
     private const int MaxValues = 8;
+    private const int MaxBars = 10;
 
     public static IReadOnlyList<string> Headings { get; } =
     ["column", "missing", "other", "mean", "standard deviation", "distribution"];
@@ -33,6 +35,44 @@ public static class StatisticsText
                     column.Quantiles.Select(quantile => $"{quantile.Key} {quantile.Value:G4}")
                 ),
         ];
+
+    /// <summary>Returns a histogram of each number. Neighboring bins are merged, and counts that the noise made negative are 0.</summary>
+    public static IEnumerable<ReportChart> Histograms(FederatedStatistics statistics) =>
+        statistics.Columns.Where(column => column.Mean is not null).Select(Histogram);
+
+    private static ReportChart Histogram(FederatedColumn column, int index)
+    {
+        // A declared range is often much wider than the values.
+        var used = column
+            .Counts.Index()
+            .Where(bin => bin.Item > 0)
+            .Select(bin => bin.Index)
+            .DefaultIfEmpty()
+            .ToList();
+        var bins = used[^1] - used[0] + 1;
+        var bars = Enumerable.Range(used[0], bins).Chunk((bins + MaxBars - 1) / MaxBars).ToList();
+        return new()
+        {
+            Name = $"histogram_{index}",
+            Title = $"Histogram of {column.Column.Name}",
+            Kind = ChartKind.Bar,
+            XLabel = column.Column.Name,
+            YLabel = "Examples",
+            Categories = bars.ConvertAll(bar =>
+                $"{MeasuredStatistics.EdgeOf(column, bar[0]):G6} to {MeasuredStatistics.EdgeOf(column, bar[^1] + 1):G6}"
+            ),
+            Series =
+            [
+                new()
+                {
+                    Name = "examples",
+                    Y = bars.ConvertAll(bar =>
+                        Math.Max(0, Math.Round(bar.Sum(bin => column.Counts[bin])))
+                    ),
+                },
+            ],
+        };
+    }
 
     private static string Interval(FederatedColumn column, string name) =>
         column.Intervals.TryGetValue(name, out var interval) && interval.Low < interval.High

@@ -14,6 +14,9 @@ public static class SyntheticRows
     /// <summary>Each listed category gets at least this many rows, so that the training split has it.</summary>
     private const int MinRowsPerValue = 10;
 
+    /// <summary>However sparse a column is, this many rows show its distribution.</summary>
+    private const int MinPresent = 200;
+
     /// <summary>Returns the rows as JSON Lines. Equal statistics give equal rows.</summary>
     /// <exception cref="InvalidInputException">A number has no values.</exception>
     public static string ToJsonLines(FederatedStatistics statistics)
@@ -26,9 +29,11 @@ public static class SyntheticRows
         var random = new SplitMix64(1);
         foreach (var column in statistics.Columns)
         {
-            var values = column.Column.Min is null
-                ? Categories(column, count)
-                : Numbers(column, count);
+            var present = count - CountMissing(statistics, column, count);
+            var values = new JsonNode?[count];
+            (
+                column.Column.Min is null ? Categories(column, present) : Numbers(column, present)
+            ).CopyTo(values, 0);
             for (var i = 0; i < count; i++)
             {
                 var other = i + (int)random.NextBelow(count - i);
@@ -37,6 +42,21 @@ public static class SyntheticRows
             }
         }
         return string.Concat(rows.Select(row => row.ToJsonString() + "\n"));
+    }
+
+    /// <summary>A model accepts missing values only if its rows have some. Privacy noise can hide them, so it rules out none.</summary>
+    private static int CountMissing(
+        FederatedStatistics statistics,
+        FederatedColumn column,
+        int count
+    )
+    {
+        if (column.Missing <= statistics.CountMargin)
+            return statistics.CountMargin > 0 ? MinRowsPerValue : 0;
+
+        var measured = Math.Round(count * column.Missing / Math.Max(1, statistics.Examples));
+        var present = Math.Max(MinPresent, MinRowsPerValue * column.Column.Values.Count);
+        return (int)Math.Clamp(measured, MinRowsPerValue, count - present);
     }
 
     private static JsonNode[] Numbers(FederatedColumn column, int count)

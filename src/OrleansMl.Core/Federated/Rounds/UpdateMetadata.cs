@@ -49,4 +49,8 @@ public sealed record UpdateMetadata
     /// <summary>The metrics whose values were undefined or too large to sum; null if there are none.</summary>
     [Id(10)]
     public IReadOnlyList<string>? UndefinedMetrics { get; init; }
+
+    /// <summary>The number of examples that the device skipped, by reason; null if there are none.</summary>
+    [Id(11)]
+    public IReadOnlyDictionary<string, long>? Skipped { get; init; }
 }

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Devices;
 
 namespace OrleansMl.Core.Federated.Selection;
@@ -18,4 +19,7 @@ public readonly record struct DeviceRequest(
 
     /// <summary>Whether the device waits for tasks on an open connection, instead of sleeping between check-ins.</summary>
     public bool IsConnected { get; init; }
+
+    /// <summary>Why the device cannot train, or null if it can.</summary>
+    public DeviceDecline? Declined { get; init; }
 }

@@ -8,7 +8,7 @@ internal sealed class OpenRound
 {
     private readonly ConcurrentDictionary<long, AcceptedUpdate?> _devices = new();
     private readonly ConcurrentQueue<long> _admittedDevices = new();
-    private readonly FrozenSet<int>? _labelSets;
+    private volatile FrozenSet<int>? _labelSets;
     private readonly long[]? _members;
     private readonly long[] _reserves;
     private readonly long[] _resting;
@@ -63,6 +63,9 @@ internal sealed class OpenRound
     /// <summary>Applies a newer offer and quota.</summary>
     public void Update(OfferShare share)
     {
+        if (!share.Offer.HasSameLabelSets(Offer))
+            _labelSets = share.Offer.LabelSets?.ToFrozenSet();
+
         Volatile.Write(ref _offer, share.Offer);
         // A round that waits for devices extends its deadline so that late arrivals get their full time.
         var (plan, told) = (Plan, share.Offer.Round);
@@ -84,7 +87,7 @@ internal sealed class OpenRound
 
     /// <summary>Checks whether the device has the job's labels.</summary>
     public bool HasLabels(in DeviceRequest request) =>
-        _labelSets is null || _labelSets.Contains(request.Device.LabelSet);
+        _labelSets?.Contains(request.Device.LabelSet) ?? true;
 
     /// <summary>Checks whether the device belongs to the round's cohort or its reserves, whatever its capabilities.</summary>
     public bool IsEligible(in DeviceRequest request) =>

@@ -1,7 +1,10 @@
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Devices;
+
 namespace OrleansMl.Core.Federated.Selection;
 
 /// <summary>Something that a round needs and a device lacks.</summary>
-/// <param name="Name">The name under which it is counted. It comes from the plan, so devices cannot add names.</param>
+/// <param name="Name">The name under which it is counted.</param>
 /// <param name="Message">The explanation for the device.</param>
 public sealed record UnmetRequirement(RoundPlan Round, string Name, string Message)
 {
@@ -10,6 +13,16 @@ public sealed record UnmetRequirement(RoundPlan Round, string Name, string Messa
     {
         var plan = round.Plan;
         var lacking = round.Needs & ~request.Capabilities;
+        if (
+            request.Declined is { } declined
+            && (plan.Plan.Measure is null || lacking != DeviceCapabilities.None)
+        )
+            return new(
+                plan,
+                NameOf(declined, plan.Plan),
+                $"This device declined to take part in job '{plan.Job}'."
+            );
+
         if (
             plan.Plan.Measure is null
             && request.Capabilities.HasFlag(DeviceCapabilities.MeasureOnly)
@@ -71,4 +84,24 @@ public sealed record UnmetRequirement(RoundPlan Round, string Name, string Messa
             $"Job '{plan.Job}' needs ONNX operators that this device lacks: {string.Join(", ", missing)}."
         );
     }
+
+    private static string NameOf(DeviceDecline declined, DevicePlan plan) =>
+        declined switch
+        {
+            { Reason: DeviceDecline.UnsupportedModel } => "support for the model",
+            { Reason: DeviceDecline.Tokenizer } => "a subword tokenizer",
+            {
+                Reason: not (
+                    DeviceDecline.MissingColumn
+                    or DeviceDecline.InvalidExamples
+                    or DeviceDecline.NoExamples
+                )
+            } => ReportedNames.Other,
+            // These counts have no noise, so they must not describe the examples.
+            _ when plan.Privacy is not null => "valid examples",
+            { Reason: DeviceDecline.MissingColumn, Column: { Length: > 0 } column } =>
+                $"the column {column}",
+            { Reason: DeviceDecline.NoExamples } => "examples",
+            _ => "valid examples",
+        };
 }

@@ -77,6 +77,7 @@ internal sealed class DeviceGrpcService(
                     new DeviceRegistration
                     {
                         Secret = request.Secret,
+                        Rejoin = request.Rejoin,
                         Labels = new Dictionary<string, string>(request.Labels),
                         Attestation = request.Attestation.Length > 0 ? request.Attestation : null,
                     },
@@ -91,6 +92,17 @@ internal sealed class DeviceGrpcService(
             }
         );
 
+    public override Task<ForgetReply> Forget(ForgetRequest request, ServerCallContext context) =>
+        RunAsync(
+            context,
+            isOpen: true,
+            async http =>
+            {
+                await access.ForgetCallerAsync(http);
+                return new ForgetReply();
+            }
+        );
+
     public override Task<CheckInReply> CheckIn(CheckInCall request, ServerCallContext context) =>
         RunAsync(
             context,
@@ -102,6 +114,14 @@ internal sealed class DeviceGrpcService(
                         Job = request.Job.Length > 0 ? request.Job : null,
                         Capabilities = request.Capabilities,
                         WaitSeconds = request.WaitSeconds,
+                        Declined =
+                            request.DeclinedReason.Length == 0
+                                ? null
+                                : new()
+                                {
+                                    Reason = request.DeclinedReason,
+                                    Column = request.DeclinedColumn,
+                                },
                         MemoryBytes = request.MemoryBytes == 0 ? null : request.MemoryBytes,
                         Operators = request.Operators.Count == 0 ? null : request.Operators,
                     },

@@ -32,6 +32,7 @@ internal sealed class DeviceCheckIns(
         )
         {
             MemoryBytes = request.MemoryBytes,
+            Declined = request.Declined,
             Operators = request.Operators?.ToHashSet(),
         };
         var result =

@@ -35,8 +35,19 @@ internal sealed class FederatedClientGrain(
 
     private string Id => this.GetPrimaryKeyString();
 
-    public async Task<FederatedClientStatus> EnrolAsync(
+    public Task<FederatedClientStatus> EnrolAsync(
         IReadOnlyDictionary<string, string> labels,
+        CancellationToken cancellationToken
+    ) => RegisterAsync(labels, rejoins: false, cancellationToken);
+
+    public Task<FederatedClientStatus> RejoinAsync(
+        IReadOnlyDictionary<string, string> labels,
+        CancellationToken cancellationToken
+    ) => RegisterAsync(labels, rejoins: true, cancellationToken);
+
+    private async Task<FederatedClientStatus> RegisterAsync(
+        IReadOnlyDictionary<string, string> labels,
+        bool rejoins,
         CancellationToken cancellationToken
     )
     {
@@ -56,18 +67,26 @@ internal sealed class FederatedClientGrain(
             merged[name] = value;
 
         var all = DeviceProjects.With(merged, projects.OwnerOf(Id));
+        if (rejoins)
+            await registry.RejoinAsync(DeviceSecrets.HashId(Id), cancellationToken);
+
         var row = await registry.RegisterAsync(DeviceSecrets.HashId(Id), all, cancellationToken);
-        (_device, _changes) = (null, _changes + 1);
+        DropCachedDevice();
+        await DenyIfForgottenAsync(row, cancellationToken);
         return Describe(row, all);
     }
 
     public async Task<FederatedClientStatus?> GetAsync(CancellationToken cancellationToken)
     {
-        if (await FindAsync(cancellationToken) is not { } row)
+        if (await FindAsync(cancellationToken) is not { Status: not DeviceStatus.Deleted } row)
             return null;
 
         var sets = await registry.ListLabelSetsAsync(cancellationToken);
-        return Describe(row, sets.First(set => set.Id == row.LabelSet).Labels);
+        return Describe(
+            row,
+            sets.FirstOrDefault(set => set.Id == row.LabelSet)?.Labels
+                ?? new Dictionary<string, string>()
+        );
     }
 
     public async Task ForgetAsync(CancellationToken cancellationToken)
@@ -75,11 +94,11 @@ internal sealed class FederatedClientGrain(
         try
         {
             if (await FindAsync(cancellationToken) is { } row)
-                await registry.SetStatusAsync(row.Number, DeviceStatus.Deleted, cancellationToken);
+                await registry.ForgetAsync(row.Number, cancellationToken);
         }
         finally
         {
-            (_device, _changes) = (null, _changes + 1);
+            DropCachedDevice();
         }
     }
 
@@ -221,9 +240,35 @@ internal sealed class FederatedClientGrain(
                     Code = "unauthorized",
                     Reason = "unknown",
                 };
-            if (before == _changes)
-                _device = new DeviceClaims(row.Number, row.LabelSet, DateTimeOffset.MaxValue);
+            if (before != _changes)
+                continue;
+
+            await DenyIfForgottenAsync(row, cancellationToken);
+            _device = new DeviceClaims(row.Number, row.LabelSet, DateTimeOffset.MaxValue);
         }
         return _device.Value;
+    }
+
+    private void DropCachedDevice()
+    {
+        _device = null;
+        _changes++;
+    }
+
+    // SDKs respond to a 401 by enrolling again, so this is a 403.
+    private async Task DenyIfForgottenAsync(DeviceRow row, CancellationToken cancellationToken)
+    {
+        if (row.Status is not DeviceStatus.Deleted)
+            return;
+
+        await registry.KeepForgottenAsync(row.Number, cancellationToken);
+        throw new DeviceRejectedException(
+            "This device was forgotten. It takes part again only if the app enrols it on purpose, or the backend calls RejoinAsync."
+        )
+        {
+            Status = 403,
+            Code = UpdateRefusals.NotSelected,
+            Reason = DeviceRejectedException.ForgottenReason,
+        };
     }
 }

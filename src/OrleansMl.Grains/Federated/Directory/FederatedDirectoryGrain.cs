@@ -54,7 +54,10 @@ internal sealed class FederatedDirectoryGrain(LongPoll polls, TimeProvider time)
             _offers[job] = known = new OpenOffer(offer);
             changed = true;
         }
-        else if (known.Offer.Round.Deadline != offer.Round.Deadline)
+        else if (
+            known.Offer.Round.Deadline != offer.Round.Deadline
+            || !known.Offer.HasSameLabelSets(offer)
+        )
         {
             known.Offer = offer;
             changed = true;

@@ -102,6 +102,7 @@ internal sealed partial class FederatedJobGrain
         )
             return _rounds.CreateSnapshot();
 
+        await RoundAccounting.CheckShorterPauseAsync(state, spec, cancellationToken);
         await _calls.HoldDatasetAsync(spec, cancellationToken);
         await CommitAsync(
             state.WithCaller() with

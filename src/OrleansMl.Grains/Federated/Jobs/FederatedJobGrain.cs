@@ -121,6 +121,11 @@ internal sealed partial class FederatedJobGrain
                 cancellationToken
             );
 
+        var population =
+            spec.Cohort.SitOutRounds > 0
+                ? await _services.Draws.CountAvailableAsync(spec, [], cancellationToken)
+                : 0;
+
         await _calls.CheckStartAsync(spec, cancellationToken);
         await _calls.HoldDatasetAsync(spec, cancellationToken);
 
@@ -135,6 +140,7 @@ internal sealed partial class FederatedJobGrain
             {
                 Spec = spec,
                 SubmittedAt = Now,
+                Population = population,
                 Initiators = Initiators.Current,
             }
         );

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Operations;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Services.Federated.Submission;
@@ -74,7 +75,7 @@ internal sealed record FederatedJobState
     [Id(12)]
     public ReadOnlyMemory<byte> Members { get; init; }
 
-    /// <summary>The number of eligible devices when the round opened.</summary>
+    /// <summary>The number of eligible devices at the last count.</summary>
     [Id(13)]
     public long Population { get; init; }
 
@@ -236,6 +237,11 @@ internal sealed record FederatedJobState
     [Id(54)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DatabaseRollback? Rollback { get; init; }
+
+    /// <summary>Whether <see cref="Version"/> was promoted; null without promotion rules.</summary>
+    [Id(60)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PromotionDecision? Promotion { get; init; }
 
     /// <summary>The state that a restore brings back; null unless the resource is in the trash. Empty once it is purged.</summary>
     [Id(90)]

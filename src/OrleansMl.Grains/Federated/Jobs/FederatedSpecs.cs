@@ -106,11 +106,12 @@ internal static class FederatedSpecs
         if (now.Privacy is { Mechanism: NoiseMechanism.Ftrl })
         {
             RequireUnchanged("privacy.noise", now.Privacy.Noise, next.Privacy!.Noise);
-            RequireUnchanged(
-                "cohort.sit_out_rounds",
-                now.Cohort.SitOutRounds,
-                next.Cohort.SitOutRounds
-            );
+
+            // All rounds are charged as if they had the current pause, which is an upper bound only if it never grew.
+            if (next.Cohort.SitOutRounds > now.Cohort.SitOutRounds)
+                throw new InvalidInputException(
+                    $"federated job '{now.Name}', cohort.sit_out_rounds: with 'mechanism: ftrl', the pause can only be shortened: expected at most {now.Cohort.SitOutRounds}, got {next.Cohort.SitOutRounds}."
+                );
         }
 
         if (next.Privacy is { } privacy)

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Federated.Updates;
@@ -27,6 +28,11 @@ internal interface IJobCalls
     /// <inheritdoc cref="RoundVersions.RegisterAsync"/>
     Task<IReadOnlyList<ModelVersionId>> RegisterAsync(
         FederatedJobState state,
+        CancellationToken cancellationToken
+    );
+
+    Task<PromotionDecision?> FindPromotionAsync(
+        ModelVersionId version,
         CancellationToken cancellationToken
     );
 }

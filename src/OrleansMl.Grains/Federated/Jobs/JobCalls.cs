@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Federated.Updates;
@@ -44,6 +45,15 @@ internal sealed class JobCalls(string job, IGrainFactory grains, RunSubmission r
         FederatedJobState state,
         CancellationToken cancellationToken
     ) => RoundVersions.RegisterAsync(grains, state, cancellationToken);
+
+    public async Task<PromotionDecision?> FindPromotionAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    )
+    {
+        var model = grains.GetGrain<IModelGrain>(version.Name);
+        return (await model.GetVersionAsync(version.Version, cancellationToken))?.Promotion;
+    }
 
     public async Task CheckStartAsync(FederatedSpec spec, CancellationToken cancellationToken)
     {

@@ -65,6 +65,13 @@ internal static class JobModels
             notes.Add(
                 $"The running statistics of batch normalization may become inaccurate, because {distortion}. To freeze them, submit a job with 'model.freeze_statistics: true'."
             );
+        if (
+            state.EndedAt is null
+            && DeviceShortage.Predict(RoundDecisions.GetNextRoundSpec(state), state.Population)
+                is { } shortage
+        )
+            notes.Add(shortage);
+
         if (state.Rollback is { } rollback)
             notes.Add(
                 $"{rollback.Description} The reported ε, also of each device, omits any rounds that were lost."

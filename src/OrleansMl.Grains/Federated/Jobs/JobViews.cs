@@ -40,6 +40,7 @@ internal static class JobViews
             Statistics = state.Counted?.Statistics,
             Evaluation = state.Evaluated?.Evaluations[0],
             Version = state.Version,
+            Promotion = state.Promotion,
             Graph = state.Start?.Describe(state.Spec!.Work).Graph,
             SharedWeights = state.Start?.Elements,
             Notes = JobModels.Notes(state),

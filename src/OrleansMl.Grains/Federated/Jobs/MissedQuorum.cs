@@ -19,6 +19,16 @@ internal static class MissedQuorum
         && CountDevices(state, RoundSteps.Keys)
             < QuorumSampling.GetChargedTurnout(state.Round!.Quorum);
 
+    /// <summary>Begins the message of a job that lacks updates. It promises progress only if devices were merely absent.</summary>
+    public static string Introduce(FederatedJobState state, RoundDeviceReports reports)
+    {
+        var arrived = reports.Steps(selected: 0, accepted: 0, state.Leaves)[RoundSteps.Task];
+        return
+            reports.Declined is null && reports.Refused.Count == 0 && arrived < state.Round!.Quorum
+            ? JobViews.WaitingPrefix
+            : "The job is waiting for devices that can finish its task:";
+    }
+
     /// <summary>Returns sentences that each begin with a space, or an empty string if nothing is known.</summary>
     /// <param name="selected">The devices that got the task, or null while the round is open.</param>
     public static string Explain(
@@ -44,8 +54,6 @@ internal static class MissedQuorum
         var resting = DeviceNumbers.Unpack(RoundPlans.GetExcludedDevices(state).Span).Length;
         if (resting > 0 && state.Population - resting < 2L * plan.Target)
             yield return $"{resting:N0} of the {state.Population:N0} eligible devices sit out (cohort.sit_out_rounds).";
-        else if (state.Members.IsEmpty && state.Population < plan.Quorum)
-            yield return $"Only {state.Population:N0} registered devices were eligible when the round opened.";
 
         if (selected is not { } arrived)
             yield break;

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Services.Operations;
@@ -45,6 +46,33 @@ internal static class RoundAccounting
             cancellationToken
         );
         return spent.Epsilon <= privacy.Epsilon;
+    }
+
+    /// <summary>Rejects a shorter pause under DP-FTRL if it would end the job at once.</summary>
+    public static async Task CheckShorterPauseAsync(
+        FederatedJobState state,
+        FederatedSpec next,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            next.Privacy is not { Correlation: not null } privacy
+            || next.Cohort.SitOutRounds >= state.Spec!.Cohort.SitOutRounds
+        )
+            return;
+
+        var affordable = await CountAffordableAsync(
+            state with
+            {
+                Spec = next,
+            },
+            population: 0,
+            cancellationToken
+        );
+        if (affordable <= state.Succeeded)
+            throw new InvalidInputException(
+                $"federated job '{next.Name}', cohort.sit_out_rounds: with {next.Cohort.SitOutRounds}, the next round would exceed the budget of epsilon {privacy.Epsilon}. Enrol more devices, or cancel the job, which registers its latest weights."
+            );
     }
 
     /// <summary>Returns the privacy spent once the current round is included.</summary>

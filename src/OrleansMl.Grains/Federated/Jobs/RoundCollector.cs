@@ -46,6 +46,9 @@ internal sealed class RoundCollector(
         progress.Reset();
     }
 
+    public void PublishOffer(FederatedJobState state) =>
+        offers.Publish(progress.CreateOffer(state));
+
     public void WithdrawOffer() => offers.Publish(null);
 
     /// <summary>Opens the round to devices and updates. Returns true once it must be sealed, because it is full or overdue.</summary>
@@ -62,7 +65,7 @@ internal sealed class RoundCollector(
                 () => ledger.OpenAsync(job, plan.Round, plan.Leaves, cancellationToken)
             );
             _opened = true;
-            offers.Publish(progress.CreateOffer(state));
+            PublishOffer(state);
         }
 
         if (_needsRecount)
@@ -94,7 +97,7 @@ internal sealed class RoundCollector(
         if (!progress.TryExtend(state, offers.Selected))
             return true;
 
-        offers.Publish(progress.CreateOffer(state));
+        PublishOffer(state);
         return false;
     }
 
@@ -113,7 +116,7 @@ internal sealed class RoundCollector(
         }
 
         if (progress.RecordDatabaseSuccess(began) && _opened)
-            offers.Publish(progress.CreateOffer(state));
+            PublishOffer(state);
     }
 
     public void SealLeaves(RoundPlan plan)
@@ -165,6 +168,7 @@ internal sealed class RoundCollector(
             Accepted = accepted,
             Refused = progress.DeviceReports.Refused,
             Declined = progress.DeviceReports.Declined,
+            SkippedExamples = SkippedExamples.Of(state.Leaves),
             Steps = steps,
             BytesDown = progress.DeviceReports.BytesDown,
             BytesUp = progress.DeviceReports.BytesUp,

@@ -33,20 +33,30 @@ internal sealed class RoundOpener(
         state = state with { SamplingKey = state.SamplingKey ?? CreateKey(spec.Seed) };
 
         // Devices sit out only of training.
+        var resting =
+            measure is null && spec.Cohort.Selection is not CohortSelection.Arrival
+                ? state
+                    .Earlier.Take(spec.Cohort.SitOutRounds)
+                    .SelectMany(packed => DeviceNumbers.Unpack(packed.Span))
+                    .ToHashSet()
+                : [];
         await draws.RefundAsync(spec, round, cancellationToken);
         var cohort = await draws.DrawAsync(
             spec,
             state.SamplingKey,
             state.NextDraw,
-            measure is null && spec.Cohort.Selection is not CohortSelection.Arrival
-                ? state.Earlier.SelectMany(packed => DeviceNumbers.Unpack(packed.Span)).ToHashSet()
-                : [],
+            resting,
             cancellationToken
         );
 
         var isPoisson = spec.Cohort.Selection is CohortSelection.Poisson;
         if (cohort.Members is { } drawn && drawn.Count < spec.Cohort.Quorum)
         {
+            var shortage =
+                resting.Count > 0
+                    ? await DeviceShortage.FindAsync(draws, spec, resting, cancellationToken)
+                    : null;
+
             // Waiting for devices does not favor large cohorts as long as no cohort can reach the quorum.
             var raisesRate = isPoisson && cohort.Population >= spec.Cohort.Quorum;
             return (isPoisson ? RoundSchedule.SkipDraw(state) : state) with
@@ -54,7 +64,8 @@ internal sealed class RoundOpener(
                 ResampledCohorts = state.ResampledCohorts + (raisesRate ? 1 : 0),
                 OpenAt = Now + StepAttempts.RetryInterval,
                 Error =
-                    $"Waiting for devices: {drawn.Count} of {cohort.Population} eligible devices were sampled, but a round needs {spec.Cohort.Quorum}.",
+                    shortage
+                    ?? $"Waiting for devices: {drawn.Count} of {cohort.Population} eligible devices were sampled, but a round needs {spec.Cohort.Quorum}.",
             };
         }
 

@@ -22,6 +22,12 @@ internal sealed class RoundProgress(TimeProvider time)
     /// <summary>Why the previous round missed its quorum. Survives <see cref="Reset"/>, so that it is shown during the next round.</summary>
     public string? MissedQuorumMessage { get; set; }
 
+    /// <summary>Why the open round cannot reach its quorum with the enrolled devices, or null.</summary>
+    public string? Shortage { get; set; }
+
+    /// <summary>Whether this round or the previous one was below its quorum at a deadline.</summary>
+    public bool IsWaiting => _waitingSince is not null || MissedQuorumMessage is not null;
+
     public int Accepted => _acceptedByLeaf.Values.Sum();
 
     private DateTimeOffset Now => time.GetUtcNow();
@@ -43,6 +49,7 @@ internal sealed class RoundProgress(TimeProvider time)
         _databaseUnavailable = false;
         _failedOver = false;
         _waitingSince = null;
+        Shortage = null;
         _reachableAt = Now;
         _deadlineExtension = TimeSpan.Zero;
     }
@@ -129,8 +136,11 @@ internal sealed class RoundProgress(TimeProvider time)
     {
         if (!state.IsIn(RoundPhase.Open))
             return null;
+        if (Shortage is not null && Accepted < state.Round!.Quorum)
+            return Shortage;
+
         if (_waitingSince is not null && Accepted < state.Round!.Quorum)
-            return $"{JobViews.WaitingPrefix} round {state.Round.Round} has {Accepted} of the {state.Round.Quorum} required updates and needs more devices.{MissedQuorum.Explain(state, DeviceReports, selected: null, Accepted)}";
+            return $"{MissedQuorum.Introduce(state, DeviceReports)} round {state.Round.Round} has {Accepted} of the {state.Round.Quorum} required updates and needs more devices.{MissedQuorum.Explain(state, DeviceReports, selected: null, Accepted)}";
         return MissedQuorumMessage;
     }
 

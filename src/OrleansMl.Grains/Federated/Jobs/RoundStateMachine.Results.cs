@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Federated;
 using OrleansMl.Services.Federated.Submission;
 
@@ -144,7 +145,7 @@ internal sealed partial class RoundStateMachine
         _logger.LogWorkFailed(_host.Job, round, error, mayRetry);
         if (mayRetry && _attempts.CountFailure())
         {
-            Blocked(round, error);
+            _attempts.BlockedReason = $"The job is waiting to retry a step that failed: {error}";
             return;
         }
 
@@ -201,7 +202,22 @@ internal sealed partial class RoundStateMachine
             ],
             CancellationToken.None
         );
-        await _host.CommitAsync(state with { Unversioned = false, Version = versions[0] });
+        var decision = state.Spec.Promotion is { } promotion
+            ? new PromotionDecision
+            {
+                Alias = promotion.Alias,
+                Promoted = false,
+                Reason = "the job ended before it met its stopping condition",
+            }
+            : null;
+        await _host.CommitAsync(
+            state with
+            {
+                Unversioned = false,
+                Version = versions[0],
+                Promotion = decision,
+            }
+        );
     }
 
     private Task AbandonFinalWeightsAsync(FederatedJobState state, string error) =>

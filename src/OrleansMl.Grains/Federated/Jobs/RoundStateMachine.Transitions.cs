@@ -172,7 +172,7 @@ internal sealed partial class RoundStateMachine
         );
         if (!counts)
             Progress.MissedQuorumMessage =
-                $"{JobViews.WaitingPrefix} too few devices took part in round {plan.Round}: {error}";
+                $"{MissedQuorum.Introduce(state, Progress.DeviceReports)} too few devices took part in round {plan.Round}: {error}";
 
         // Until enough devices respond, no further round may cost budget.
         return FailRoundAsync(

@@ -26,6 +26,7 @@ internal sealed partial class RoundStateMachine
     private readonly OfferPublisher _offers;
     private readonly RoundOpener _opener;
     private readonly RoundCollector _collector;
+    private readonly RoundEligibility _eligibility;
     private readonly StartPreparation _start;
     private readonly BackgroundCleanup _cleanup;
     private readonly StepAttempts _attempts;
@@ -57,6 +58,7 @@ internal sealed partial class RoundStateMachine
             services.Time,
             logger
         );
+        _eligibility = new(host, services.Draws, _collector, Progress, services.Time);
         _start = new(host, calls);
         _rollback = new(host, services, AbortRoundAsync);
         _cleanup = new(host.Job, () => host.State, CleanUpAsync, logger);
@@ -203,6 +205,8 @@ internal sealed partial class RoundStateMachine
         {
             if (await _collector.CollectAsync(state, cancellationToken))
                 await SealAsync(state, cancellationToken);
+            else
+                await _eligibility.RefreshAsync(cancellationToken);
             return;
         }
 
@@ -231,7 +235,19 @@ internal sealed partial class RoundStateMachine
             return;
         }
 
-        await SucceedAsync(state, result, versions, state.Last, cancellationToken);
+        var decision = state.Spec!.Promotion is null
+            ? null
+            : await _calls.FindPromotionAsync(versions[0], cancellationToken);
+        await SucceedAsync(
+            state with
+            {
+                Promotion = decision,
+            },
+            result,
+            versions,
+            state.Last,
+            cancellationToken
+        );
     }
 
     private async Task CleanUpAsync(FederatedJobState state)

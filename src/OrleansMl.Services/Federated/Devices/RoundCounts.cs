@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Services.Federated.Rounds;
 
 namespace OrleansMl.Services.Federated.Devices;
@@ -49,7 +50,11 @@ internal sealed class RoundCounts : IStepCounts, IDisposable
 
     /// <inheritdoc/>
     public void Declined(string job, int round, string requirement) =>
-        Change(job, round, counters => Add(counters.Declined, requirement));
+        Change(
+            job,
+            round,
+            counters => Add(counters.Declined, ReportedNames.Choose(requirement, counters.Declined))
+        );
 
     /// <summary>Counts a rejected update.</summary>
     /// <param name="reason">One of <see cref="UpdateRefusals"/>.</param>

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Measurements;
 using OrleansMl.Services.Federated.Aggregation;
+using OrleansMl.Services.Federated.Updates;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Federated.Rounds;
@@ -49,7 +50,7 @@ internal sealed class RoundMeasurement(RoundFiles files)
         {
             Evaluations = [evaluation.Own],
             Compared = evaluation.Compared,
-            Notes = evaluation.Notes,
+            Notes = [.. evaluation.Notes, .. SkippedExamples.FindNotes(request.Leaves, "held-out")],
         };
     }
 

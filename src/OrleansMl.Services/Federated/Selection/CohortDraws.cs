@@ -29,13 +29,7 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
     )
     {
         var spec = job.Cohort;
-        var sets =
-            spec.Labels.Count == 0 && !projects.Any
-                ? null
-                : await FindSetsAsync(spec, projects.OwnerOf(job.Name), cancellationToken);
-        // No device could join a round that opened now, so the job waits for the project's first devices.
-        if (projects.Any && sets is [])
-            return new(sets, [], 0);
+        var sets = await FindSetsAsync(job, cancellationToken);
 
         var population = await devices.CountAsync(sets, cancellationToken);
         if (spec.Selection is CohortSelection.Arrival)
@@ -158,14 +152,37 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
         return await devices.FilterEligibleAsync(draw, drawn, cancellationToken);
     }
 
-    private async Task<IReadOnlyList<int>> FindSetsAsync(
-        CohortSpec spec,
-        string project,
+    /// <summary>Returns the label sets that are eligible for a job now, or null if all are.</summary>
+    public async Task<IReadOnlyList<int>?> FindSetsAsync(
+        FederatedSpec job,
         CancellationToken cancellationToken
-    ) =>
+    )
+    {
+        if (job.Cohort.Labels.Count == 0 && !projects.Any)
+            return null;
+
+        var project = projects.OwnerOf(job.Name);
+        var sets = await devices.ListLabelSetsAsync(cancellationToken);
+        return
         [
-            .. (await devices.ListLabelSetsAsync(cancellationToken))
-                .Where(set => DeviceProjects.IsEligible(set.Labels, project, spec))
+            .. sets.Where(set => DeviceProjects.IsEligible(set.Labels, project, job.Cohort))
                 .Select(set => set.Id),
         ];
+    }
+
+    /// <summary>Counts the devices that could take part in a job's round. Reads all devices.</summary>
+    public async Task<long> CountAvailableAsync(
+        FederatedSpec job,
+        IReadOnlyCollection<long> resting,
+        CancellationToken cancellationToken
+    )
+    {
+        var draw = new CohortDraw
+        {
+            LabelSets = await FindSetsAsync(job, cancellationToken),
+            Except = resting,
+            MaxPrivacyRho = FederatedPlanner.MaxDeviceRho(job),
+        };
+        return await devices.CountEligibleAsync(draw, cancellationToken);
+    }
 }

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Measurements;
 using OrleansMl.Services.Operations;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Services.Federated.Submission;
 
@@ -62,8 +63,16 @@ internal static class StatisticsDataset
         );
     }
 
-    private static ColumnKind KindOf(StatisticsColumn column) =>
-        column.Min is not null ? ColumnKind.Number
-        : column.Values is ["false", "true"] or ["true", "false"] ? ColumnKind.Boolean
-        : ColumnKind.Text;
+    private static ColumnKind KindOf(StatisticsColumn column)
+    {
+        if (column.Min is not null)
+            return ColumnKind.Number;
+
+        var values = column.Values.ToHashSet(StringComparer.OrdinalIgnoreCase);
+        foreach (var (no, yes) in BooleanText.Pairs)
+            if (values.SetEquals([no, yes]))
+                return ColumnKind.Boolean;
+
+        return values.SetEquals(["0", "1"]) ? ColumnKind.Integer : ColumnKind.Text;
+    }
 }

@@ -36,7 +36,7 @@ internal static class LeafTotals
     /// <param name="maxExamples">Caps an update's weight in the device metric means, in examples.</param>
     /// <param name="clipNorm">The round's clipping norm, or 0 for no clipping.</param>
     public static IReadOnlyDictionary<string, Int128> Sum(
-        IEnumerable<UpdateEntry> updates,
+        IReadOnlyCollection<UpdateEntry> updates,
         int maxExamples,
         double clipNorm
     )
@@ -59,6 +59,11 @@ internal static class LeafTotals
             foreach (var name in metadata.UndefinedMetrics ?? [])
                 Add(Undefined + name, 1);
         }
+
+        if (SkippedExamples.Of(updates) is { } skipped)
+            foreach (var (reason, count) in skipped)
+                sums[SkippedExamples.Prefix + reason] = count;
+
         return sums;
 
         void AddMetric(string name, double value, UpdateMetadata metadata)
@@ -133,6 +138,9 @@ internal static class LeafTotals
         const string Advice = "Raise work.max_examples to weight devices by all their examples.";
         if (spec.Privacy is null && ExactScalar.ToDouble(Sum(leaves, Capped)) is > 0 and var capped)
             yield return $"{capped:N0} of {updates:N0} devices have more than {limit:N0} examples, and were weighted as if they had that many. {Advice}";
+
+        foreach (var note in SkippedExamples.FindNotes(leaves, "training"))
+            yield return note;
 
         // Masks hide the devices' counts, but not their total.
         if (

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Services.Federated.Updates;
@@ -64,6 +65,7 @@ internal sealed partial class SecureLeaf
     private void Moved(SecureServer server)
     {
         _since = _time.GetTimestamp();
+        _stragglers = null;
         var moved = _moved;
         _moved = NewSignal();
         moved.SetResult();
@@ -71,20 +73,30 @@ internal sealed partial class SecureLeaf
             _over.TrySetResult();
     }
 
+    private bool MayClose(SecureServer server, SecureStep step)
+    {
+        if (server.MayClose(step, OpenFor(step)))
+            return true;
+
+        // Unmasking ends with the last share that it needs. With amplification, no device's arrival may exclude another device.
+        if (step is SecureStep.Unmask || FederatedPlanner.IsAmplified(_form.Brief.Spec))
+            return false;
+
+        _stragglers ??= StragglerWait.For(step, _group, _form.Plan, server.Count(SecureStep.Keys));
+        return _stragglers.IsOver(server.Count(step), _time.GetElapsedTime(_since));
+    }
+
     /// <summary>
-    /// Returns the elapsed time that counts toward a step's timeout. The first step waits for devices that are still training: its clock starts
-    /// when the round's target is reached, and it always ends early enough for the other steps and a silo failover to fit before the round's
-    /// deadline.
+    /// Returns the elapsed time that counts toward a step's timeout. The first step waits for devices that are still training, but ends early
+    /// enough for the other steps and a silo failover to fit before the round's deadline.
     /// </summary>
-    private TimeSpan OpenFor(SecureServer server, SecureStep step)
+    private TimeSpan OpenFor(SecureStep step)
     {
         if (step is not SecureStep.Keys)
             return _time.GetElapsedTime(_since);
-        if (_form.Plan.Deadline - _time.GetUtcNow() <= _group.StepTime * _group.Steps.Count)
-            return TimeSpan.MaxValue;
-        if (server.Count(step) < _form.Plan.Size)
-            return TimeSpan.Zero;
-        _enoughSince ??= _time.GetTimestamp();
-        return _time.GetElapsedTime(_enoughSince.Value);
+
+        var isLate =
+            _form.Plan.Deadline - _time.GetUtcNow() <= _group.StepTime * _group.Steps.Count;
+        return isLate ? TimeSpan.MaxValue : TimeSpan.Zero;
     }
 }

@@ -30,7 +30,7 @@ internal sealed partial class SecureLeaf : IDisposable
     private Task<SecureServer>? _loading;
     private Task _advancing = Task.CompletedTask;
     private long _since;
-    private long? _enoughSince;
+    private StragglerWait? _stragglers;
 
     /// <summary>Starts the protocol, or resumes it from the stored messages.</summary>
     /// <param name="messages">Stores device messages.</param>
@@ -180,7 +180,7 @@ internal sealed partial class SecureLeaf : IDisposable
             try
             {
                 var server = await LoadAsync();
-                while (server.Open is { } step && server.MayClose(step, OpenFor(server, step)))
+                while (server.Open is { } step && MayClose(server, step))
                 {
                     if (step is SecureStep.Update && !MayUnmask(server))
                     {

@@ -42,6 +42,10 @@ internal static class UpdateCheck
         try
         {
             info = ReadMetadata(file.Metadata);
+
+            // Exact counts would leak what the noise protects.
+            if (form.Plan.Plan.Privacy is null)
+                info = info with { Skipped = ReadSkipped(file.Metadata) };
         }
         catch (InvalidDataException error)
         {
@@ -187,6 +191,19 @@ internal static class UpdateCheck
             UndefinedMetrics = undefined.Count > 0 ? undefined : null,
         };
     }
+
+    private static IReadOnlyDictionary<string, long>? ReadSkipped(
+        IReadOnlyDictionary<string, string> metadata
+    ) =>
+        SkippedExamples.Sum(
+            metadata
+                .Keys.Where(static key =>
+                    key.StartsWith(SkippedExamples.Prefix, StringComparison.Ordinal)
+                )
+                .Select(key =>
+                    (key[SkippedExamples.Prefix.Length..], ReadInteger(metadata, key)!.Value)
+                )
+        );
 
     private static long? ReadInteger(IReadOnlyDictionary<string, string> metadata, string name) =>
         !metadata.TryGetValue(name, out var text) ? null

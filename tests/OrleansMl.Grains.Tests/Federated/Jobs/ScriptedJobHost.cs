@@ -5,6 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
@@ -36,6 +37,7 @@ internal sealed class ScriptedJobHost
     {
         var faults = new FaultPlan();
         var devices = new MemoryDeviceRegistry(faults, Time);
+        Devices = devices;
         var ledger = new MemoryUpdateLedger(faults) { Devices = devices };
         var references = new MemoryArtifactReferences(faults);
         var cleanup = new RoundCleanup(
@@ -62,6 +64,10 @@ internal sealed class ScriptedJobHost
     }
 
     public FakeTimeProvider Time { get; } = new();
+
+    public MemoryDeviceRegistry Devices { get; }
+
+    public RoundOffer? Offer { get; private set; }
 
     public MemoryCatalog Catalog { get; }
 
@@ -131,6 +137,19 @@ internal sealed class ScriptedJobHost
         return Task.FromResult<IReadOnlyList<ModelVersionId>>([new("fashion", 2)]);
     }
 
+    public Task<PromotionDecision?> FindPromotionAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    ) =>
+        Task.FromResult<PromotionDecision?>(
+            new()
+            {
+                Alias = "champion",
+                Promoted = false,
+                Reason = $"{version} is worse",
+            }
+        );
+
     public void Prepare(PreparationSpec request) => _effects.Add("prepare");
 
     public void Combine(CombineRound request) => _effects.Add("combine");
@@ -143,6 +162,7 @@ internal sealed class ScriptedJobHost
         CancellationToken cancellationToken
     )
     {
+        Offer = offer;
         _effects.Add(offer is null ? "withdraw" : $"offer {offer.Round.Round}");
         return Task.FromResult(0);
     }

@@ -481,6 +481,7 @@ internal static class AccessTable
         POST /api/v1/federated/devices/{number:long}/quarantine => /api/v1/federated/devices/999/quarantine
         POST /api/v1/federated/devices/{number:long}/release => /api/v1/federated/devices/999/release
         POST /api/v1/federated/devices/{number:long}/block => /api/v1/federated/devices/999/block
+        POST /api/v1/federated/devices/{number:long}/forget => /api/v1/federated/devices/999/forget
         POST /api/v1/retention/apply
 
         admin | any | all models

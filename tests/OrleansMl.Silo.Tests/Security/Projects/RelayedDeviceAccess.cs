@@ -5,6 +5,7 @@ internal static class RelayedDeviceAccess
 {
     public const string Methods = """
         IFederatedClientGrain.EnrolAsync
+        IFederatedClientGrain.RejoinAsync
         IFederatedClientGrain.GetAsync
         IFederatedClientGrain.ForgetAsync
         IFederatedClientGrain.CheckInAsync
