@@ -10,6 +10,9 @@ public sealed record ChartSeries(string Name, IReadOnlyList<ChartPoint> Points)
     /// <summary>The value in the legend; null shows the last point's.</summary>
     public double? Summary { get; init; }
 
+    /// <summary>The upper edge of a shaded band, whose lower edge is <see cref="Points"/>; null for a line.</summary>
+    public IReadOnlyList<ChartPoint>? Upper { get; init; }
+
     /// <summary>Whether each point is marked, instead of being joined by a line.</summary>
     public bool IsScatter { get; init; }
 }

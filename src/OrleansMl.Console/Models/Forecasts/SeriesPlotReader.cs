@@ -1,4 +1,3 @@
-using OrleansMl.Console.Charts;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Forecasts;
@@ -16,10 +15,6 @@ public sealed class SeriesPlotReader(
     ModelPredictor models
 )
 {
-    private const int MaxHistory = 1_000;
-    private const int ShownHorizons = 4;
-    private const int ShownSeasons = 2;
-
     /// <summary>Plots a series, or the dataset's first if none is named.</summary>
     /// <param name="values">The values of the series columns.</param>
     /// <exception cref="InvalidInputException">The history cannot be read.</exception>
@@ -78,64 +73,12 @@ public sealed class SeriesPlotReader(
                 ? $"The forecast assumes typical values of {string.Join(", ", covariates.Keys)}."
                 : null,
         ];
-        return new(
-            keys,
-            LinesOf(plan, series, backtest, forecast),
-            plan.Columns()[0],
-            [.. notes.OfType<string>()]
-        )
+        var lines = new ForecastLines(plan, table.Grid, series, forecast);
+        return new(keys, lines.CloseUp(backtest), plan.Columns()[0], [.. notes.OfType<string>()])
         {
+            Overview = lines.Overview(),
             TimeOf = step => table.Grid.Format(table.Grid.TimeOf(series.Last + step)),
         };
-    }
-
-    private static ChartSeries[] LinesOf(
-        ForecastPlan plan,
-        TimeSeries series,
-        BacktestPoint[] backtest,
-        SeriesForecast forecast
-    )
-    {
-        // Readers check a forecast against the same period of last year.
-        var year = plan.Grid!.StepsPerYear() + plan.Horizon;
-        int[] lengths =
-        [
-            ShownHorizons * plan.Horizon,
-            ShownSeasons * plan.Seasons[^1],
-            year <= MaxHistory ? (int)year : 0,
-        ];
-        var history = series
-            .Values.Select((value, i) => new ChartPoint(i + 1 - series.Values.Length, value))
-            .TakeLast(Math.Min(MaxHistory, lengths.Max()))
-            .Where(point => double.IsFinite(point.Y));
-        return
-        [
-            new("history", [.. history]),
-            new(
-                "backtest",
-                [
-                    .. backtest.Select(point => new ChartPoint(
-                        point.Index - series.Last,
-                        point.Forecast
-                    )),
-                ]
-            ),
-            LineOf("forecast", point => point.Value),
-            LineOf($"{100 * plan.Interval:0.#}% interval, lower", point => point.Lower) with
-            {
-                Style = 12,
-            },
-            LineOf("upper", point => point.Upper) with
-            {
-                Style = 12,
-            },
-        ];
-
-        ChartSeries LineOf(string name, Func<ForecastPoint, double> value) =>
-            new(
-                name,
-                [.. forecast.Points.Select((point, i) => new ChartPoint(i + 1, value(point)))]
-            );
     }
 
     private static string? TypicalValueOf(TensorSignature input) =>
