@@ -160,6 +160,28 @@ def test_a_version_without_a_backtest_model_is_not_scored_in_sample(silo, client
     assert "cannot be repeated in full" in " ".join(result["warnings"])
 
 
+def test_a_bundle_reads_its_history_from_the_dataset_of_its_import(silo, client, tmp_path):
+    rows = sales(107)
+    original = start(silo, client, "exported", rows[:300], **STORES, methods=["theta"])
+    bundle = client.export_bundle(original, tmp_path / "m.omlbundle")
+    for wrong, reason in [(rows.drop(columns="store"), "'store'"), (rows[rows.day.dt.dayofweek == 0], "step of")]:
+        client.import_dataset("arrived", wrong)
+        with pytest.raises(orleansml.InvalidInputError, match=reason):
+            client.import_bundle("arrived", bundle, dataset="arrived")
+    client.import_dataset("arrived", rows[:300])
+    key = silo.project_key("importers", "operator")
+    denied = silo.oml("model", "import", "importers.m", bundle, "--dataset", "arrived", key=key, check=False)
+    assert "arrived" in denied.stderr
+
+    silo.oml("model", "import", "arrived", bundle, "--dataset", "arrived")
+
+    imported = client.get_model("arrived@1")
+    assert imported.predict(rows[300:]).equals(original.predict(rows[300:]))
+    client.append_dataset("arrived", rows[300:])
+    assert imported.forecast({"store": "Oslo"}).index[0] > rows.day.max()
+    assert evaluate(client, "arrived@1", "arrived")["slices"][0]["rows"] == 21
+
+
 def test_an_erasure_replaces_a_champion_without_test_rows(silo, client):
     rows = sales(120).replace({"Rome": "Erased-Store"})
     start(silo, client, "erased-store", rows, **STORES, methods=["theta"])
@@ -182,5 +204,10 @@ def test_a_longer_history_is_no_breaking_change_but_a_shorter_horizon_is(silo, c
     assert silo.http("PUT", "/api/v1/models/grown/serving", {"policy": halves})[0] == 200
 
     page = silo.http("GET", "/console/models/grown/versions/2")[1].decode()
-    assert re.search(r">2026-03-\d\d</text>", page)
+    assert re.search(r">2026-01-\d\d</text>", page)
+    last_year = re.findall(r'<td>last year</td>\s*<td class="num">(.*?)</td>\s*<td class="num">(.*?)<', page)
+    assert last_year[0][0] == "2027-01-11"
+    assert [float(value) for _, value in last_year] == pytest.approx(list(rows.units[-364:-357]), abs=1e-3)
+    mase = client.get_model("grown@2").raw["evaluations"][0]["metrics"]["mase"]
+    assert float(re.search(r"model <strong>(.*?)<", page)[1]) == pytest.approx(mase, abs=1e-3)
     assert "The baseline is repeating the value of one season earlier" in page

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.IO.Compression;
 using System.Text.Json;
 using OrleansMl.Client;
+using OrleansMl.Client.Models;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Bundles;
 
@@ -34,6 +35,10 @@ internal static class BundleCommands
             "--to-api-key KEY",
             "The API key for the import. Default: OML_TO_API_KEY or, within one cluster, the usual key."
         );
+        var dataset = command.Option<string?>(
+            "--dataset DATASET",
+            "The dataset that a copied forecast reads its history from."
+        );
         command.Examples(
             "oml model copy staging.churn@champion production.churn",
             "oml model copy churn@3 churn --to-url https://ml.example.com"
@@ -63,7 +68,7 @@ internal static class BundleCommands
                 name,
                 reference ?? "latest",
                 copy.Name,
-                destination.Bundles,
+                WithHistory(destination.Bundles, session.Get(dataset)),
                 session.Stopping
             );
             session.Result(version, () => ModelText.Show(session, version));
@@ -93,23 +98,25 @@ internal static class BundleCommands
         CliSession session,
         Command command,
         string model,
-        string[] files
+        string[] files,
+        Option<string?> dataset
     )
     {
         var option = command.Options.FirstOrDefault(each =>
-            session.Arguments.GetResult(each) is { Implicit: false }
+            each != dataset && session.Arguments.GetResult(each) is { Implicit: false }
         );
         if ((option?.Name ?? files.ElementAtOrDefault(1)) is { } extra)
             throw new InvalidInputException(
-                $"A bundle describes its model completely, so it takes no other files or options. Remove '{extra}'."
+                $"A bundle describes its model completely, so it takes no other files or options, except a forecast's --dataset. Remove '{extra}'."
             );
 
-        var version = await session.Client.Bundles.ImportAsync(
-            ModelReference.Parse(model).Name,
-            files[0],
-            commandId: null,
-            session.Stopping
-        );
+        var version = await WithHistory(session.Client.Bundles, session.Get(dataset))
+            .ImportAsync(
+                ModelReference.Parse(model).Name,
+                files[0],
+                commandId: null,
+                session.Stopping
+            );
         session.Result(version, () => ModelText.Show(session, version));
     }
 
@@ -154,4 +161,7 @@ internal static class BundleCommands
             }
         );
     }
+
+    private static IBundlesClient WithHistory(IBundlesClient bundles, string? dataset) =>
+        dataset is null ? bundles : bundles.WithHistory(dataset);
 }

@@ -42,7 +42,7 @@ internal static class ModelFileCommands
         );
         var dataset = command.Option<string?>(
             "--dataset DATASET",
-            "The dataset that the model was trained on, as name or name@version. Drift monitoring and explanations use this dataset as their reference."
+            "The dataset that the model was trained on, as name or name@version. Drift monitoring and explanations use this dataset as their reference. A forecast from a bundle reads its history from it."
         );
         var labels = command.Option<string?>(
             "--labels A,B,…|FILE",
@@ -98,7 +98,8 @@ internal static class ModelFileCommands
                     session,
                     command,
                     session.Get(model),
-                    session.Get(files)
+                    session.Get(files),
+                    dataset
                 );
                 return;
             }

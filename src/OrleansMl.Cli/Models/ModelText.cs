@@ -67,7 +67,7 @@ internal static class ModelText
             session.Line($"warm-started from {parent}");
         if (lineage.Source is { } source)
             session.Line(
-                $"imported from {source}{(lineage is { Run: null, Dataset: { } data } ? $", trained on {data}" : "")}"
+                $"imported from {source}{(lineage is { Run: null, Dataset: { } data } ? $", {(lineage.Bundle is null ? "trained on" : "with the history")} {data}" : "")}"
             );
         Tensors(session, version.Signature);
         foreach (var input in version.Signature.Inputs.Where(input => input.Columns is not null))

@@ -6,8 +6,21 @@ namespace OrleansMl.Client.Models;
 public sealed class BundlesClient : IBundlesClient
 {
     private readonly GatewayTransport _transport;
+    private readonly string? _history;
 
-    internal BundlesClient(GatewayTransport transport) => _transport = transport;
+    internal BundlesClient(GatewayTransport transport, string? history = null)
+    {
+        _transport = transport;
+        _history = history;
+    }
+
+    /// <summary>Returns a client whose imports and copies give a forecast a dataset to read its history from.</summary>
+    /// <param name="dataset">A dataset of this cluster, as <c>name</c> or <c>name@version</c>. It needs the columns and the frequency of the training data.</param>
+    public IBundlesClient WithHistory(string dataset)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(dataset);
+        return new BundlesClient(_transport, dataset);
+    }
 
     /// <summary>Downloads a version as a bundle. The file is written atomically, after its SHA-256 is verified.</summary>
     /// <param name="model">The model or pipeline.</param>
@@ -52,6 +65,7 @@ public sealed class BundlesClient : IBundlesClient
         var target = _transport
             .At("api/v1/models")
             .Add(model, "bundle")
+            .With("dataset", _history)
             .With("commandId", commandId ?? CommandId.New(_transport.Options.TimeProvider));
         return _transport.SendAsync<ModelVersionSnapshot>(
             target.Call(HttpMethod.Post) with

@@ -5,6 +5,12 @@ namespace OrleansMl.Client.Models;
 /// <inheritdoc cref="BundlesClient"/>
 public interface IBundlesClient
 {
+    /// <inheritdoc cref="BundlesClient.WithHistory"/>
+    IBundlesClient WithHistory(string dataset) =>
+        throw new NotSupportedException(
+            $"{GetType().Name} does not implement {nameof(WithHistory)}."
+        );
+
     /// <inheritdoc cref="BundlesClient.ExportAsync"/>
     Task<long> ExportAsync(
         string model,

@@ -6,6 +6,7 @@ using Microsoft.Net.Http.Headers;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Datasets;
+using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 
@@ -36,6 +37,10 @@ internal static class BundleEndpoints
             .WithSummary("Register a bundle as the next version of a model or pipeline")
             .WithName("importModelBundle")
             .TakesCommandId()
+            .TakesQuery(
+                "dataset",
+                "The dataset that a forecast reads its history from, as 'name' or 'name@version'."
+            )
             .Accepts<Stream>(BundleType, "*/*")
             .Produces<ModelVersionSnapshot>(StatusCodes.Status201Created);
     }
@@ -76,6 +81,7 @@ internal static class BundleEndpoints
     {
         QueryReading.Name(model, "model");
         var commandId = CommandIds.Take(QueryReading.Text(context.Request, "commandId"));
+        var history = await ModelImportQuery.FindDatasetAsync(model, context);
 
         using var slot = await slots.TakeAsync(context.RequestAborted);
         using var folder = spool.CreateFolder();
@@ -92,7 +98,7 @@ internal static class BundleEndpoints
 
         var version = await ActivatorUtilities
             .CreateInstance<BundleImport>(context.RequestServices, bundle, context)
-            .RunAsync(model, commandId);
+            .RunAsync(model, commandId, history);
 
         AuditTrail.AddDetail(
             context,

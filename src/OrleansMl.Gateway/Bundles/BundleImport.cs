@@ -3,6 +3,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Serving;
@@ -10,11 +11,13 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
 using OrleansMl.Core.Serving;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Bundles;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;
+using OrleansMl.Services.Serving.Forecasts;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Bundles;
@@ -28,19 +31,27 @@ internal sealed class BundleImport(
     IArtifactStore store,
     ProjectStorage quota,
     BundledFeatures features,
+    SeriesHistories histories,
     ModelRoutes routes,
     UnpackedBundle bundle,
     HttpContext context
 )
 {
     private const string PolicyApplied = "The serving policy was imported with the model.";
+    private const string NoHistory =
+        "The forecast has no history here, so each request must send one. To read it from a dataset, import the bundle with --dataset.";
 
     private readonly Dictionary<ModelVersionId, ModelVersionId> _imported = [];
     private readonly HashSet<string> _newModels = [];
 
     private CancellationToken Aborted => context.RequestAborted;
 
-    public async Task<ModelVersionSnapshot> RunAsync(string model, string commandId)
+    /// <param name="history">The dataset that takes the place of a forecast's training data, or null.</param>
+    public async Task<ModelVersionSnapshot> RunAsync(
+        string model,
+        string commandId,
+        DatasetVersionId? history
+    )
     {
         await Task.Factory.StartNew(
             () => BundleCheck.Run(bundle, engine),
@@ -48,6 +59,9 @@ internal sealed class BundleImport(
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default
         );
+
+        if (history is { } dataset)
+            await RequireHistoryAsync(dataset);
 
         List<BundleEntry> entries = [];
         foreach (var entry in bundle.Manifest.Versions)
@@ -78,7 +92,8 @@ internal sealed class BundleImport(
                 await RegisterAsync(
                     NameOf(dependency),
                     dependency,
-                    Derivations.HashOf(commandId, $"{id}")
+                    Derivations.HashOf(commandId, $"{id}"),
+                    history
                 )
             ).Id;
             notes.AddRange([$"{id} was imported as {_imported[id]}.", .. dependency.Notes]);
@@ -90,11 +105,32 @@ internal sealed class BundleImport(
             {
                 Notes = [.. notes, .. entries[^1].Notes],
             },
-            commandId
+            commandId,
+            history
         );
 
         string NameOf(BundleEntry entry) =>
             entry.Suffix.Length == 0 ? model : $"{model}-{entry.Suffix}";
+    }
+
+    private static bool ReadsHistory(BundleEntry entry) =>
+        entry.Version.Pipeline is null && TaskRegistry.Of(entry.Version.Signature).ReadsHistory;
+
+    private async Task RequireHistoryAsync(DatasetVersionId dataset)
+    {
+        var forecasts = bundle.Manifest.Versions.Where(ReadsHistory).ToList();
+        if (forecasts.Count == 0)
+            throw new InvalidInputException(
+                "dataset: only a forecast reads a dataset, and the bundle has none. It brings its own drift reference, so remove this option."
+            );
+
+        foreach (var version in forecasts.Select(entry => entry.Version))
+            await histories.RequireReadableAsync(
+                version.Id,
+                bundle.Paths[version.Onnx],
+                dataset,
+                Aborted
+            );
     }
 
     private async Task RequireTargetAsync(string name, BundleEntry entry)
@@ -135,12 +171,15 @@ internal sealed class BundleImport(
     private async Task<ModelVersionSnapshot> RegisterAsync(
         string name,
         BundleEntry entry,
-        string commandId
+        string commandId,
+        DatasetVersionId? history
     )
     {
         var source = entry.Version;
         var policy = entry.Policy is null ? null : PortablePolicy.Of(entry.Policy);
         List<string> notes = [.. entry.Notes];
+        if (ReadsHistory(entry) && history is null)
+            notes.Add(NoHistory);
         if (policy is not null)
             notes.Add(
                 _newModels.Contains(name)
@@ -160,7 +199,10 @@ internal sealed class BundleImport(
             Weights = source.Weights,
             Golden = source.Golden,
             Signature = source.Signature,
-            Lineage = LineageOf(source, TargetOf(name, entry)),
+            Lineage = LineageOf(source, TargetOf(name, entry)) with
+            {
+                Dataset = ReadsHistory(entry) ? history : null,
+            },
             Evaluations = source.Evaluations,
             Warnings = source.Warnings,
             Unbatched = source.Unbatched,

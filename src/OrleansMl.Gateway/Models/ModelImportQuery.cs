@@ -83,7 +83,8 @@ internal static class ModelImportQuery
             );
     }
 
-    private static async Task<DatasetVersionId?> FindDatasetAsync(string model, HttpContext context)
+    /// <summary>Resolves the parameter <c>dataset</c>, which the caller and the model's project must be allowed to read.</summary>
+    public static async Task<DatasetVersionId?> FindDatasetAsync(string model, HttpContext context)
     {
         if (
             QueryReading.Text(context.Request, "dataset")?.Split('@', 2)

@@ -137,6 +137,41 @@ public sealed class SeriesHistories(
         }
     }
 
+    /// <summary>Checks that a forecast from another cluster can read its history from a dataset.</summary>
+    /// <param name="path">The forecast's ONNX file.</param>
+    /// <exception cref="InvalidInputException">The dataset has other columns or another frequency.</exception>
+    public async Task RequireReadableAsync(
+        ModelVersionId version,
+        string path,
+        DatasetVersionId dataset,
+        CancellationToken cancellationToken
+    )
+    {
+        var plan = ReadPlan(version, path);
+        var manifest =
+            await grains
+                .GetGrain<IDatasetGrain>(dataset.Name)
+                .GetVersionAsync(dataset.Version, cancellationToken)
+            ?? throw new NotFoundException($"Dataset version {dataset} was not found.");
+        var reader = await new SeriesFiles(plan, artifacts, shards).ReadAsync(
+            HistoryCandidate.Of(manifest),
+            dataset.Version,
+            cancellationToken
+        );
+
+        var grid = await OffPoolAsync(reader.DetectGrid);
+        if (grid.Unit != plan.Grid!.Unit || grid.Step != plan.Grid.Step)
+            throw new InvalidInputException(
+                $"dataset: {version} has a step of {plan.Grid.Describe()}, but {dataset} has a step of {grid.Describe()}."
+            );
+
+        var table = await OffPoolAsync(() => reader.ToTable(plan.Grid));
+        if (table.Series.Count == 0)
+            throw new InvalidInputException(
+                $"dataset: {version} can read no series of {dataset}. {table.Problems.Values.Concat(table.Notes).FirstOrDefault()}"
+            );
+    }
+
     /// <summary>Returns what a version stores of its backtest.</summary>
     public async Task<StoredBacktests> GetBacktestsAsync(
         ModelVersionSnapshot version,
@@ -242,7 +277,10 @@ public sealed class SeriesHistories(
     private HistoryChooser CreateChooser(ModelVersionId version, Entry entry)
     {
         if (entry.Dataset is not { } trainedOn)
-            throw NoHistory(version, "its training dataset is not in this cluster");
+            throw NoHistory(
+                version,
+                "its training dataset is not in this cluster, and it was imported without --dataset"
+            );
         if (projects.Any)
             projects.Require(
                 version.Name,
@@ -255,6 +293,15 @@ public sealed class SeriesHistories(
             grains.GetGrain<IDatasetGrain>(trainedOn.Name),
             new(entry.Plan, artifacts, shards)
         );
+    }
+
+    private static ForecastPlan ReadPlan(ModelVersionId version, string path)
+    {
+        using var onnx = File.OpenRead(path);
+        return PlanFile.Find(onnx)?.Heads[0].Task as ForecastPlan
+            ?? throw new InvalidInputException(
+                $"The file of {version} has no forecast plan that this release can read."
+            );
     }
 
     private static bool MeansNoHistory(Exception error) =>
@@ -296,12 +343,7 @@ public sealed class SeriesHistories(
             );
 
         using var file = await artifacts.AcquireAsync(record.Onnx, cancellationToken);
-        await using var onnx = File.OpenRead(file.Path);
-        var plan =
-            PlanFile.Find(onnx)?.Heads[0].Task as ForecastPlan
-            ?? throw new InvalidInputException(
-                $"The file of {version} has no forecast plan that this release can read."
-            );
+        var plan = ReadPlan(version, file.Path);
         lock (_lock)
         {
             _entries.TryAdd(

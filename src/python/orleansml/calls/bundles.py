@@ -29,24 +29,28 @@ class BundleCalls(ModelCalls):
                 warn(note, DeploymentWarning)
         return file
 
-    def import_bundle(self, name: str, path: str | os.PathLike[str]) -> ModelVersion:
+    def import_bundle(self, name: str, path: str | os.PathLike[str], *, dataset: str | None = None) -> ModelVersion:
         """Registers a bundle as a model's next version. A damaged bundle raises InvalidInputError and changes nothing.
 
         A DeploymentWarning reports each difference from the original, such as a feature view that is missing here.
+        A forecast reads its history from `dataset`.
         """
         body = Body("application/octet-stream", [Path(path)])
-        registered = self._transport.send("POST", api("models", name, "bundle"), body, commandId=new_id())
+        route = api("models", name, "bundle")
+        registered = self._transport.send("POST", route, body, commandId=new_id(), dataset=dataset)
 
         for note in registered["notes"]:
             if note.startswith(_NOTE_PREFIX) and " was imported " not in note:
                 warn(note.removeprefix(_NOTE_PREFIX), DeploymentWarning)
         return ModelVersion(self._transport, registered)
 
-    def copy_model(self, model: Model, name: str, *, to: "BundleCalls | None" = None) -> ModelVersion:
+    def copy_model(
+        self, model: Model, name: str, *, to: "BundleCalls | None" = None, dataset: str | None = None
+    ) -> ModelVersion:
         """Copies a version or pipeline as a bundle. `to` is the Client of another cluster, or one with another key."""
         with tempfile.TemporaryDirectory() as folder:
             file = self._download_bundle(model, Path(folder, "model.omlbundle"))
-            return (to or self).import_bundle(name, file)
+            return (to or self).import_bundle(name, file, dataset=dataset)
 
     def _download_bundle(self, model: Model, target: Path) -> Path:
         version = self.get_model(model)
