@@ -97,7 +97,7 @@ internal sealed class CheckedTables(
             )
         );
         CheckGraph(tables);
-        QueryRows.RequireGrades(plan, tables);
+        QueryRows.RequireSizes(plan, tables, NameGroup);
         _rowNotes =
         [
             .. tables.Notes,
@@ -129,6 +129,20 @@ internal sealed class CheckedTables(
         from shard in context.Job.ShardPaths.Zip(context.Job.Dataset.Shards)
         from batch in loader.Reader.ReadShard(shard.First, context.Job.Dataset.Schema, columns)
         select (batch, shard.Second.GetImportVersion());
+
+    private string? NameGroup(string name, double code)
+    {
+        var column = context.Job.Dataset.Schema.First(each => each.Name == name);
+        var names =
+            from read in Read([name])
+            let values = read.Batch.Columns[0]
+            from row in Enumerable.Range(0, read.Batch.Rows)
+            where TableColumnWriter.GroupKey(values, row) == code
+            select values.Numbers is { } numbers
+                ? $"{numbers[row]}"
+                : CategoryText.Of(column, values, row);
+        return names.First();
+    }
 
     // One check per run is enough, so resumed attempts and followers skip it, unless its warning would be lost.
     private void CheckGraph(TrainingTables tables)

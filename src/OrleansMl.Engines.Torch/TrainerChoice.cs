@@ -114,7 +114,9 @@ internal sealed class TrainerChoice(
             plan.Model.Trees is not null
             || plan.Members.Count > 0
             || plan.CrossValidation is not null
-            || plan.Model.Heads.Any(head => head.VariancePower is not null)
+            || plan.Model.Heads.Any(head =>
+                head.VariancePower is not null || head.SampleWeight is not null
+            )
         );
 
     private TrainingTables LoadOnce(TrainingPlan part) =>

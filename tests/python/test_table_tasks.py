@@ -124,11 +124,45 @@ def test_auto_searches_with_a_poisson_loss(silo, client, tmp_path):
     assert version.predict(x - 3).prediction.min() > 0
 
 
-def test_fractional_grades_are_rejected_by_their_column(client):
-    client.import_dataset("halves", table(90, 1).assign(user=np.arange(90) // 3, grade=[0, 0.5, 1] * 30), group="user")
+@pytest.mark.parametrize("step", [0.5, 0.001])
+def test_fractional_grades_train_with_their_own_gains(client, step):
+    x = table(600, 3)
+    levels = (4 + 2 * x.f1 + x.f2).clip(0, 9).astype(int)
+    client.import_dataset("halves", x.assign(user=x.index // 10, grade=step * levels), validation=0, test=0)
 
-    with pytest.raises(orleansml.TaskFailedError, match=r"'grade' has fractions such as 0\.5 in 30 rows"):
-        train(client, "halves", {"name": "grade", "type": "ranking", "query": "user"})
+    version = train(
+        client, "halves", {"name": "grade", "type": "ranking", "query": "user"}, trees={"num_iterations": 9}
+    )
+
+    peer = lightgbm.LGBMRanker(n_estimators=9, label_gain=list(2 ** (step * np.arange(10)) - 1), verbose=-1)
+    expected = peer.fit(x, levels, group=[10] * 60).predict(x)
+    assert list(version.predict(x).prediction) == pytest.approx(expected, abs=1e-4)
+
+
+def test_a_query_that_is_too_large_is_named(client):
+    x = table(20_001, 1).assign(search=["hats"] * 10_000 + ["shoes"] * 10_001)
+    client.import_dataset("long-query", x.assign(grade=x.f1 > 0), validation=0, test=0)
+
+    with pytest.raises(orleansml.TaskFailedError, match=r"'shoes' in the column 'search' has 10,001\."):
+        train(client, "long-query", {"name": "grade", "type": "ranking", "query": "search"})
+
+
+def test_a_number_far_outside_its_training_range_is_flagged_and_named(client):
+    x = table(1000, 8)
+    x = x.assign(amount=np.exp(4 + 3 * x.f8), refunds=0, year=2023 + x.index % 2, meter=10**12 + x.index % 100)
+    x = x.assign(day=pd.date_range("2023-01-01", periods=1000), f2=x.f2.mask(x.index % 9 == 0))
+    client.import_dataset("payments", x)
+    version = train(client, "payments", {"name": "odd", "type": "anomaly"})
+
+    def predict(changes):
+        return version.predict(pd.DataFrame([dict(x.median()) | {column: value} for column, value in changes]))
+
+    far = [("amount", 1e9), ("amount", -9999), ("refunds", 500), ("meter", 0), ("f2", 20), ("f2", -9999)]
+    flagged = predict(far)
+    assert flagged.odd.all()
+    assert list(flagged.odd_reason_1) == [column for column, _ in far]
+    assert flagged.odd_score[4] < flagged.odd_score[5] <= 1
+    assert not predict([("f1", 4.5), ("f2", None), ("year", 2025), ("day", pd.Timestamp("2040-05-15"))]).odd.any()
 
 
 def test_the_folds_of_a_forest_score_only_the_labeled_rows(client):

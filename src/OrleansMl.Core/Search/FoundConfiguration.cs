@@ -24,6 +24,8 @@ internal static class FoundConfiguration
             // The mean of several quantile predictions is not a quantile.
             && config.Task is not TableTask
             && !config.Outputs.Any(output => output.Loss.Kind is LossKind.Quantile)
+            // Members are selected by their unweighted errors.
+            && config.Outputs.All(output => output.SampleWeight is null)
         );
 
     /// <summary>Writes the configuration of one trial, or of an ensemble that averages several.</summary>

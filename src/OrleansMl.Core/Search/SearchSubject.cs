@@ -99,6 +99,8 @@ public static class SearchSubject
             Metrics =
                 document.Optimize.Count > 0 ? document.Optimize
                 : config.Task is { } task ? [task.Score]
+                // No other metric is weighted.
+                : config.Outputs[0].SampleWeight is not null ? [MetricNames.Loss]
                 : config.Outputs is [{ Loss.VariancePower: { } power }] ? [Deviance.NameOf(power)]
                 : config.Outputs is not [{ Type: not FeatureType.Tags }] ? [MetricNames.Loss]
                 : config.Outputs[0].Loss.Kind is LossKind.Quantile ? [MetricNames.Loss]

@@ -8,6 +8,9 @@ namespace OrleansMl.Engines.Torch.Datasets;
 /// <summary>Arranges a ranking's rows by query.</summary>
 internal static class QueryRows
 {
+    /// <summary>The limit of LightGBM.</summary>
+    private const int MaxRows = 10_000;
+
     /// <summary>Returns the rows with each query's together, as LightGBM needs them. Queries and their rows keep their order.</summary>
     public static SplitTable Gather(SplitTable rows)
     {
@@ -25,23 +28,32 @@ internal static class QueryRows
     public static int[] SizesOf(SplitTable rows) =>
         [.. QueriesOf(rows).GroupBy(query => query).Select(query => query.Count())];
 
-    /// <summary>Rejects fractional grades, which a dataset's statistics do not reveal.</summary>
-    /// <exception cref="InvalidInputException">A grade is not an integer.</exception>
-    public static void RequireGrades(TrainingPlan plan, TrainingTables tables)
+    /// <summary>Rejects a training query that is too large for LightGBM.</summary>
+    /// <param name="nameOf">Returns the value of a column that has a group's code.</param>
+    /// <exception cref="InvalidInputException">A query has too many rows.</exception>
+    public static void RequireSizes(
+        TrainingPlan plan,
+        TrainingTables tables,
+        Func<string, double, string?> nameOf
+    )
     {
-        if (plan.Model.Heads is not [{ Task: RankingPlan } head])
+        if (plan.Model.Heads is not [{ Task: RankingPlan ranking }])
             return;
 
-        var fractions = tables
-            .Filled.SelectMany(table =>
-                Enumerable.Range(0, table.Rows).Select(table.Targets[0].Read)
-            )
-            .Where(grade => !float.IsInteger(grade))
+        var large = QueriesOf(tables.Train)
+            .Concat(plan.CrossValidation is null ? [] : QueriesOf(tables.Validation))
+            .CountBy(query => query)
+            .Where(query => query.Value > MaxRows)
             .ToList();
-        if (fractions.Count > 0)
-            throw new InvalidInputException(
-                $"Expected relevance grades, which are integers, but the column '{head.Column}' has fractions such as {fractions[0]} in {Plurals.Count(fractions.Count, "row")}. Number its levels 0, 1, 2 and so on, and import the dataset again."
-            );
+        if (large.Count == 0)
+            return;
+
+        var (code, rows) = large.MaxBy(query => query.Value);
+        var others =
+            large.Count > 1 ? $", and is the largest of {large.Count:N0} such queries" : "";
+        throw new InvalidInputException(
+            $"A query can have at most {MaxRows:N0} training rows, but '{nameOf(ranking.Query, code)}' in the column '{ranking.Query}' has {rows:N0}{others}. Keep its best candidates, or divide it into several queries."
+        );
     }
 
     /// <summary>Returns notes on the queries that distort a ranking's scores.</summary>

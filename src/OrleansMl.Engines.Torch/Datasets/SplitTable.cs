@@ -30,7 +30,12 @@ internal sealed record SplitTable(
         Features
             .Select(column => column.Store)
             .Concat(Targets.Select(column => column.Store))
-            .Concat(Targets.Select(column => column.Probabilities).OfType<IRowStore>());
+            .Concat(Targets.Select(column => column.Probabilities).OfType<IRowStore>())
+            .Concat(
+                Targets
+                    .SelectMany(column => new[] { column.Weights, column.Exposures })
+                    .OfType<IRowStore>()
+            );
 
     /// <summary>The size of the features and targets.</summary>
     public long Bytes => Rows * Stores.Sum(store => (long)store.RowBytes);

@@ -74,7 +74,8 @@ internal sealed class TableCache
         var groups = InputGroup
             .Of(model)
             .Select(group => $"{group.Inputs.Count}{group.IsForTrees}");
-        return $"{string.Concat(groups)} {PlanFile.Write(columns)}";
+        var weights = string.Join(',', model.Heads.Select(head => head.SampleWeight));
+        return $"{string.Concat(groups)} {weights} {PlanFile.Write(columns)}";
     }
 
     private sealed class Store

@@ -109,6 +109,9 @@ internal sealed class TableFiller
     /// <summary>The dataset's image files, if the plan reads any.</summary>
     public IImageFiles? Images { get; init; }
 
+    /// <summary>Loads the sample weights and exposures; null leaves them out.</summary>
+    public RowScaleLoader? Scales { get; init; }
+
     /// <summary>Adds a row and returns its table's index, or -1 if it lacks a target or was not selected.</summary>
     public int Add(DatasetBatch batch, int row)
     {
@@ -150,6 +153,7 @@ internal sealed class TableFiller
         for (var i = 0; i < _heads.Count; i++)
             AddTarget(i, table.Targets[i], index, batch.Columns[_targets[i]], row);
         _probabilities.Write(batch, row, table, index, _place);
+        Scales?.Write(batch, row, table, index, _place);
         if (table.Times is { } times)
             times[index][0] = TableColumnWriter.TimeKey(
                 batch.Columns[table.Groups is null ? ^1 : ^2],

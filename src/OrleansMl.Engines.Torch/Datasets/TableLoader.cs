@@ -81,9 +81,10 @@ internal sealed class TableLoader(
             .. TableFiller.TargetColumns(plan),
         ];
         var probabilities = new ProbabilityLoader(plan, dataset, columns);
+        var scales = new RowScaleLoader(plan, dataset, columns);
         columns.AddRange(keys?.Names ?? []);
 
-        var spill = placement?.Decide(rows.Sum(), probabilities.Widths.Sum());
+        var spill = placement?.Decide(rows.Sum(), probabilities.Widths.Sum() + scales.Width);
         var decodes = plan.DecodesImages();
         var decoded = decodes ? placement?.OpenDecodedImages() : null;
         var tables = rows.Select(
@@ -92,7 +93,7 @@ internal sealed class TableLoader(
                         .WithProbabilities(probabilities.Widths, spill)
             )
             .Select(table =>
-                table with
+                scales.Allocate(table, spill) with
                 {
                     Times = keys?.Time is null ? null : new RowStore<double>(table.Rows, 1, spill),
                     Groups = keys?.Group is null
@@ -113,6 +114,7 @@ internal sealed class TableLoader(
         var filler = new TableFiller(plan, dataset.Id, tables, counted, choice, part, probabilities)
         {
             Images = Images,
+            Scales = scales,
         };
         var spelling = new RowSpelling(plan);
         var position = 0L;

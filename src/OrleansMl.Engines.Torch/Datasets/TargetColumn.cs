@@ -8,6 +8,12 @@ internal abstract record TargetColumn
     /// <summary>Probabilistic labels: a probability per class, or for false and true. Null for hard labels. Metrics always use the hard label.</summary>
     public RowStore<float>? Probabilities { get; init; }
 
+    /// <summary>The sample weights, whose training mean is 1; null if all are 1.</summary>
+    public RowStore<float>? Weights { get; init; }
+
+    /// <summary>The factors of the predicted rates; null if all are 1.</summary>
+    public RowStore<float>? Exposures { get; init; }
+
     /// <summary>The column's rows.</summary>
     public IRowStore Store =>
         this switch
@@ -26,6 +32,10 @@ internal abstract record TargetColumn
             _ => ((Number)this).Values[row][0],
         };
 
+    public float WeightOf(int row) => Weights?[row][0] ?? 1;
+
+    public float ExposureOf(int row) => Exposures?[row][0] ?? 1;
+
     /// <summary>Concatenates this column's rows from two splits.</summary>
     public TargetColumn Concat(TargetColumn more) =>
         (this, more) switch
@@ -37,6 +47,8 @@ internal abstract record TargetColumn
         } with
         {
             Probabilities = Probabilities?.Concat(more.Probabilities!),
+            Weights = Weights?.Concat(more.Weights!),
+            Exposures = Exposures?.Concat(more.Exposures!),
         };
 
     /// <summary>Returns a view of the first rows.</summary>
@@ -49,6 +61,8 @@ internal abstract record TargetColumn
         } with
         {
             Probabilities = Probabilities?.First(rows),
+            Weights = Weights?.First(rows),
+            Exposures = Exposures?.First(rows),
         };
 
     /// <summary>Copies the given rows.</summary>
@@ -61,6 +75,8 @@ internal abstract record TargetColumn
         } with
         {
             Probabilities = Probabilities?.Take(rows),
+            Weights = Weights?.Take(rows),
+            Exposures = Exposures?.Take(rows),
         };
 
     /// <summary>One class index per row.</summary>

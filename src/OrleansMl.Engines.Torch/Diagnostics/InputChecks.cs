@@ -23,6 +23,7 @@ internal static class InputChecks
 
         var inputs = InputSlice.Of(plan.Model, rows);
         var constant = FindConstant(inputs, rows.Rows);
+        constant.RemoveAll(input => plan.Model.IsExposure(input.Input));
         List<TrainingFinding> findings = [];
         if (constant.Count > 0 && rows.Rows > 1)
             findings.Add(

@@ -108,9 +108,10 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
             .. plan.Heads.Select(
                 (head, i) =>
                     PredictionOf(
-                        head,
-                        design.Score(arrays[2 * i], arrays[(2 * i) + 1], first, rows)
-                    )
+                            head,
+                            design.Score(arrays[2 * i], arrays[(2 * i) + 1], first, rows)
+                        )
+                        .WithExposures(table, i, first)
             ),
         ];
     }

@@ -125,6 +125,7 @@ internal static class PredictionScorer
                     1.0
                 ),
             };
+            weight *= target.WeightOf(first + row);
             sum += weight * loss;
             all += weight;
         }

@@ -91,6 +91,9 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
     /// <summary>Writes a regression output. Quantiles of one column wait for the last of them, and are then sorted in each row.</summary>
     private void WriteNumber(HeadPlan head, string value)
     {
+        if (head.Exposure is { } exposure)
+            value = graph.Node("Mul", [value, Exposure(exposure)]);
+
         _numbers[head.Name] = value;
         var group = _quantileGroups.FirstOrDefault(group =>
             group.Any(i => heads[i].Name == head.Name)
@@ -112,6 +115,13 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
 
         foreach (var (member, sorted) in members.Zip(values))
             WriteWithOffset(member, sorted);
+    }
+
+    /// <summary>Turns a negative exposure into NaN, because a negative count would pass for a prediction.</summary>
+    private string Exposure(string input)
+    {
+        var isNegative = graph.Node("Less", [input, graph.Floats([], 0)]);
+        return Column(graph.Node("Where", [isNegative, graph.Floats([], float.NaN), input]));
     }
 
     private void WriteWithOffset(HeadPlan head, string value)

@@ -53,6 +53,8 @@ internal sealed class SolvedHead
         // Two classes share one score s, with logits ±s/2.
         _paired = _outputs == 2 && _present.Length == 2;
         _loss = LossOf(head, target);
+        if (target.Weights is not null)
+            _loss = new WeightedLoss(_loss, target);
         _penalty = penalty;
         _pulse = pulse;
     }

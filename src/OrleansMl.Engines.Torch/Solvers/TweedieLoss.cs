@@ -8,13 +8,19 @@ namespace OrleansMl.Engines.Torch.Solvers;
 internal sealed class TweedieLoss(HeadPlan head, TargetColumn.Number target) : RowLoss
 {
     private readonly double _power = head.VariancePower!.Value;
-    private readonly double _mean = Math.Exp(head.TargetShift);
+    private readonly double _meanRate = Math.Exp(head.TargetShift);
+
+    // Dividing by it keeps the penalty's strength independent of the exposure's unit.
+    private readonly double _meanExposure = target.Exposures is { } exposures
+        ? Enumerable.Range(0, (int)exposures.Rows).Average(target.ExposureOf)
+        : 1;
 
     public override int Outputs => 1;
 
     public override double LossAndGradient(int row, Span<double> scores, Span<double> state)
     {
-        var (value, score) = (target.Values[row][0] / _mean, scores[0]);
+        var value = target.Values[row][0] / (_meanRate * _meanExposure);
+        var score = scores[0] + Math.Log(target.ExposureOf(row) / _meanExposure);
         var rising = Math.Exp((2 - _power) * score);
         var falling = value > 0 ? value * Math.Exp((1 - _power) * score) : 0;
 

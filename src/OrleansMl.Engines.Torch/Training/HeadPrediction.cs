@@ -3,6 +3,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Engines.Torch.Datasets;
 using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Training;
@@ -97,6 +98,12 @@ internal sealed record HeadPrediction(float[] Values, int[] Classes)
         }
         return Of(head, values);
     }
+
+    /// <summary>Multiplies rates by the exposures of an output's rows from <paramref name="first"/> on, if it has any.</summary>
+    public HeadPrediction WithExposures(SplitTable table, int head, int first) =>
+        table.Targets.ElementAtOrDefault(head)?.Exposures is { } exposures
+            ? new([.. Values.Select((rate, row) => rate * exposures[first + row][0])], [])
+            : this;
 
     private static float[] Floats(torch.Tensor tensor) =>
         MemoryMarshal.Cast<byte, float>(tensor.cpu().contiguous().bytes).ToArray();

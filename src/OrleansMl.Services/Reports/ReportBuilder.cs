@@ -223,6 +223,8 @@ internal sealed partial class ReportBuilder(
             null when isFromTrainingRun =>
                 "gradients cannot be computed for ensembles or for models that were trained with release 0.1.0",
             { Trees: not null } => "a tree model has no gradients",
+            not null when plan.Heads.Any(head => head.VariancePower is not null) =>
+                "reports compute no gradients for the poisson and tweedie losses",
             null when worker is not null => await FindImportObstacleAsync(stop),
             _ => workerObstacle,
         };

@@ -70,7 +70,36 @@ public sealed class ExplainedTrees(ModelPlan plan, IReadOnlyDictionary<string, H
             (begin[place] * scale) + shift,
             contributions[0]
         );
-        return (head.VariancePower is null ? result : Exponentiate(result), element);
+        if (head.VariancePower is not null)
+            result = Exponentiate(result);
+        if (head.Exposure is { } exposure)
+            result = Multiply(
+                result,
+                TreeRow.NumberOf(exposure, row),
+                TreeRow.NumberOf(exposure, baseline),
+                playerOf(exposure, 0)
+            );
+        return (result, element);
+    }
+
+    /// <summary>Converts contributions to a rate into the Shapley values of its product with an exposure.</summary>
+    private static AttributionResult Multiply(
+        AttributionResult rate,
+        double exposure,
+        double baselineExposure,
+        int player
+    )
+    {
+        if (double.IsNaN(baselineExposure))
+            baselineExposure = exposure;
+
+        var (value, baseline, contributions) = rate;
+        double[] scaled =
+        [
+            .. contributions.Select(each => each * (exposure + baselineExposure) / 2),
+        ];
+        scaled[player] += (exposure - baselineExposure) * (value + baseline) / 2;
+        return new(value * exposure, baseline * baselineExposure, scaled);
     }
 
     /// <summary>Converts contributions to a logarithm into the target's unit, keeping their proportions.</summary>

@@ -28,6 +28,10 @@ public static class TreeRow
         return features;
     }
 
+    /// <summary>Returns the raw value of a numeric input; NaN if it is absent.</summary>
+    internal static double NumberOf(string input, IReadOnlyList<InferenceTensor> row) =>
+        Number(row.FirstOrDefault(tensor => tensor.Name == input), 0);
+
     private static void Write(InputTransform transform, InferenceTensor? tensor, Span<float> to)
     {
         switch (transform)

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Privacy.MembershipInference;
 using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Reports.Rows;
+using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Reports.Membership;
 
@@ -25,7 +26,7 @@ internal static class ShadowAttack
         SectionWriter section
     )
     {
-        if (FindObstacle(context) is { } obstacle)
+        if ((FindObstacle(context) ?? FindRowScales(context)) is { } obstacle)
         {
             section.Skip($"the {Title}", obstacle);
             return null;
@@ -81,6 +82,13 @@ internal static class ShadowAttack
                     : predictions,
             ];
     }
+
+    private static string? FindRowScales(ReportContext context) =>
+        context.Version.Lineage.Config is { } yaml
+        && TrainingConfigParser.TryParse(yaml, out var config, out _)
+        && config.Outputs.Any(output => (output.SampleWeight ?? output.Exposure) is not null)
+            ? "shadow models have no sample weights or exposures, so they would not resemble this version"
+            : null;
 
     private static string? FindObstacle(ReportContext context) =>
         context switch

@@ -127,7 +127,9 @@ internal static class AutomaticSettings
             IsLinear(config)
             && !StepKeys.Any(config.HasKey)
             && (
-                config.Outputs.Any(output => output.Loss.VariancePower is not null)
+                config.Outputs.Any(output =>
+                    output.Loss.VariancePower is not null || output.SampleWeight is not null
+                )
                 || WorkOf(config, dataset)
                     <= (TextDefaults.HasVocabulary(config) ? MaxVocabularyWork : MaxSolvedWork)
             )

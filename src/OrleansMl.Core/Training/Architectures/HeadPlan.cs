@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Architectures.Layers;
@@ -92,6 +93,13 @@ public sealed record HeadPlan
 
     /// <summary>The head's weight in the total loss.</summary>
     public float Weight { get; init; } = 1;
+
+    /// <summary>The column of row weights, or null. It is not stored, because a later training of the model may have other rows.</summary>
+    [JsonIgnore]
+    public string? SampleWeight { get; init; }
+
+    /// <summary>The name of the input that multiplies the prediction, or null.</summary>
+    public string? Exposure { get; init; }
 
     /// <summary>The index of the positive class of a category with two classes; otherwise null.</summary>
     public int? PositiveClass { get; init; }

@@ -25,6 +25,9 @@ public sealed record ModelPlan(
     /// <summary>Returns whether the model is kernel ridge regression.</summary>
     public bool IsKernel() => Combiner is [KernelLayer];
 
+    /// <summary>Returns whether an input multiplies a prediction instead of being a feature.</summary>
+    public bool IsExposure(InputPlan input) => Heads.Any(head => head.Exposure == input.Name);
+
     /// <summary>Returns whether every training step runs a pretrained image or text model.</summary>
     public bool RunsEncoders() =>
         Graph?.Inputs.Any(input => input.Preprocessing is not null)

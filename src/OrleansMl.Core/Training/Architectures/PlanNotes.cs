@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 
@@ -12,7 +13,7 @@ internal static class PlanNotes
 
     public static IReadOnlyList<string> Of(TrainingConfig config, PlannedColumns columns)
     {
-        var notes = new List<string>();
+        List<string> notes = [.. RowScales.Notes(config)];
         foreach (var output in config.Outputs)
         {
             var missing = columns.Peek(output.Column)?.Missing ?? 0;
@@ -33,6 +34,9 @@ internal static class PlanNotes
                 columns.Peek(input.Column)
                     is { Train: { Minimum: { } least, Maximum: { } most } } column
                 && least == most
+                && (input.Type, config.Outputs[0].Type)
+                    is not
+                    (FeatureType.Number, FeatureType.Anomaly)
                 && !InputPlanner.VariesOnlyByFill(input, column)
                 && input.Type is FeatureType.Number or FeatureType.Date
             )

@@ -112,6 +112,8 @@ public static class TrainingPlanner
             : start?.Graph is not null ? GraphDefaults.Decide(listed, dataset, start)
             : dataDecides ? AutomaticSettings.Decide(listed, dataset, start)
             : (listed, []);
+        if (hasRows)
+            RowScales.Check(completed, columns, start);
         plan =
             !hasRows
                 ? reading.Reject<TrainingPlan>(
@@ -205,17 +207,20 @@ public static class TrainingPlanner
                     : TreeInputs.Of(input, config.Inputs[i], start?.Input(input.Name))
             )
             .ToList();
+        var names = new FeatureNames([
+            .. config.Inputs.Select(input => input.Name),
+            .. config.Outputs.Select(output => output.Name),
+            .. start?.Plan.Heads.Select(head => head.Name) ?? [],
+        ]);
+        var exposures = RowScales.PlanExposures(config, columns, names);
+        inputs.AddRange(exposures);
         var combiner = new LayerStack(inputs.Sum(i => (long)(i?.Width ?? 1)), "combiner", reading);
         // An unset combiner is inherited from the base version.
         if (start is not null && !config.HasKey("combiner"))
             combiner.AddLike(start.Plan.Combiner);
         else
             combiner.AddDense(config.Combiner);
-        var names = new FeatureNames([
-            .. config.Inputs.Select(input => input.Name),
-            .. config.Outputs.Select(output => output.Name),
-            .. start?.Plan.Heads.Select(head => head.Name) ?? [],
-        ]);
+
         foreach (
             var (i, _) in config
                 .Outputs.Index()
@@ -228,7 +233,12 @@ public static class TrainingPlanner
 
         var heads = config.Task is TableTask task
             ? [task.Plan(config, columns)]
-            : config.Outputs.SelectMany(PlanHeads).ToList();
+            : config
+                .Outputs.SelectMany(
+                    PlanHeads,
+                    (output, head) => RowScales.AddTo(head, output, exposures, columns)
+                )
+                .ToList();
         CheckTrainer(config, columns, reading);
         if (trees is not null)
             TreeRules.Check(config, trees, columns.TrainRows, reading);

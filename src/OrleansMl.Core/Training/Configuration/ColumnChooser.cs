@@ -53,6 +53,7 @@ public static class ColumnChooser
     /// <param name="findsMostlyUniqueText">False for a run of release 0.3.0 or earlier, which treats more text columns as categories.</param>
     /// <param name="findsLongText">False for a run of release 0.4.0 or earlier, which overlooks text that the statistics do not list.</param>
     /// <param name="revision">One of the <see cref="DefaultsRevisions"/>.</param>
+    /// <param name="keepsConstantNumbers">Whether a number that never varies is an input.</param>
     public static IReadOnlyList<ColumnChoice> Choose(
         DatasetManifest dataset,
         IReadOnlyCollection<string> without,
@@ -61,7 +62,8 @@ public static class ColumnChooser
         IReadOnlyDictionary<string, string>? inherited = null,
         bool findsMostlyUniqueText = true,
         bool findsLongText = true,
-        int revision = DefaultsRevisions.Current
+        int revision = DefaultsRevisions.Current,
+        bool keepsConstantNumbers = false
     )
     {
         ArgumentNullException.ThrowIfNull(dataset);
@@ -93,7 +95,9 @@ public static class ColumnChooser
                         findsMostlyUniqueText,
                         findsLongText,
                         revision >= DefaultsRevisions.TextAndRareClasses,
-                        inherited?.ContainsKey(column.Name) is true
+                        inherited?.ContainsKey(column.Name) is true,
+                        keepsConstantNumbers
+                            && column.Kind is ColumnKind.Number or ColumnKind.Integer
                     )
                 ),
         ];
@@ -153,12 +157,13 @@ public static class ColumnChooser
         bool findsMostlyUniqueText,
         bool findsLongText,
         bool isRevised,
-        bool isInherited
+        bool isInherited,
+        bool mayBeConstant
     )
     {
         if (train is null || train.Count == 0)
             return Without("is missing in every training row");
-        if (IsConstant(column, train))
+        if (!mayBeConstant && IsConstant(column, train))
             return Without(
                 train.Missing == 0
                     ? "has the same value in every training row"

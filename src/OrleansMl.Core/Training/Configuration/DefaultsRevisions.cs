@@ -8,8 +8,11 @@ public static class DefaultsRevisions
     /// <summary>Recognizes free text despite long or repeated values, and regularizes trees for a rare class.</summary>
     public const int TextAndRareClasses = 1;
 
+    /// <summary>Keeps constant numbers among the inputs of an anomaly model, which flags a change in them.</summary>
+    public const int ConstantAnomalyInputs = 2;
+
     /// <summary>The revision of this release.</summary>
-    public const int Current = TextAndRareClasses;
+    public const int Current = ConstantAnomalyInputs;
 
     private const int OfPreviousRelease = 0;
 

@@ -38,7 +38,7 @@ internal sealed record OutputFit(
     /// <summary>The loss that is compared with the baseline's.</summary>
     public string LossMetric => IsNumber ? MetricNames.MeanAbsoluteError : MetricNames.LogLoss;
 
-    /// <summary>Lists the outputs whose scores can be compared with guessing; quantiles, vectors, tags and representations cannot.</summary>
+    /// <summary>Lists the outputs whose scores can be compared with guessing; quantiles, vectors, tags, representations and weighted rows cannot.</summary>
     public static IEnumerable<(int Index, OutputFit Fit)> Of(
         ModelPlan model,
         IReadOnlyList<Evaluation> evaluations
@@ -52,7 +52,10 @@ internal sealed record OutputFit(
             .MaxBy(scores => scores.Examples);
         foreach (var (index, head) in model.Heads.Index())
         {
-            if (head.HasTarget() && head is { Share: null, Tag: null, Shape.Count: 0 })
+            if (
+                head.HasTarget()
+                && head is { Share: null, Tag: null, Shape.Count: 0, SampleWeight: null }
+            )
                 yield return (
                     index,
                     new OutputFit(

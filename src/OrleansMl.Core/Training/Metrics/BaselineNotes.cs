@@ -82,6 +82,8 @@ public static class BaselineNotes
                 return inputs.Count == 1
                     ? $"'{inputs[0].Column}' has the same value in every training row"
                     : "each input has the same value in every training row";
+            if (model.Heads.Any(head => head.SampleWeight is not null))
+                return "this metric ignores the sample weights, which the model was fitted to";
             if (!scores.LearnedTraining && IsFalling(losses))
                 return $"training ended after {Count(steps)} steps while the loss was still decreasing; increase the epochs or the learning rate, or omit both to have them chosen automatically";
             if (scores.LearnedTraining && inputs.FirstOrDefault(IsOwn) is { } own)
@@ -141,10 +143,10 @@ public static class BaselineNotes
         if (head.Threshold is { } threshold)
             yield return ThresholdTuning.Describe(head.Name, threshold);
 
-        // A good ranking hides probabilities that are far off. Class weights shift them on purpose.
+        // A good ranking hides probabilities that are far off. Weights shift them on purpose.
         var logLoss = MetricNames.Prefix(head.Name, heads) + MetricNames.LogLoss;
         if (
-            head.ClassWeights.Count == 0
+            head is { ClassWeights.Count: 0, SampleWeight: null }
             && judge.BeatsBaseline.GetValueOrDefault(head.Name)
             && judge.ConfidenceIntervals.TryGetValue(logLoss, out var interval)
             && interval.Low > judge.Baseline[logLoss]

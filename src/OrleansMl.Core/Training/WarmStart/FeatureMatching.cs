@@ -16,7 +16,12 @@ internal static class FeatureMatching
     {
         var inputs = Match(
             [.. start.Plan.Inputs.Select(i => new Feature(i.Name, i.Column, TypeOf(i.Transform)))],
-            [.. config.Inputs.Select(input => new Feature(input.Name, input.Column, input.Type))]
+            [
+                .. config.Inputs.Select(input => new Feature(input.Name, input.Column, input.Type)),
+                .. start
+                    .Plan.Inputs.Where(start.Plan.IsExposure)
+                    .Select(input => new Feature(input.Name, input.Column, FeatureType.Number)),
+            ]
         );
         var heads = Match(
             [

@@ -138,6 +138,7 @@ public sealed class WeightTransfer
                     // Trees never split on the time of a date that was constant, so its scale is free to change.
                     (now.Transform, then.Transform)
                         is (DateTransform, DateTransform)
+                    || start.IsExposure(then)
                     || WarmStartTransforms.Continue(now.Transform, then.Transform) is not null
                 )
             );

@@ -7,10 +7,16 @@ internal sealed unsafe class Booster : IDisposable
 {
     private const int TypicalTextBytes = 4 << 20;
 
+    /// <summary>Creating a ranker resizes tables that LightGBM shares within the process.</summary>
+    private static readonly Lock Creating = new();
+
     private nint _handle;
 
-    public Booster(TreeRows rows, string parameters) =>
-        LightGbm.Check(LightGbm.LGBM_BoosterCreate(rows.Handle, parameters, out _handle));
+    public Booster(TreeRows rows, string parameters)
+    {
+        lock (Creating)
+            LightGbm.Check(LightGbm.LGBM_BoosterCreate(rows.Handle, parameters, out _handle));
+    }
 
     private Booster(nint handle) => _handle = handle;
 

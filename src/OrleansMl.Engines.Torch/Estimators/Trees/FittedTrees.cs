@@ -54,7 +54,7 @@ internal sealed class FittedTrees(
                         scores[place] = heads[i].Begin[place % heads[i].Begin.Length];
                     if (iterations[i] > 0)
                         Add(boosters[i], table, first, rows, 0, iterations[i], scores);
-                    return Answer(head, scores);
+                    return Answer(head, scores).WithExposures(table, i, first);
                 }
             ),
         ];

@@ -8,7 +8,7 @@ namespace OrleansMl.Engines.Torch.Estimators.Trees;
 internal sealed class SoftLabelObjective
 {
     private readonly HeadPlan _head;
-    private readonly RowStore<float> _labels;
+    private readonly TargetColumn _target;
     private readonly int _rows;
     private readonly int _classes;
     private readonly int _outputs;
@@ -16,9 +16,12 @@ internal sealed class SoftLabelObjective
     private readonly float[] _gradients;
     private readonly float[] _hessians;
 
-    public SoftLabelObjective(HeadPlan head, RowStore<float> labels, int rows)
+    public SoftLabelObjective(HeadPlan head, TargetColumn target, int rows)
     {
-        (_head, _labels, _rows, _classes) = (head, labels, rows, labels.Width);
+        _head = head;
+        _target = target;
+        _rows = rows;
+        _classes = target.Probabilities!.Width;
 
         // Two classes share one score, as they do with hard labels.
         _outputs = _classes > 2 ? _classes : 1;
@@ -43,12 +46,14 @@ internal sealed class SoftLabelObjective
         for (var row = 0; row < _rows; row++)
         {
             Predict(row, predicted);
-            var labels = _labels[row];
+            var labels = _target.Probabilities![row];
             var weight = 0.0;
             for (var k = 0; k < _classes; k++)
             {
                 weight += target[k] =
-                    labels[k] * (_head.ClassWeights.Count > 0 ? _head.ClassWeights[k] : 1);
+                    labels[k]
+                    * _target.WeightOf(row)
+                    * (_head.ClassWeights.Count > 0 ? _head.ClassWeights[k] : 1);
                 loss -= target[k] * Math.Log(Math.Max(predicted[k], 1e-15));
             }
             weights += weight;

@@ -4,6 +4,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Tasks.Rankings;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
@@ -82,7 +83,13 @@ internal static class TreeParameters
                 CultureInfo.InvariantCulture,
                 $"objective=tweedie metric=tweedie tweedie_variance_power={head.VariancePower}"
             ),
-            LossKind.LambdaRank => "objective=lambdarank metric=ndcg eval_at=10",
+            LossKind.LambdaRank => "objective=lambdarank metric=ndcg eval_at=10 label_gain="
+                + string.Join(
+                    ',',
+                    ((RankingPlan)head.Task!)
+                        .Gains()
+                        .Select(gain => gain.ToString(CultureInfo.InvariantCulture))
+                ),
             _ => throw new NotSupportedException(
                 $"Boosted trees do not support the loss {head.Loss}."
             ),

@@ -2,6 +2,7 @@ using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks.Rankings;
 using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
@@ -12,11 +13,13 @@ internal sealed class TreeTarget
     private const double MinProbability = 1e-15;
 
     private readonly HeadPlan _head;
+    private readonly TargetColumn _target;
     private double? _minimum;
 
     public TreeTarget(HeadPlan head, TargetColumn target, int rows)
     {
         _head = head;
+        _target = target;
         Values = new float[rows];
         for (var row = 0; row < rows; row++)
             Values[row] = target switch
@@ -26,15 +29,27 @@ internal sealed class TreeTarget
                 _ => (((TargetColumn.Number)target).Values[row][0] - head.TargetShift)
                     / head.TargetScale,
             };
-        if (head.ClassWeights.Count > 0)
-            Weights = [.. Values.Select(value => head.ClassWeights[(int)value])];
+        if (head.Task is RankingPlan ranking)
+            Values = Array.ConvertAll(Values, ranking.LevelOf);
+        if (head.ClassWeights.Count > 0 || target.Weights is not null)
+            Weights =
+            [
+                .. Values.Select(
+                    (value, row) =>
+                        target.WeightOf(row)
+                        * (head.ClassWeights.Count > 0 ? head.ClassWeights[(int)value] : 1)
+                ),
+            ];
         Begin = head.Type switch
         {
             _ when target.Probabilities is { } labels => SoftShares(head, labels, rows),
             FeatureType.Category when head.Classes.Count > 2 => ClassShares(head.Classes.Count),
             FeatureType.Category or FeatureType.Binary => [LogOdds()],
             _ when head.Loss is LossKind.LambdaRank => [0],
-            _ when head.VariancePower is not null => [Math.Log(Math.Max(MinProbability, Mean()))],
+            _ when head.VariancePower is not null =>
+            [
+                Math.Log(Math.Max(MinProbability, Mean() / Mean(row => target.ExposureOf(row)))),
+            ],
             _ => [head.Loss is LossKind.MeanSquared ? Mean() : At(head.Share ?? 0.5f)],
         };
     }
@@ -54,18 +69,31 @@ internal sealed class TreeTarget
         {
             { Loss: LossKind.LambdaRank } => 1 - metric,
             { VariancePower: { } power } => 2
-                * (metric - (_minimum ??= Values.Average(value => Deviance.Minimum(value, power)))),
+                * (metric - (_minimum ??= Mean(row => Deviance.Minimum(Values[row], power)))),
             _ => metric,
         };
 
-    private static double[] SoftShares(HeadPlan head, RowStore<float> labels, int rows)
+    /// <summary>Adds the logarithm of each row's exposure to its score, in place, so that the trees learn a rate.</summary>
+    public double[] AddOffsets(double[] scores)
+    {
+        if (_target.Exposures is null)
+            return scores;
+
+        for (var row = 0; row < scores.Length; row++)
+            scores[row] += Math.Log(_target.ExposureOf(row));
+        return scores;
+    }
+
+    private double[] SoftShares(HeadPlan head, RowStore<float> labels, int rows)
     {
         var shares = new double[labels.Width];
         for (var row = 0; row < rows; row++)
         {
             for (var k = 0; k < shares.Length; k++)
                 shares[k] +=
-                    labels[row][k] * (head.ClassWeights.Count > 0 ? head.ClassWeights[k] : 1);
+                    labels[row][k]
+                    * _target.WeightOf(row)
+                    * (head.ClassWeights.Count > 0 ? head.ClassWeights[k] : 1);
         }
 
         var all = shares.Sum();
@@ -94,18 +122,33 @@ internal sealed class TreeTarget
         return Math.Log(share / (1 - share));
     }
 
-    private double Mean()
+    private double Mean() => Mean(row => Values[row]);
+
+    private double Mean(Func<int, double> valueOf)
     {
         var (sum, all) = (0.0, 0.0);
         for (var row = 0; row < Values.Length; row++)
         {
             var weight = Weights?[row] ?? 1;
-            sum += weight * Values[row];
+            sum += weight * valueOf(row);
             all += weight;
         }
         return sum / all;
     }
 
     /// <summary>Returns a quantile of the targets.</summary>
-    private double At(float share) => OrderStatistics.Quantile(Values, share);
+    private double At(float share)
+    {
+        if (Weights is null)
+            return OrderStatistics.Quantile(Values, share);
+
+        float[] values = [.. Values];
+        float[] weights = [.. Weights];
+        Array.Sort(values, weights);
+        var remaining = share * weights.Sum(weight => (double)weight);
+        var row = 0;
+        for (; row < values.Length - 1 && weights[row] < remaining; row++)
+            remaining -= weights[row];
+        return values[row];
+    }
 }

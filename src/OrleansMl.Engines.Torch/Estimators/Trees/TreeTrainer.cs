@@ -110,10 +110,10 @@ internal sealed class TreeTrainer(
             parameters += NewClasses.Parameters;
         state.IsUnderWay = true;
         var first = IterationsOf(before);
-        binned.SetInitialScores(before.PredictByClass(rows));
+        binned.SetInitialScores(target.AddOffsets(before.PredictByClass(rows)));
         using var earlier = first > 0 ? Booster.Read(before.Text) : null;
-        var soft = rows.Targets[index].Probabilities is { } labels
-            ? new SoftLabelObjective(head, labels, rows.Rows)
+        var soft = rows.Targets[index].Probabilities is not null
+            ? new SoftLabelObjective(head, rows.Targets[index], rows.Rows)
             : null;
         var booster = new Booster(
             binned,
@@ -132,7 +132,7 @@ internal sealed class TreeTrainer(
         {
             var heldOut = new TreeTarget(head, validationRows!.Targets[index], validationRows.Rows);
             validation.SetTargets(heldOut);
-            validation.SetInitialScores(before.PredictByClass(validationRows));
+            validation.SetInitialScores(heldOut.AddOffsets(before.PredictByClass(validationRows)));
             booster.Validate(validation);
             validationLoss = _ => heldOut.LossOf(booster.ValidationLoss);
         }

@@ -38,7 +38,7 @@ internal sealed class TreeValidationScorer
 
     private double Score()
     {
-        var prediction = FittedTrees.Answer(_head, _scores);
+        var prediction = FittedTrees.Answer(_head, _scores).WithExposures(_rows, _index, 0);
         if (_head.Task is null)
             return PredictionScorer.Loss(_head, prediction, _rows.Targets[_index], 0);
 

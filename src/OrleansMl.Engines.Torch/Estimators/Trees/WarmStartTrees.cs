@@ -59,8 +59,11 @@ internal sealed class WarmStartTrees : IFittedModel
     /// <inheritdoc/>
     public IReadOnlyList<HeadPrediction> Predict(SplitTable table, int first, int rows) =>
         [
-            .. _plan.Heads.Select(head =>
-                FittedTrees.Answer(head, Trees[head.Name].Predict(table, first, rows))
+            .. _plan.Heads.Select(
+                (head, i) =>
+                    FittedTrees
+                        .Answer(head, Trees[head.Name].Predict(table, first, rows))
+                        .WithExposures(table, i, first)
             ),
         ];
 

@@ -13,6 +13,9 @@ internal sealed class AnomalyExporter(GraphWriter graph, ModelPlan plan, Isolati
 {
     private const int Depth = IsolationForest.MaxDepth;
 
+    /// <summary>More than all trees together can credit to an input.</summary>
+    private const float OutOfRangeCredit = 1e6f;
+
     private readonly string _output = plan.Heads[0].Name;
     private readonly int _trees = forest.Trees.Count;
 
@@ -49,14 +52,61 @@ internal sealed class AnomalyExporter(GraphWriter graph, ModelPlan plan, Isolati
             "Mul",
             [mean, graph.Floats([], (float)(-Math.Log(2) / forest.UsualLength))]
         );
-        var score = graph.Node("Exp", [exponent], output: AnomalyPlan.ScoreOutput(_output));
+        List<string> scores = [graph.Node("Exp", [exponent])];
+        var outside = forest.Ranges.Count > 0 ? WriteRangeScores(features) : null;
+        if (outside is not null)
+            scores.Add(
+                graph.Node("ReduceMax", [outside], [IntegerList("axes", 1), Integer("keepdims", 0)])
+            );
+        var score = graph.Node("Max", scores, output: AnomalyPlan.ScoreOutput(_output));
         graph.Node("Greater", [score, graph.Floats([], threshold)], output: _output);
 
-        WriteReasons(leaves);
+        WriteReasons(leaves, outside);
     }
 
-    /// <summary>Names the inputs whose splits shortened a row's paths most. An input that lengthened them is not named.</summary>
-    private void WriteReasons(string leaves)
+    /// <summary>Writes <see cref="TrainedRange.Score"/> for all rows and ranges.</summary>
+    private string WriteRangeScores(string features)
+    {
+        var ranges = forest.Ranges;
+        var values = graph.Node(
+            "Gather",
+            [features, graph.Integers([.. ranges.Select(range => (long)range.Feature)])],
+            [Integer("axis", 1)]
+        );
+        var below = graph.Node("Sub", [Each(range => range.Min), values]);
+        var above = graph.Node("Sub", [values, Each(range => range.Max)]);
+        var distance = graph.Node(
+            "Max",
+            [
+                graph.Node("Div", [below, Each(range => range.LowerMargin)]),
+                graph.Node("Div", [above, Each(range => range.UpperMargin)]),
+            ]
+        );
+        var rest = graph.Node("Div", [graph.Double(TrainedRange.ScoreSpan), distance]);
+        var scores = graph.Cast(graph.Node("Sub", [graph.Double(1), rest]), DataType.Float);
+        var isFar = graph.Node("Greater", [distance, graph.Double(1)]);
+        return graph.Node("Where", [isFar, scores, graph.Floats([], 0)]);
+
+        string Each(Func<TrainedRange, double> value) =>
+            graph.Doubles([ranges.Count], [.. ranges.Select(value)]);
+    }
+
+    private string AddRangeCredits(string credits, string outside)
+    {
+        var inputs = graph.Integers([.. forest.Ranges.Select(range => (long)range.Input)]);
+        return graph.Node(
+            "ScatterElements",
+            [
+                credits,
+                graph.Node("Expand", [inputs, graph.Node("Shape", [outside])]),
+                graph.Node("Mul", [outside, graph.Floats([], OutOfRangeCredit)]),
+            ],
+            [Integer("axis", 1), Text("reduction", "add")]
+        );
+    }
+
+    /// <summary>Names the inputs that are out of range, then those whose splits shortened a row's paths most. An input that lengthened them is not named.</summary>
+    private void WriteReasons(string leaves, string? outside)
     {
         var splits = forest
             .Leaves.SelectMany(leaf =>
@@ -80,6 +130,9 @@ internal sealed class AnomalyExporter(GraphWriter graph, ModelPlan plan, Isolati
             [zeros, inputs, LookUp([.. splits.Select(split => split.Credit)])],
             [Integer("axis", 1), Text("reduction", "add")]
         );
+
+        if (outside is not null)
+            credits = AddRangeCredits(credits, outside);
 
         var outputs = AnomalyPlan.ReasonOutputs(_output, plan.Inputs.Count);
         var best = graph.Outputs(

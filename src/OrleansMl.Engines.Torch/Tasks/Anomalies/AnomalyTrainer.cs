@@ -53,7 +53,7 @@ internal sealed class AnomalyTrainer(
 
     public IReadOnlyList<string> Notes =>
         [
-            $"A row is flagged if its score exceeds {_threshold:0.####}, as at most {100 * Rate:0.###}% of the training rows do. To change that, set 'rate' (Rate in C#).",
+            $"A row is flagged if its score exceeds {_threshold:0.####}, as at most {100 * Rate:0.###}% of the training rows do. To change that, set 'rate' (Rate in C#). A number far outside its training range is always flagged.",
             _head.Source is null
                 ? "Without labels, nothing shows whether the flagged rows are the ones that matter. To measure that, name a boolean column under 'column' (Label in C#)."
                 : $"The labels in '{_head.Column}' were not used for training; they only evaluate the scores.",

@@ -42,6 +42,7 @@ internal sealed class IsolationForest
         _random = SplitMix64.For(seed, RandomPurpose.Trees, 0);
         var size = Math.Min(SampleRows, rows.Rows);
         UsualLength = MeanLength(size);
+        Ranges = TrainedRange.FindAll(plan, _inputOf, rows);
 
         var text = new StringBuilder();
         for (var i = 0; i < plan.Trees!.NumIterations; i++)
@@ -63,6 +64,8 @@ internal sealed class IsolationForest
 
     public IReadOnlyList<Leaf> Leaves => _leaves;
 
+    public IReadOnlyList<TrainedRange> Ranges { get; }
+
     /// <summary>For each feature that is a category, the rank that replaces the index 0 of an unseen value; otherwise 0.</summary>
     public double[] UnseenRanks { get; }
 
@@ -74,7 +77,8 @@ internal sealed class IsolationForest
     {
         var features = Read(table, row);
         var length = Trees.Trees.Average(tree => _leaves[(int)tree.Predict(features)].Length);
-        return (float)Math.Pow(2, -length / UsualLength);
+        var score = (float)Math.Pow(2, -length / UsualLength);
+        return Ranges.Select(range => range.Score(features[range.Feature])).Append(score).Max();
     }
 
     /// <summary>Returns the mean path length in a tree that is grown until each of some rows is alone.</summary>

@@ -38,14 +38,23 @@ internal static class AllInputs
         var reserved = config.Outputs.SelectMany(output => ModelOutputs.ReservedNames(output.Name));
         var choices = ColumnChooser.Choose(
             dataset,
-            [.. except, .. config.Outputs.Select(output => output.Column)],
+            [
+                .. except,
+                .. config
+                    .Outputs.SelectMany(output =>
+                        new[] { output.Column, output.SampleWeight, output.Exposure }
+                    )
+                    .OfType<string>(),
+            ],
             reserved,
             config.InputFeatures.Text
                 || config.Encoders.Any(encoder => encoder.InputType() is FeatureType.Text),
             inherited,
             config.UsesRevisedDefaults,
             config.UsesTextVocabulary,
-            config.DefaultsRevision
+            config.DefaultsRevision,
+            keepsConstantNumbers: config.Outputs is [{ Type: FeatureType.Anomaly }]
+                && config.DefaultsRevision >= DefaultsRevisions.ConstantAnomalyInputs
         );
         if (inheritedTypes is not null)
             choices = [.. choices.Select(choice => Inherit(choice, dataset, inheritedTypes))];

@@ -104,6 +104,24 @@ public sealed record OutputFeatureConfig
     [Range(0, 1_000_000, Above = true)]
     public double Weight { get; init; } = 1;
 
+    /// <summary>The column of row weights; null if all rows count alike.</summary>
+    [Key(
+        "The column with each row's weight in the loss of trees or a linear model. Predictions do not need it.",
+        For = "category ordinal tags binary number",
+        Unset = "equal weights"
+    )]
+    [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
+    public string? SampleWeight { get; init; }
+
+    /// <summary>Number: the column that the expected target is proportional to; null for none.</summary>
+    [Key(
+        "The column that the target is proportional to, such as the years insured. The model learns a rate, and multiplies it by this input. Needs the poisson or tweedie loss.",
+        For = "number",
+        Unset = "none"
+    )]
+    [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
+    public string? Exposure { get; init; }
+
     /// <summary>The loss function.</summary>
     [Key(Minimized, For = "category", As = typeof(CategoryLoss))]
     [Key(Minimized, For = "ordinal", As = typeof(CategoryLoss))]

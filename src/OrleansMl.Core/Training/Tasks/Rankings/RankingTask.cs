@@ -77,10 +77,10 @@ internal sealed class RankingTask : TableTask
             column.Splits.Min(split => split.Minimum),
             column.Splits.Max(split => split.Maximum)
         );
-        if (min < 0 || max > MaxRelevance || min % 1 > 0 || max % 1 > 0)
+        if (min < 0 || max > MaxRelevance)
             return column.Reject<HeadPlan>(
                 "column",
-                $"expected relevance grades, which are integers from 0 to {MaxRelevance}, but '{column.Name}' has values from {min} to {max}."
+                $"expected relevance grades from 0 to {MaxRelevance}, but '{column.Name}' has values from {min} to {max}."
             );
 
         return new HeadPlan
@@ -91,7 +91,13 @@ internal sealed class RankingTask : TableTask
             Type = FeatureType.Number,
             Layers = [],
             Loss = LossKind.LambdaRank,
-            Task = new RankingPlan(output.Query!),
+            Task = new RankingPlan(output.Query!)
+            {
+                LevelsPerGrade =
+                    column.Kind is ColumnKind.Number && max > 0
+                        ? RankingPlan.ChooseLevelsPerGrade(max.Value)
+                        : null,
+            },
         };
     }
 
