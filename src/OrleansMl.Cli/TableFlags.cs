@@ -6,6 +6,23 @@ namespace OrleansMl.Cli;
 /// <summary>Parsing options shared by commands that read table files. If none is given, the reader decides.</summary>
 internal static class TableFlags
 {
+    /// <summary>Like <see cref="AddTo"/>, with the options that only an import has.</summary>
+    public static Func<CliSession, TableOptions?> AddToImport(Command command)
+    {
+        var read = AddTo(command);
+        var unpivot = command.Option<string[]>(
+            "--unpivot COLUMNS",
+            "For a table with one column per series: the columns to turn into rows, such as Oslo,Rome or the range Oslo..Rome. The columns 'series' and 'value' replace them, also in appends."
+        );
+        return session =>
+            session.Get(unpivot) is [_, ..] columns
+                ? (read(session) ?? new()) with
+                {
+                    Unpivot = columns,
+                }
+                : read(session);
+    }
+
     /// <summary>Adds the options to a command and returns a function that reads their values.</summary>
     public static Func<CliSession, TableOptions?> AddTo(Command command)
     {

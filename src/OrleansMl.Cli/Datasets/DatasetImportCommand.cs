@@ -82,7 +82,7 @@ internal static class DatasetImportCommand
             "--column NAME=KIND",
             "Override the data type that is inferred for a column, for example --column zip=text. Use --column photo=image for a column of image paths."
         );
-        var table = TableFlags.AddTo(command);
+        var table = TableFlags.AddToImport(command);
         var personalData = PersonalDataFlags.AddTo(command);
         var classes = command.Option<string?>(
             "--class-names A,B,…",

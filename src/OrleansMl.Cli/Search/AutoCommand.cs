@@ -26,6 +26,8 @@ internal static class AutoCommand
             "oml auto customers.csv --target churned --budget 5m",
             "oml auto sales.csv --target units --time day --except revenue",
             "oml auto sales.csv --target units --time day --series store --horizon 14",
+            "oml auto receipts.csv --target units --time sold_at --step day --gaps zero --horizon 7",
+            "oml auto stores.csv --target Oslo --target Rome --time year,month --horizon 6",
             "oml auto photos/",
             "oml auto churn --target churned --save churn.yaml"
         );
@@ -88,7 +90,7 @@ internal static class AutoCommand
             targets,
             [encoders, metric, group, except, features, excluded, threshold, positive]
         );
-        var table = TableFlags.AddTo(command);
+        var table = TableFlags.AddToImport(command);
         command.Validates(result =>
         {
             if (result.GetValue(targets) is null or [] && IsTableFile(result.GetValue(source)!))
@@ -102,16 +104,19 @@ internal static class AutoCommand
             var import = new AutoImport(
                 session,
                 session.Get(name),
-                table(session),
+                forecast.Reshape(session, table(session)),
                 session.Get(time),
                 session.Get(group)
-            );
+            )
+            {
+                IsForecast = forecast.IsRequested(session),
+            };
             var predicted = session.Get(targets) ?? [];
 
             var dataset = await import.ResolveAsync(session.Get(source));
             if (predicted.Length == 0)
                 predicted = [DefaultTarget(dataset)];
-            if (forecast.Read(session, dataset, predicted[0], session.Get(time)) is { } template)
+            if (forecast.Read(session, dataset, session.Get(time)) is { } template)
                 return await AutoForecast.TrainAsync(
                     session,
                     (template with { Model = session.Get(model), Seed = session.Get(seed) }).Write(

@@ -7,6 +7,7 @@ using OrleansMl.Client;
 using OrleansMl.Client.Datasets;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Splitting;
 
 namespace OrleansMl.Cli.Search;
 
@@ -26,6 +27,9 @@ internal sealed class AutoImport(
 {
     /// <summary>How many of a dataset's newest versions are searched for the same file.</summary>
     private const int MaxVersions = 20;
+
+    /// <summary>Whether the dataset is for a forecast, whose time may be text or span several columns.</summary>
+    public bool IsForecast { get; init; }
 
     /// <summary>Returns the dataset version for a file, a folder or a dataset's name.</summary>
     public async Task<DatasetManifest> ResolveAsync(string source)
@@ -138,7 +142,7 @@ internal sealed class AutoImport(
             { Kind: SplitKind.Given, Column: null } given => given with { Kind = SplitKind.Hash },
             var kept => kept,
         };
-        if (time is null && group is null)
+        if (TimeToSplit(latest) is null && group is null)
             return policy;
 
         return policy with
@@ -149,6 +153,16 @@ internal sealed class AutoImport(
             Group = group ?? policy.Group,
         };
     }
+
+    // A forecast backtests by itself, and needs a split by time only if the dataset holds rows out.
+    private string? TimeToSplit(DatasetManifest? existing) =>
+        !IsForecast
+        || (
+            existing is { Statistics.Count: > 1 }
+            && SplitColumns.FindTimeProblem(existing.Schema, time!) is null
+        )
+            ? time
+            : null;
 
     private async Task<DatasetSnapshot?> FindAsync(string dataset)
     {
@@ -164,7 +178,7 @@ internal sealed class AutoImport(
 
     private async Task<DatasetManifest?> FindSameFileAsync(DatasetSnapshot dataset, string file)
     {
-        if (table is not null)
+        if (table is not null || dataset.Latest?.Form?.Unpivot is not null)
             return null;
 
         Dictionary<bool, List<string>> uploads = [];
@@ -192,7 +206,7 @@ internal sealed class AutoImport(
 
             // An older import with other settings would bring back what the newer one changed.
             var fits =
-                (time ?? manifest.Splits.Time, group ?? manifest.Splits.Group)
+                (TimeToSplit(manifest) ?? manifest.Splits.Time, group ?? manifest.Splits.Group)
                 == (manifest.Splits.Time, manifest.Splits.Group);
             return fits ? manifest : null;
         }

@@ -63,4 +63,14 @@ public sealed record DatasetColumn
     [Id(9)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Annotations { get; init; }
+
+    /// <summary>The time zone or offset in which the source wrote a date column, such as <c>Europe/Berlin</c>; null if it had none. The values are in UTC.</summary>
+    [Id(10)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TimeZone { get; init; }
+
+    /// <summary>Whether the source wrote a date column as periods or numbers, such as 2024-03 or 20240315, so that appended files may too.</summary>
+    [Id(11)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AcceptsPeriods { get; init; }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Datasets;
 
 /// <summary>Options for parsing a table. Any option that is left null is detected automatically from the file.</summary>
@@ -57,4 +59,12 @@ public sealed record TableOptions
     /// <summary>The name of the workbook sheet to import.</summary>
     [Id(8)]
     public string? Sheet { get; init; }
+
+    /// <summary>
+    /// For an import: numeric columns, or ranges such as <c>Oslo..Rome</c>, that become rows. The column <c>series</c> then holds their
+    /// names, and <c>value</c> their values. Appends are unpivoted too.
+    /// </summary>
+    [Id(10)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Unpivot { get; init; }
 }

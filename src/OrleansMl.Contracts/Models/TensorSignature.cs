@@ -125,4 +125,9 @@ public sealed record TensorSignature
     [Id(42)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Normalized { get; init; }
+
+    /// <summary>Whether this input of a forecast is a further part of the time in its first input, as a month is after a year.</summary>
+    [Id(46)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ContinuesTime { get; init; }
 }

@@ -20,6 +20,12 @@ public static class DatasetDates
         (date.Ticks / TimeSpan.TicksPerMicrosecond)
         - (DateTime.UnixEpoch.Ticks / TimeSpan.TicksPerMicrosecond);
 
+    /// <summary>Converts microseconds since 1970-01-01 to the nearest date within the years 1 to 9999.</summary>
+    public static DateTime ToDate(long microseconds) =>
+        DateTime.UnixEpoch.AddTicks(
+            Math.Clamp(microseconds, Earliest, Latest) * TimeSpan.TicksPerMicrosecond
+        );
+
     /// <summary>Formats a date, omitting the time at midnight. Values outside years 1 to 9999 are written as raw numbers.</summary>
     public static string Format(long microseconds)
     {

@@ -6,9 +6,9 @@ namespace OrleansMl.Core.Search;
 
 /// <summary>Writes the training configuration of a forecast.</summary>
 /// <param name="Target">The column to forecast.</param>
-/// <param name="Time">The time column.</param>
+/// <param name="Time">The time columns.</param>
 /// <param name="Horizon">The number of steps.</param>
-public sealed record ForecastTemplate(string Target, string Time, int Horizon)
+public sealed record ForecastTemplate(string Target, IReadOnlyList<string> Time, int Horizon)
 {
     /// <summary>The model's name; null derives it from the dataset and the target.</summary>
     public string? Model { get; init; }
@@ -16,6 +16,9 @@ public sealed record ForecastTemplate(string Target, string Time, int Horizon)
     public IReadOnlyList<string> Series { get; init; } = [];
 
     public IReadOnlyList<string> Known { get; init; } = [];
+
+    /// <summary>Further keys of the output, with their values.</summary>
+    public IReadOnlyList<(string Key, string Value)> Settings { get; init; } = [];
 
     public long Seed { get; init; }
 
@@ -32,10 +35,13 @@ public sealed record ForecastTemplate(string Target, string Time, int Horizon)
             $"  - name: {SearchFolds.Quote(name)}",
             name == Target ? null : $"    column: {SearchFolds.Quote(Target)}",
             "    type: forecast",
-            $"    time: {SearchFolds.Quote(Time)}",
+            Time is [var column]
+                ? $"    time: {SearchFolds.Quote(column)}"
+                : WriteList("time", Time),
             WriteList("series", Series),
             $"    horizon: {Horizon}",
             WriteList("known", Known),
+            .. Settings.Select(setting => $"    {setting.Key}: {SearchFolds.Quote(setting.Value)}"),
             $"trainer: {{ seed: {Seed} }}",
         ];
         return string.Concat(lines.OfType<string>().Select(line => line + '\n'));

@@ -19,10 +19,14 @@ internal static class RowSources
         bool isWhole,
         ImageCollector? images
     ) =>
-        PartitionedSource.Open(
+        UnpivotedSource.Open(
             request,
-            options,
-            files => OpenFiles(files, options, isWhole, images)
+            wide =>
+                PartitionedSource.Open(
+                    wide,
+                    options,
+                    files => OpenFiles(files, options, isWhole, images)
+                )
         );
 
     private static IRowSource OpenFiles(

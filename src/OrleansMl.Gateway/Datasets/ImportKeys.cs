@@ -20,6 +20,7 @@ internal static class ImportKeys
         "reuse",
         "skip-bad-images",
         "column",
+        "unpivot",
         "time",
         "group",
         "personal-data",
@@ -55,6 +56,13 @@ internal static class ImportKeys
             "reuse" => options with { Reuse = QueryReading.Flag(key, value) },
             "skipbadimages" => options with { SkipBadImages = QueryReading.Flag(key, value) },
             "column" => options with { ColumnKinds = Kinds(options.ColumnKinds, value) },
+            "unpivot" => options with
+            {
+                Table = (options.Table ?? new()) with
+                {
+                    Unpivot = [.. options.Table?.Unpivot ?? [], value],
+                },
+            },
             "time" => options with { Splits = (options.Splits ?? new()) with { Time = value } },
             "group" => options with { Splits = (options.Splits ?? new()) with { Group = value } },
             "personaldata" => options with { PersonalData = ParseAction(value) },

@@ -100,6 +100,8 @@ def _plain(value: Any) -> object:
     if isinstance(value, np.datetime64 | np.timedelta64):
         # tolist() would return a bare count of nanoseconds.
         return plain_time(value)
+    if isinstance(value, pd.Period):
+        return str(value)
     if hasattr(value, "isoformat"):
         return value.isoformat()
     if isinstance(value, np.generic) or hasattr(value, "tolist"):

@@ -31,14 +31,18 @@ _TOKEN_LISTS = (*_WORD_LISTS, "ner_tags", "tags", "labels", "ner", "bio_tags", "
 _NULLABLE: dict[Any, Any] = {pa.int64(): pd.Int64Dtype(), pa.bool_(): pd.BooleanDtype()}
 
 
-def to_dataset(frame: pd.DataFrame, kinds: Mapping[str, str]) -> bytes:
+def to_dataset(frame: pd.DataFrame, kinds: Mapping[str, str], time: str | None = None) -> bytes:
     """Returns the Parquet file for an import, and warns of everything that an export would not give back.
 
-    A column without any value has no reliable dtype, so it gets its kind from `kinds`.
+    A column without any value has no reliable dtype, so it gets its kind from `kinds`. Periods become their first
+    days in a column of dates, and in the column `time`, by which the rows are split.
     """
     changes: list[str] = []
     tokens = _TOKEN_LISTS if any(name in _WORD_LISTS for name in frame.columns) else ()
-    columns = {name: _to_arrow(name, values, changes, tokens) for name, values in columns_of(frame).items()}
+    columns = {}
+    for name, values in columns_of(frame).items():
+        is_date = isinstance(values.dtype, pd.PeriodDtype) and (kinds.get(name) == "date" or name == time)
+        columns[name] = _to_arrow(name, values.dt.start_time if is_date else values, changes, tokens)
     for name, column in columns.items():
         if column.null_count == len(column) and kinds.get(name) in _TYPES:
             columns[name] = pa.nulls(len(column), _TYPES[kinds[name]])
@@ -119,6 +123,9 @@ def _name_of(name: object) -> str:
 def _to_arrow(name: str, values: "pd.Series[Any]", changes: list[str], tokens: tuple[str, ...]) -> Any:
     if isinstance(values.dtype, pd.SparseDtype):
         values = pd.Series(np.asarray(values))
+    if isinstance(values.dtype, pd.PeriodDtype):
+        changes.append(f"Column {name!r} holds periods, which are stored as text.")
+        values = values.astype(str).where(values.notna())
     try:
         if values.dtype == object and (records := _records_of(values)):
             changes.append(f"Column {name!r} holds {records}, which are stored as JSON strings.")
@@ -184,7 +191,7 @@ def _to_microseconds(name: str, column: Any, changes: list[str]) -> Any:
     zone = column.type.tz
     if zone is not None:
         changes.append(
-            f"Column {name!r} is stored in UTC, without its time zone ({zone}). "
+            f"Column {name!r} is stored in UTC; only forecasts use its time zone ({zone}). "
             "To store local times, pass column.dt.tz_localize(None)."
         )
 

@@ -49,15 +49,14 @@ def forecast(
     known: pd.DataFrame | None,
     history: "pd.Series[Any] | None",
 ) -> pd.DataFrame:
-    observed = None if history is None else [{"time": time, "value": value} for time, value in history.dropna().items()]
+    observed = None if history is None else [_observation(time, value) for time, value in history.dropna().items()]
     body = given(series=series, steps=steps, known=None if known is None else _records(known), history=observed)
     response = call.send("forecast", body)
     if note := response.get("note"):
         warn(note, DataWarning)
 
     frame = pd.DataFrame(response["points"], columns=["time", "value", "lower", "upper"])
-    is_date = call.version["signature"]["inputs"][0].get("kind") == "date"
-    frame["time"] = pd.to_datetime(frame["time"], format="ISO8601") if is_date else frame["time"].astype(int)
+    frame["time"] = _read_times(frame["time"], call.version["signature"]["inputs"])
     frame.attrs.update(interval=response["interval"])
     return call.identify(frame.set_index("time"), response, range(len(frame)))
 
@@ -74,6 +73,18 @@ def rank(call: Call, candidates: pd.DataFrame, context: Mapping[str, object] | N
     ranking = response["ranking"]
     rows = [each["index"] for each in ranking]
     return call.identify(candidates.iloc[rows].assign(score=[each["score"] for each in ranking]), response, rows)
+
+
+def _observation(time: object, value: object) -> Json:
+    return {"time": "-".join(map(str, time)) if isinstance(time, tuple) else time, "value": value}
+
+
+def _read_times(times: "pd.Series[Any]", inputs: list[Json]) -> "pd.Series[Any]":
+    kind = "text" if any(each.get("continuesTime") for each in inputs) else inputs[0].get("kind")
+    if kind == "date":
+        has_offsets = bool(times.str.contains(r"[+-]\d\d:\d\d$").any())
+        return pd.to_datetime(times, format="ISO8601", utc=has_offsets)
+    return times if kind == "text" else pd.to_numeric(times)
 
 
 def _records(frame: pd.DataFrame) -> list[Json]:

@@ -75,6 +75,37 @@ public sealed class TypedTaskTests(CasesSilo silo) : TypedTest(silo)
     }
 
     [Fact]
+    public async Task Months_in_two_properties_are_summed_to_quarters()
+    {
+        var months = Draw(
+            48,
+            (i, random) => new MonthlySale(2021 + (i / 12), (i % 12) + 1, 100 + random.Next(3))
+        );
+        var options = new ForecastOptions<MonthlySale>
+        {
+            Time = sale => new { sale.Year, sale.Month },
+            Step = "quarter",
+            Horizon = 2,
+            Iterations = 5,
+        };
+
+        var trained = await Http.TrainForecasterAsync(
+            months,
+            sale => sale.Units,
+            "task-quarters",
+            options,
+            Cancel
+        );
+        var next = await trained.Model.ForecastNextAsync(months[0], null, Cancel);
+        var april = await trained.Model.ForecastAsync([new(2025, 4, 0)], Cancel);
+
+        Assert.Equal(["2025-1", "2025-4"], next.Select(step => step.Period));
+        Assert.Equal(303, next[1].Value, 6.0);
+        Assert.Equal(next[1].Value, april[0].Value);
+        Assert.Equal("2025-4", april[0].Period);
+    }
+
+    [Fact]
     public async Task Candidates_are_ranked_by_unrounded_scores_and_a_worse_ranker_stays_out()
     {
         var hits = Draw(
@@ -183,6 +214,8 @@ public sealed class TypedTaskTests(CasesSilo silo) : TypedTest(silo)
     }
 
     private sealed record Sale(int StoreId, DateOnly Day, decimal Price, int Units);
+
+    private sealed record MonthlySale(int Year, int Month, int Units);
 
     private sealed record Hit(int GroupId, double Match, double Noise, uint Label);
 

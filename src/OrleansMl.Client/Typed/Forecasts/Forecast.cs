@@ -7,7 +7,7 @@ namespace OrleansMl.Client.Typed.Forecasts;
 [Alias("oml.TypedForecast")]
 public sealed record Forecast
 {
-    /// <summary>The time in UTC; null if the time property is an integer.</summary>
+    /// <summary>The time in UTC, or the local date of a next step of a day or more. Null unless the time is one date property.</summary>
     [Id(0)]
     public DateTime? Time { get; init; }
 
@@ -38,4 +38,8 @@ public sealed record Forecast
     /// <summary>Caveats about the row, such as a value that the model did not see in training.</summary>
     [Id(7)]
     public IReadOnlyList<string> Notes { get; init; } = Array.Empty<string>();
+
+    /// <summary>The time if it is a string or spans several properties, whose values are joined with hyphens; otherwise null.</summary>
+    [Id(8)]
+    public string? Period { get; init; }
 }

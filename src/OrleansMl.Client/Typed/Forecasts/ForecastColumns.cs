@@ -11,13 +11,20 @@ namespace OrleansMl.Client.Typed.Forecasts;
 /// <summary>Resolves the properties that a forecast's options select, and rejects those of a wrong type.</summary>
 internal sealed class ForecastColumns<TRow>(ForecastOptions<TRow> options)
 {
-    private readonly RowMember _time = Select(
-        options.Time,
-        nameof(options.Time),
-        "a date or an integer",
-        ColumnKind.Date,
-        ColumnKind.Integer
-    );
+    private readonly List<RowMember> _time =
+    [
+        .. PartsOf(options.Time)
+            .Select(selector =>
+                Select(
+                    selector,
+                    nameof(options.Time),
+                    "a date, a string or an integer",
+                    ColumnKind.Date,
+                    ColumnKind.Integer,
+                    ColumnKind.Text
+                )
+            ),
+    ];
 
     private readonly List<RowMember> _series =
     [
@@ -48,21 +55,43 @@ internal sealed class ForecastColumns<TRow>(ForecastOptions<TRow> options)
         ),
     ];
 
-    public IReadOnlyList<RowMember> Members => [_time, .. _series, .. _known];
+    public IReadOnlyList<RowMember> Members => [.. _time, .. _series, .. _known];
 
     public JsonObject DescribeOutput(RowMember value) =>
         TrainingDocument.Output(
             value.Column,
             TaskTypes.Forecast,
-            ("time", _time.Column),
+            (
+                "time",
+                _time is [var only]
+                    ? only.Column
+                    : JsonSerializer.SerializeToNode(_time.Select(member => member.Column))
+            ),
+            ("step", options.Step),
+            ("time_zone", options.TimeZone),
             ("series", JsonSerializer.SerializeToNode(_series.Select(member => member.Column))),
             ("known", JsonSerializer.SerializeToNode(_known.Select(member => member.Column))),
             ("horizon", options.Horizon),
             ("interval", options.Interval),
             ("seasons", JsonSerializer.SerializeToNode(options.Seasons)),
             ("gaps", options.GapsAreZero ? "zero" : null),
-            ("duplicates", $"{options.Duplicates}".ToLowerInvariant())
+            (
+                "duplicates",
+                options is { Step: not null, Duplicates: DuplicateRows.Reject }
+                    ? null
+                    : $"{options.Duplicates}".ToLowerInvariant()
+            )
         );
+
+    private static IEnumerable<LambdaExpression> PartsOf(LambdaExpression selector) =>
+        selector is { Body: NewExpression { Members: not null } parts }
+            ? parts.Arguments.Select(part =>
+                Expression.Lambda<Func<TRow, object?>>(
+                    Expression.Convert(part, typeof(object)),
+                    selector.Parameters
+                )
+            )
+            : [selector];
 
     private static RowMember Select(
         LambdaExpression selector,

@@ -7,7 +7,7 @@ namespace OrleansMl.Client.Typed.Forecasts;
 /// <typeparam name="TRow">Your class.</typeparam>
 public sealed record ForecastOptions<TRow> : TaskOptions
 {
-    /// <summary>The property with each row's date, or with an integer that counts steps.</summary>
+    /// <summary>The property with each row's date, period ("2024Q1", 202403) or step number, or several: <c>row => new { row.Year, row.Month }</c>.</summary>
     public required Expression<Func<TRow, object?>> Time { get; init; }
 
     /// <summary>How many steps after a series' last observation can be forecast, from 1 to 1,000.</summary>
@@ -28,6 +28,12 @@ public sealed record ForecastOptions<TRow> : TaskOptions
     /// <summary>Whether a step without a row has the value 0. By default, its value is unknown.</summary>
     public bool GapsAreZero { get; init; }
 
-    /// <summary>How several rows of one series and time are merged. By default, they are rejected.</summary>
+    /// <summary>How several rows of one series and time are merged. By default, they are rejected, or summed if <see cref="Step"/> is set.</summary>
     public DuplicateRows Duplicates { get; init; }
+
+    /// <summary>The period to sum the rows over: "hour", "day", "week", "month", "quarter", "year", or a multiple such as "15 minutes". Default: the rows' own step.</summary>
+    public string? Step { get; init; }
+
+    /// <summary>The IANA time zone whose clock the steps follow, such as "Europe/Berlin". A time without an offset then counts as UTC.</summary>
+    public string? TimeZone { get; init; }
 }

@@ -48,7 +48,10 @@ internal sealed class Forecaster<TRow>(IClusterCalls cluster, Predictor<TRow, do
         var (inputs, reference) = await predictor.ResolveAsync(cancellationToken);
 
         // The first input is the time, and the cluster computes the optional one.
-        var keys = inputs.Tensors.Skip(1).Where(input => !input.Optional).ToList();
+        var keys = inputs
+            .Tensors.Skip(1)
+            .Where(input => !input.Optional && !input.ContinuesTime)
+            .ToList();
         if (keys.Find(IsKnownAhead) is { } known)
             throw new InvalidInputException(
                 $"The model '{predictor.Name}' needs {inputs.MemberOf(known.Name)!.Place} for each step. Pass the future rows to {nameof(ForecastAsync)}."
@@ -68,24 +71,27 @@ internal sealed class Forecaster<TRow>(IClusterCalls cluster, Predictor<TRow, do
             request,
             cancellationToken
         );
-        var hasDates = inputs.Tensors[0].Kind is ColumnKind.Date;
+        var kind = KindOfTime(inputs);
         return forecast
             .Points.Select(
                 (point, step) =>
                     new Forecast
                     {
-                        Time = hasDates
-                            ? DateTimeOffset
-                                .Parse(
-                                    point.Time,
-                                    CultureInfo.InvariantCulture,
-                                    DateTimeStyles.AssumeUniversal
-                                )
-                                .UtcDateTime
-                            : null,
-                        Step = hasDates
-                            ? null
-                            : long.Parse(point.Time, CultureInfo.InvariantCulture),
+                        Time =
+                            kind is ColumnKind.Date
+                                ? DateTimeOffset
+                                    .Parse(
+                                        point.Time,
+                                        CultureInfo.InvariantCulture,
+                                        DateTimeStyles.AssumeUniversal
+                                    )
+                                    .UtcDateTime
+                                : null,
+                        Step =
+                            kind is ColumnKind.Integer
+                                ? long.Parse(point.Time, CultureInfo.InvariantCulture)
+                                : null,
+                        Period = kind is ColumnKind.Text ? point.Time : null,
                         Value = point.Value,
                         Lower = point.Lower,
                         Upper = point.Upper,
@@ -102,6 +108,12 @@ internal sealed class Forecaster<TRow>(IClusterCalls cluster, Predictor<TRow, do
         double actual,
         CancellationToken cancellationToken = default
     ) => predictor.ReportOutcomeAsync(predictionId, actual, cancellationToken);
+
+    private static ColumnKind KindOfTime(InputMapping<TRow> inputs) =>
+        inputs.Tensors[0].Kind is { } kind and (ColumnKind.Date or ColumnKind.Integer)
+        && !inputs.Tensors.Any(input => input.ContinuesTime)
+            ? kind
+            : ColumnKind.Text;
 
     // Only the columns that identify a series have no way to handle a missing value.
     private static bool IsKnownAhead(TensorSignature input) =>
@@ -126,22 +138,38 @@ internal sealed class Forecaster<TRow>(IClusterCalls cluster, Predictor<TRow, do
         var upper = Output("_upper").AsFloat64();
         var notes = Output("_note").AsText();
         var time = inputs.MemberOf(inputs.Tensors[0].Name)!;
-        var hasDates = time.Kind is ColumnKind.Date;
+        var kind = KindOfTime(inputs);
+        List<RowMember> parts =
+        [
+            time,
+            .. inputs
+                .Tensors.Where(input => input.ContinuesTime)
+                .Select(input => inputs.MemberOf(input.Name)!),
+        ];
         return
         [
             .. predictions.Select(
                 (prediction, row) =>
                     new Forecast
                     {
-                        Time = hasDates
-                            ? DateTime.UnixEpoch.AddTicks(
-                                TimeSpan.TicksPerMicrosecond
-                                    * Cells.ToMicroseconds(time.Get(rows[row]!)!)
-                            )
-                            : null,
-                        Step = hasDates
-                            ? null
-                            : Convert.ToInt64(time.Get(rows[row]!), CultureInfo.InvariantCulture),
+                        Time =
+                            kind is ColumnKind.Date
+                                ? DateTime.UnixEpoch.AddTicks(
+                                    TimeSpan.TicksPerMicrosecond
+                                        * Cells.ToMicroseconds(time.Get(rows[row]!)!)
+                                )
+                                : null,
+                        Step =
+                            kind is ColumnKind.Integer
+                                ? Convert.ToInt64(
+                                    time.Get(rows[row]!),
+                                    CultureInfo.InvariantCulture
+                                )
+                                : null,
+                        Period =
+                            kind is ColumnKind.Text
+                                ? string.Join('-', parts.Select(part => ReadKey(part, rows[row]!)))
+                                : null,
                         Value = prediction.Value,
                         Lower = lower[row],
                         Upper = upper[row],

@@ -27,11 +27,10 @@ public sealed class SeriesPlotReader(
         var plan = await histories.GetPlanAsync(version.Id, cancellationToken);
         var table = await histories.GetTableAsync(version.Id, cancellationToken);
         var key =
-            values.Count > 0 && values.Count == plan.Keys.Count - 1
+            values.Count > 0 && values.Count == plan.SeriesInputs().Count
                 ? SeriesTable.KeyOf(values)
                 : table.Series.Keys.FirstOrDefault("");
-        var keys = plan
-            .Keys.Skip(1)
+        var keys = plan.SeriesInputs()
             .Select(
                 (input, i) =>
                     (

@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Serving.Forecasts;
 [Alias("oml.SeriesValue")]
 public sealed record SeriesValue
 {
-    /// <summary>A date such as <c>2026-03-31</c> or <c>2026-03-31T08:00:00Z</c>, or an integer if the time column counts steps.</summary>
+    /// <summary>A date such as <c>2026-03-31</c> or <c>2026-03-31T08:00:00Z</c>, or a period or integer as the time column writes it. Several time columns are joined with hyphens.</summary>
     [Id(0)]
     public required string Time { get; init; }
 

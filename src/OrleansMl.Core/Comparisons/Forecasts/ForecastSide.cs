@@ -14,7 +14,7 @@ internal sealed class ForecastSide(
     TimeGrid grid
 )
 {
-    private readonly long _offset = table.Grid.IndexOf(grid.TimeOf(0))!.Value;
+    private readonly long _offset = table.Grid.OffsetOf(grid)!.Value;
     private readonly Dictionary<string, SeriesFit?> _fits = [];
 
     public ModelVersionSnapshot Version => version;

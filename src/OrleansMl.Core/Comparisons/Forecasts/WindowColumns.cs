@@ -34,7 +34,7 @@ internal sealed class WindowColumns
             var series = side.Table.Series[row.Key];
             var place = series.Rows[row.Index - series.First];
             if (place == default)
-                WriteGap(position, row.Key, side.Table.Grid.TimeOf(row.Index));
+                WriteGap(position, row, side.Table.Grid);
             else
                 _positions[place] = position;
         }
@@ -96,16 +96,22 @@ internal sealed class WindowColumns
     }
 
     /// <summary>A gap that counts as 0 has no row, so only its time, its series and its target are known.</summary>
-    private void WriteGap(int position, string key, long time)
+    private void WriteGap(int position, ForecastRow row, TimeGrid grid)
     {
         foreach (var column in _schema.Where(column => !_names.Contains(column.Name)))
             ByName[column.Name].SetMissing(position);
 
-        ByName[_names[0]].Integers![position] = time;
-        foreach (var (name, part) in _names.Skip(1).Zip(SeriesTable.PartsOf(key)))
+        var time = grid.TimeOf(row.Index);
+        var cells = grid.WriteCells(time, grid.Clock?.ToUtc(time) ?? time);
+        foreach (var (name, part) in _names.Zip(cells.Concat(SeriesTable.PartsOf(row.Key))))
         {
+            ByName[name].Numbers?[position] = double.Parse(part, CultureInfo.InvariantCulture);
             ByName[name].Texts?[position] = part;
-            ByName[name].Integers?[position] = long.Parse(part, CultureInfo.InvariantCulture);
+            ByName[name]
+                .Integers
+                ?[position] = DatasetDates.TryParse(part, out var date)
+                    ? date
+                    : long.Parse(part, CultureInfo.InvariantCulture);
         }
     }
 }

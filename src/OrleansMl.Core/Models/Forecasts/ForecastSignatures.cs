@@ -21,10 +21,19 @@ public static class ForecastSignatures
             return null;
         if (next.Horizon is null)
             return "is not a forecast";
-        if (served.TimeStep is { } before && next.TimeStep is { } after && before != after)
+        if (
+            served.TimeStep is { } before
+            && next.TimeStep is { } after
+            && before != after
+            && !CorrectsCount(before, after)
+        )
             return $"forecasts steps of {after} instead of {before}";
         return next.Horizon < served.Horizon
             ? $"has the horizon {next.Horizon} instead of {served.Horizon}"
             : null;
     }
+
+    /// <summary>Earlier releases counted 202412, 202413. A version that reads those integers as months takes the same rows.</summary>
+    private static bool CorrectsCount(string before, string after) =>
+        before.All(char.IsAsciiDigit) && !after.All(char.IsAsciiDigit);
 }

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Core.Training.Tasks.Forecasts.Calendars;
 
 namespace OrleansMl.Core.Serving.Forecasts;
 
@@ -51,13 +52,19 @@ public sealed class ForecastContext
             .Select(row => row.Key)
             .Distinct()
             .ToDictionary(key => key, table.NoteOn);
+        var closed = new ClosedSteps(table);
+        var byRow = Array.ConvertAll(
+            located,
+            row =>
+                closed.Contains(row.Key, row.Index)
+                    ? $"{ClosedSteps.Note} {notes[row.Key]}".Trim()
+                    : notes[row.Key]
+        );
         ByHistory.Add(
             history,
             new(plan, located, isSent ? table : null)
             {
-                Notes = notes.Values.Any(note => note.Length > 0)
-                    ? Array.ConvertAll(located, row => notes[row.Key])
-                    : null,
+                Notes = byRow.Any(note => note.Length > 0) ? byRow : null,
             }
         );
         return history;
@@ -102,7 +109,7 @@ public sealed class ForecastContext
     )
     {
         var grid = table?.Grid ?? Plan.Grid!;
-        var offset = grid.IndexOf(Plan.Grid!.TimeOf(0)) ?? 0;
+        var offset = grid.OffsetOf(Plan.Grid!) ?? 0;
         var windows = new WindowScales(grid, table);
         return
         [

@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Core.Training.Tasks.Forecasts.Calendars;
 
 namespace OrleansMl.Core.Serving.Forecasts;
 
@@ -16,13 +17,15 @@ public sealed class NextSteps
     /// <summary>The most observations that a caller may send.</summary>
     private const int MaxHistory = 100_000;
 
+    private const int MaxNamedSteps = 3;
+
     private readonly ForecastPlan _plan;
     private readonly ModelSignature _signature;
     private readonly ForecastRequest _request;
     private readonly List<TensorSignature> _covariates;
-    private readonly InferenceTensor[] _series;
+
     private readonly int _steps;
-    private long[] _times = [];
+    private string[][] _cells = [];
     private string? _caveat;
 
     /// <summary>Validates a request.</summary>
@@ -44,17 +47,11 @@ public sealed class NextSteps
                 $"known: expected the values of {NamesOf(_covariates)} for each of the {_steps} steps, got {request.Known?.Count(row => row is not null) ?? 0}."
             );
 
-        RequireColumns("series", request.Series?.Keys ?? [], [.. plan.Keys.Skip(1)]);
+        RequireColumns("series", request.Series?.Keys ?? [], [.. plan.SeriesInputs()]);
         RequireColumns("known", request.Known?.SelectMany(row => row.Keys) ?? [], _covariates);
-        _series =
-        [
-            .. plan
-                .Keys.Skip(1)
-                .Select(key =>
-                    ToTensor("series", key, Enumerable.Repeat(SeriesValueOf(key), _steps))
-                ),
-        ];
-        Key = SeriesTable.KeyOf(_series.Select(tensor => SeriesKeys.TextsOf(tensor)[0]));
+        Key = SeriesTable.KeyOf(
+            WriteSeries(rows: 1).Select(tensor => SeriesKeys.TextsOf(tensor)[0])
+        );
     }
 
     /// <summary>The series' key.</summary>
@@ -73,38 +70,46 @@ public sealed class NextSteps
                 $"history: expected 1 to {MaxHistory:N0} observations, each with a time and a finite value. Leave out unknown values."
             );
 
-        var times = MemoryMarshal.Cast<byte, long>(
-            ToTensor("history", _plan.Keys[0], history.Select(each => each.Time)).Data.Span
-        );
+        var times = ReadTimes([.. history.Select(each => each.Time)]);
+        Func<long, long> toLocal = times.All(time => time % TimeGrid.Day == 0)
+            ? _plan.Grid!.ToLocalStep
+            : _plan.Grid!.ToLocal;
         var reader = new SeriesReader(_plan);
         for (var i = 0; i < times.Length; i++)
-            reader.Add(Key, times[i], history[i].Value);
+            reader.Add(Key, toLocal(times[i]), history[i].Value);
         return reader.ToTable(_plan.Grid!);
     }
 
     /// <summary>Creates the prediction request, with one row per step.</summary>
     public InferenceRequest ToRequest(SeriesTable table)
     {
-        var last = new HistoryFeatures(_plan, table).LastOf(Key);
+        var grid = _plan.Grid!;
         _caveat = table.Caveats[Key].FirstOrDefault(note => note.IsForNextSteps)?.Text;
-        _times = [.. Enumerable.Range(1, _steps).Select(step => _plan.Grid!.TimeOf(last + step))];
+        var steps = ListSteps(table);
+        _cells = [.. steps.Select(step => grid.WriteCells(grid.TimeOf(step.Index), step.Instant))];
         return new InferenceRequest
         {
             Inputs =
             [
-                ToTensor("time", _plan.Keys[0], _times.Select(_plan.Grid!.Format)),
-                .. _series,
+                .. _plan
+                    .TimeInputs()
+                    .Select(
+                        (input, i) => ToTensor("time", input, _cells.Select(cells => cells[i]))
+                    ),
+                .. WriteSeries(steps.Count),
                 .. _covariates.Select(input =>
                     ToTensor(
                         "known",
                         input,
-                        _request.Known!.Select(row => row.GetValueOrDefault(ColumnOf(input)))
+                        _request
+                            .Known!.Take(steps.Count)
+                            .Select(row => row.GetValueOrDefault(ColumnOf(input)))
                     )
                 ),
                 ForecastContext.CreateInput(
                     _plan,
                     table,
-                    _times.Select(time => (Key, time)),
+                    steps.Select(step => (Key, grid.TimeOf(step.Index))),
                     isSent: _request.History is not null
                 ),
             ],
@@ -132,11 +137,11 @@ public sealed class NextSteps
             Interval = _plan.Interval,
             Points =
             [
-                .. _times.Select(
-                    (time, i) =>
+                .. _cells.Select(
+                    (cells, i) =>
                         new ForecastPoint
                         {
-                            Time = _plan.Grid!.Format(time),
+                            Time = string.Join('-', cells),
                             Value = values[i],
                             Lower = lower[i],
                             Upper = upper[i],
@@ -147,6 +152,80 @@ public sealed class NextSteps
             PredictionId = response.PredictionId?.ToString(),
         };
     }
+
+    /// <summary>Returns the steps to forecast with their times in UTC, and extends the caveat by those that are left out.</summary>
+    private List<(long Index, long Instant)> ListSteps(SeriesTable table)
+    {
+        var grid = _plan.Grid!;
+        var last = new HistoryFeatures(_plan, table).LastOf(Key);
+        var steps = Enumerable
+            .Range(1, _plan.Horizon)
+            .SelectMany(
+                step => InstantsOf(grid.TimeOf(last + step)),
+                (step, instant) => (Index: last + step, Instant: instant)
+            )
+            .OrderBy(step => step.Instant)
+            .Take(_steps)
+            .ToList();
+        if (steps.Count == 0)
+            throw new InvalidInputException(
+                $"The clock of {grid.Clock!.Name} skips all steps of the horizon. Train with a longer horizon."
+            );
+        if (steps.Count < _steps)
+            _caveat +=
+                $" The clock is set forward, so the horizon holds only {steps.Count:N0} steps.";
+
+        var calendar = new ClosedSteps(table);
+        var closed = steps.FindAll(step => calendar.Contains(Key, step.Index));
+        if (closed.Count == 0 || closed.Count == steps.Count)
+            return steps;
+
+        // The rows of 'known' belong to consecutive steps.
+        var skips = _request.Known is null;
+        var named = string.Join(
+            ", ",
+            closed.Take(MaxNamedSteps).Select(step => grid.Format(grid.TimeOf(step.Index)))
+        );
+        var others =
+            closed.Count > MaxNamedSteps ? $" and {closed.Count - MaxNamedSteps:N0} more" : "";
+        _caveat +=
+            $" The series usually has no row at some times of the week, as if closed. {(skips ? "Skipped" : "Disregard")}: {named}{others}.";
+        return skips ? [.. steps.Except(closed)] : steps;
+
+        IEnumerable<long> InstantsOf(long time) =>
+            grid.Clock switch
+            {
+                null => [time],
+                { } clock when grid.Length() <= TimeGrid.Hour => clock.InstantsOf(time),
+                { } clock => [clock.ToUtc(time)],
+            };
+    }
+
+    private long[] ReadTimes(string?[] texts)
+    {
+        var grid = _plan.Grid!;
+        if (grid.Notation is not { } notation)
+            return MemoryMarshal
+                .Cast<byte, long>(ToTensor("history", _plan.Keys[0], texts).Data.Span)
+                .ToArray();
+
+        return Array.ConvertAll(
+            texts,
+            text =>
+                TimeCells.Read(text ?? "", notation)
+                ?? throw new InvalidInputException(
+                    $"history: expected a time such as {grid.Format(grid.Anchor)}, got {Quote(text)}."
+                )
+        );
+    }
+
+    private IEnumerable<InferenceTensor> WriteSeries(int rows) =>
+        _plan
+            .SeriesInputs()
+            .Select(key => ToTensor("series", key, Enumerable.Repeat(SeriesValueOf(key), rows)));
+
+    private static string Quote(string? value) =>
+        value is null ? "no value" : $"'{value[..Math.Min(value.Length, 60)]}'";
 
     private static string ColumnOf(TensorSignature input) => input.Column ?? input.Name;
 
@@ -189,7 +268,7 @@ public sealed class NextSteps
                 )
             )
                 throw new InvalidInputException(
-                    $"{key}: expected {input.Expected} for '{ColumnOf(signature)}', got {(value is null ? "no value" : $"'{value[..Math.Min(value.Length, 60)]}'")}."
+                    $"{key}: expected {input.Expected} for '{ColumnOf(signature)}', got {Quote(value)}."
                 );
 
             data.Advance(written);

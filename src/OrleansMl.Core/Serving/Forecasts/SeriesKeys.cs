@@ -2,8 +2,10 @@ using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Core.Training.Tasks.Forecasts.Calendars;
 
 namespace OrleansMl.Core.Serving.Forecasts;
 
@@ -20,20 +22,45 @@ public static class SeriesKeys
     )
     {
         var inputs = TensorValidation.Check(version, signature, request);
-        var times = MemoryMarshal.Cast<byte, long>(inputs[0].Data.Span).ToArray();
-        if (inputs.FirstOrDefault(input => input.Shape[0] != times.Length) is { } other)
+        var rows = (int)inputs[0].Shape[0];
+        if (inputs.FirstOrDefault(input => input.Shape[0] != rows) is { } other)
             throw new InvalidInputException(
-                $"All inputs must have the same number of rows, but '{inputs[0].Name}' has {times.Length} and '{other.Name}' has {other.Shape[0]}."
+                $"All inputs must have the same number of rows, but '{inputs[0].Name}' has {rows} and '{other.Name}' has {other.Shape[0]}."
             );
 
-        var parts = inputs.Take(plan.Keys.Count).Skip(1).Select(TextsOf).ToList();
+        var grid = plan.Grid!;
+        var cells = new TimeCells(plan);
+        var times = inputs.Take(cells.Count).Select(ToColumn).ToList();
+        var parts = inputs.Take(plan.Keys.Count).Skip(cells.Count).Select(TextsOf).ToList();
         return
         [
-            .. times.Select(
-                (time, row) => (SeriesTable.KeyOf(parts.Select(texts => texts[row])), time)
-            ),
+            .. Enumerable
+                .Range(0, rows)
+                .Select(row => (SeriesTable.KeyOf(parts.Select(texts => texts[row])), TimeOf(row))),
         ];
+
+        long TimeOf(int row)
+        {
+            var code =
+                cells.Encode(times, row)
+                ?? throw new InvalidInputException($"A row has no time in {cells.Names}.");
+            return grid.ToLocalStep(
+                cells.Decode(code, grid.Notation)
+                    ?? throw new InvalidInputException($"time: {cells.DescribeUnread(code, grid)}.")
+            );
+        }
     }
+
+    private static ColumnBatch ToColumn(InferenceTensor tensor) =>
+        tensor.Datatype switch
+        {
+            TensorDatatypes.Bytes => new() { Texts = TextsOf(tensor) },
+            "FP64" => new()
+            {
+                Numbers = MemoryMarshal.Cast<byte, double>(tensor.Data.Span).ToArray(),
+            },
+            _ => new() { Integers = MemoryMarshal.Cast<byte, long>(tensor.Data.Span).ToArray() },
+        };
 
     internal static string[] TextsOf(InferenceTensor tensor)
     {

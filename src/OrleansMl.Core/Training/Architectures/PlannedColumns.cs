@@ -35,6 +35,9 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
     public ColumnKind? KindOf(string column) =>
         dataset.Schema.FirstOrDefault(each => each.Name == column)?.Kind;
 
+    public string? TimeZoneOf(string column) =>
+        dataset.Schema.FirstOrDefault(each => each.Name == column)?.TimeZone;
+
     /// <summary>Finds a feature's column. Reports an error and returns null if it is missing or has an incompatible type.</summary>
     public PlannedColumn? Find(string column, FeatureType type, string path)
     {

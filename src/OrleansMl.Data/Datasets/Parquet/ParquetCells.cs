@@ -135,7 +135,10 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
         else if (values.Numbers is { } numbers)
             numbers[row] = value;
         else if (column.ClassNames is not { } names)
-            StoreText(value.ToString(CultureInfo.InvariantCulture), row);
+            StoreText(
+                column.WritePeriod?.Invoke(value) ?? value.ToString(CultureInfo.InvariantCulture),
+                row
+            );
         else if (value >= 0 && value < names.Count)
             StoreText(names[(int)value], row);
         else

@@ -28,6 +28,9 @@ internal sealed record ParquetColumn(
     /// <summary>The names that replace the integers when the column is read as text.</summary>
     public IReadOnlyList<string>? ClassNames { get; init; }
 
+    /// <summary>Names a pandas period by its ordinal when the column is read as text.</summary>
+    public Func<long, string>? WritePeriod { get; init; }
+
     /// <summary>Whether a decimal or integer must keep all its digits, because the user did not ask for rounding.</summary>
     public bool IsExact { get; init; }
 
@@ -50,6 +53,7 @@ internal sealed record ParquetColumn(
             || Type.IsEmpty && ColumnText.IsScalar(kind)
             || (found, kind) == (ColumnKind.Integer, ColumnKind.Number)
             || (Type.Coding, kind) == (ParquetCoding.Duration, ColumnKind.Integer)
+            || (WritePeriod is not null && kind is ColumnKind.Integer)
             || (kind == ColumnKind.Text && ColumnText.IsScalar(found));
         return fits
             ? this with

@@ -140,7 +140,7 @@ internal sealed class ParquetFile : IDisposable
     {
         var metadata = Reader.FileMetaData.KeyValueMetadata;
         if (metadata.ContainsKey(ArrowDurations.SchemaKey))
-            columns = ArrowDurations.Apply(path, columns);
+            columns = ArrowCalendars.Apply(path, ArrowDurations.Apply(path, columns));
 
         // set_index(name, drop=False) keeps a column with the index's name.
         if (

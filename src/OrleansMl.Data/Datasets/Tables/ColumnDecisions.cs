@@ -1,5 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Calendars;
 using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Tables;
@@ -90,6 +92,12 @@ internal sealed class ColumnDecisions
         };
         return reading with { IsSet = set is not null };
     }
+
+    /// <summary>Returns the notation of a column that holds periods instead of dates; otherwise null.</summary>
+    public static TimeNotation? FindPeriods(string name, ColumnTypeEvidence evidence) =>
+        evidence is { Dates: 0, FirstWord: { } first }
+            ? NotationDetection.FindDeclared(first, name)
+            : null;
 
     // The 969.125 of a comma-separated file must not become 969125 because an earlier file had decimal commas.
     private static char? InheritMark(
@@ -232,6 +240,14 @@ internal sealed class ColumnDecisions
 
     private ColumnReading Date(string name, ColumnTypeEvidence evidence, ColumnKind? set)
     {
+        if (FindPeriods(name, evidence) is { } periods)
+            return new ColumnReading
+            {
+                Kind = ColumnKind.Date,
+                Periods = periods,
+                Note =
+                    $"{evidence.FirstWord} read as {DatasetDates.Format(periods.Read(evidence.FirstWord!)!.Value)}",
+            };
         if (!IsOrderSpecified && evidence is { OnlyDayFirst: { } day, OnlyMonthFirst: { } month })
             throw _ambiguities.Orders(name, day, month);
         if (set is null && evidence.Dates < evidence.Values)

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Calendars;
 using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Tables;
@@ -52,6 +53,12 @@ internal sealed record ColumnReading
 
     /// <summary>Whether the date order is established. If not, no date has needed it yet.</summary>
     public bool IsOrderSettled { get; init; }
+
+    /// <summary>The notation of a date column that holds periods, such as 2024-03.</summary>
+    public TimeNotation? Periods { get; init; }
+
+    /// <summary>The offset from UTC of the first rows, if a date with another one calls for inspecting all rows.</summary>
+    public long? UtcOffset { get; init; }
 
     /// <summary>The words for false and true, as the file spells them; empty: <c>false</c> and <c>true</c>.</summary>
     public IReadOnlyList<string> TruthWords { get; init; } = [];

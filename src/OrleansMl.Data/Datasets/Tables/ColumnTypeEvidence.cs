@@ -112,6 +112,8 @@ internal sealed class ColumnTypeEvidence
 
     public long Dates { get; private set; }
 
+    public UtcOffsets Offsets { get; } = new();
+
     public CellPlace? OnlyDayFirst { get; private set; }
 
     public CellPlace? OnlyMonthFirst { get; private set; }
@@ -298,6 +300,7 @@ internal sealed class ColumnTypeEvidence
     private void AddDate(ReadOnlySpan<char> cell, DateCell date, TableFile file)
     {
         Dates++;
+        Offsets.Add(date);
         if (date.MonthFirst is null)
             OnlyDayFirst ??= CellPlace.Of(file, cell);
         else if (date.DayFirst is null)

@@ -76,6 +76,11 @@ internal sealed class TextSource : IRowSource
                 Kind = readings[c].Kind,
                 Shape = readings[c].Kind is ColumnKind.Tensor ? [TensorColumns.Variable] : [],
                 TruthWords = readings[c].TruthWords,
+                AcceptsPeriods = readings[c].Periods is not null,
+                TimeZone =
+                    readings[c].Kind is ColumnKind.Date
+                        ? _table.GetEvidence(c).Offsets.FindZone()
+                        : null,
                 Unit = readings[c].Sign ?? readings[c].Unit,
                 Annotations = _table.Layout.Foreign?.HoldsTaggedWords(_table.Names[c]) is true
                     ? ColumnAnnotations.TaggedWords
@@ -255,7 +260,12 @@ internal sealed class TextSource : IRowSource
                 !reading.IsProtected
                 && (_table.Layout.HasRecords || _table.GetEvidence(column).HasFreeText)
             );
-        return reading with { IsExact = isExact, KeepsSpaces = isExact && !_table.IsPadded };
+        return reading with
+        {
+            IsExact = isExact,
+            KeepsSpaces = isExact && !_table.IsPadded,
+            UtcOffset = _table.IsWhole ? null : _table.GetEvidence(column).Offsets.Only,
+        };
     }
 
     private ColumnReading Decide(string name, int column)
@@ -283,6 +293,18 @@ internal sealed class TextSource : IRowSource
             IsInherited = known is not null,
         };
         var evidence = _table.GetEvidence(column);
+        // Among days, a month would pass for its first day.
+        if (known is { AcceptsPeriods: false })
+            reading = reading with { Periods = null };
+        // A split by time needs an order, which periods have only as dates.
+        if (
+            known is null
+            && reading.Kind is ColumnKind.Text
+            && name == _request.Splits.Time
+            && ColumnDecisions.FindPeriods(name, evidence) is not null
+        )
+            return _table.Decisions.Decide(name, column, ColumnKind.Date);
+
         var isEmpty = evidence.Values + evidence.Words == 0;
         var countsRows = column == 0 && reading.Kind == ColumnKind.Integer && evidence.CountsUp;
         return known is null && _table.IsUnnamed(column) && (isEmpty || countsRows)

@@ -85,7 +85,9 @@ internal sealed class ForecastExporter(
                     Data =
                         key.Datatype is TensorDatatypes.Bytes
                             ? TensorValues.OfTexts(Enumerable.Repeat("series", count))
-                            : BytesOf(i == 0 ? times : new long[count]),
+                            : BytesOf(
+                                i == 0 && _plan.Grid!.Notation is null ? times : new long[count]
+                            ),
                 }
         );
         return new GoldenSample(

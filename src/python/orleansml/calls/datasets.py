@@ -1,13 +1,13 @@
 import os
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Literal
 
 import pandas as pd
 
 from .. import _frames, _image_files, _references
-from .._bodies import given, json_body, multipart
+from .._bodies import given, json_body, listed, multipart
 from .._transport import Json, api, new_id
 from .._warnings import warn, warn_of_effects
 from ..dataset import Dataset
@@ -40,12 +40,15 @@ class DatasetCalls(TaskCalls):
         personal_columns: Mapping[str, PersonalDataAction] | None = None,
         images: Folder | None = None,
         skip_bad_images: bool = False,
+        unpivot: str | Sequence[str] | None = None,
     ) -> Dataset:
         """Stores a DataFrame, or a CSV, Excel, JSON or Parquet file, as the dataset's next version.
 
         The fractions `validation` and `test` (0.1 each) are held out: the latest rows if `time` names a column,
         whole groups if `group` does, otherwise rows chosen by a hash. Alternatively, `split_by` names a column that
         holds each row's split. `kinds` overrides the kinds of columns.
+
+        `unpivot` lists columns that hold one series each. The columns `series` and `value` replace them.
 
         `data` can also be a folder or ZIP file of images, with one subfolder per class. A table's column of kind
         `image` holds paths, relative to the table's file, or to the folder or ZIP file `images`. `skip_bad_images`
@@ -62,6 +65,7 @@ class DatasetCalls(TaskCalls):
         options = given(
             splits=splits or None,
             columnKinds=kinds,
+            table=given(unpivot=listed(unpivot)) or None,
             personalData=personal_data,
             personalColumns=personal_columns,
             skipBadImages=skip_bad_images or None,
@@ -177,7 +181,8 @@ class DatasetCalls(TaskCalls):
             manifest = self._transport.send("POST", api("datasets", name, "import-source"), body)
         else:
             with tempfile.TemporaryDirectory(prefix="oml-upload-") as temporary:
-                body = multipart({"options": options}, _prepare_files(data, images, kinds, Path(temporary)))
+                time = options.get("splits", {}).get("time")
+                body = multipart({"options": options}, _prepare_files(data, images, kinds, time, Path(temporary)))
                 manifest = self._transport.send("POST", api("datasets", name, "import"), body)
 
         dataset = Dataset(self._transport, manifest)
@@ -195,7 +200,7 @@ def _warn_of(dataset: Dataset, notes: list[str]) -> None:
 
 
 def _prepare_files(
-    data: Table, images: Folder | None, kinds: Mapping[str, str], temporary: Path
+    data: Table, images: Folder | None, kinds: Mapping[str, str], time: str | None, temporary: Path
 ) -> dict[str, bytes | Path]:
     files: dict[str, bytes | Path] = {}
     columns = [name for name, kind in kinds.items() if kind in {"image", "imageFile"}]
@@ -213,7 +218,7 @@ def _prepare_files(
     if isinstance(data, pd.DataFrame):
         paths = {name: data[name].map(_path_as_text) for name in columns if name in data}
         table = data.assign(**paths) if paths else data
-        files["DataFrame.parquet"] = _frames.to_dataset(table, kinds)
+        files["DataFrame.parquet"] = _frames.to_dataset(table, kinds, time)
     elif isinstance(data, str | os.PathLike):
         table = Path(data)
         add(table)

@@ -1,5 +1,6 @@
+import re
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, overload
 
 import pandas as pd
 
@@ -79,6 +80,14 @@ class TrainingCalls(DatasetCalls):
     def get_run(self, run_id: str) -> Run:
         return Run(self._transport, self._transport.get(api("runs", run_id)))
 
+    @overload
+    def auto(
+        self, data: pd.DataFrame | Dataset | str, target: str | Sequence[str], *, horizon: int, **keys: Any
+    ) -> Run: ...
+
+    @overload
+    def auto(self, data: pd.DataFrame | Dataset | str, target: str | Sequence[str], **keys: Any) -> Search: ...
+
     def auto(
         self,
         data: pd.DataFrame | Dataset | str,
@@ -87,23 +96,36 @@ class TrainingCalls(DatasetCalls):
         model: str | None = None,
         budget: str | float = "5m",
         exclude: str | Sequence[str] | None = None,
-        time: str | None = None,
+        time: str | Sequence[str] | None = None,
+        horizon: int | None = None,
         group: str | None = None,
         features: str | Sequence[str] | None = None,
         optimize: str | Sequence[str] | None = None,
         wait: bool = True,
         progress: bool | None = None,
         **keys: Any,
-    ) -> Search:
+    ) -> Search | Run:
         """Finds the best model for a table within a time budget, and registers it. Ctrl+C cancels the search.
 
         A DataFrame is first imported as the dataset `MODEL-data`, without held-out rows: the search cross-validates.
         `budget` is a duration such as "90s", or seconds. `exclude` lists columns that are not inputs.
         Other keys of a search document, such as `seed` or `threshold`, can be passed as keyword arguments.
+
+        With `horizon`, it trains a forecast and returns the run. `time` may then name several columns, several targets
+        are forecast as one series each, and the keyword arguments are a forecast's keys, such as `series` or `step`.
         """
+        if isinstance(data, pd.DataFrame) and model is None:
+            raise InvalidInputError("Name the model that is trained on this DataFrame: auto(..., model='churn').")
+        if horizon is not None:
+            if unused := given(exclude=exclude, group=group, features=features, optimize=optimize):
+                raise InvalidInputError(f"A forecast does not use {', '.join(unused)}. Remove that, or `horizon`.")
+            settings = given(time=listed(time), horizon=horizon, **keys)
+            config = self._prepare_forecast(data, listed(target) or [], model, settings)
+            return self.train(config, wait=wait, progress=progress)
+
+        if not isinstance(time, str | None):
+            raise InvalidInputError("Only a forecast's `time` can name several columns. Add `horizon`.")
         if isinstance(data, pd.DataFrame):
-            if model is None:
-                raise InvalidInputError("Name the model that is trained on this DataFrame: auto(..., model='churn').")
             data = self.import_dataset(f"{model}-data", data, time=time, group=group, validation=0, test=0)
 
         document = given(
@@ -119,6 +141,33 @@ class TrainingCalls(DatasetCalls):
         )
         search = Search(self._transport, self._submit("search", document | keys, again=True))
         return search.wait(progress=progress) if wait else search
+
+    def _prepare_forecast(
+        self, data: pd.DataFrame | Dataset | str, targets: list[str], model: str | None, settings: dict[str, Any]
+    ) -> dict[str, Any]:
+        if not targets or "time" not in settings:
+            raise InvalidInputError("A forecast needs `target` and `time`.")
+
+        wide = targets if len(targets) > 1 else None
+        if isinstance(data, pd.DataFrame):
+            data = self.import_dataset(f"{model}-data", data, validation=0, test=0, unpivot=wide)
+        elif wide:
+            raise InvalidInputError("Several targets are reshaped during the import, so pass a DataFrame.")
+
+        column = "value" if wide else targets[0]
+        name = re.sub(r"\W+", "_", column, flags=re.ASCII).lstrip("_0123456789").rstrip("_") or "value"
+        series = listed(settings.pop("series", None)) or []
+        if wide and "series" not in (*settings["time"], *series):
+            series.append("series")
+        known = listed(settings.pop("known", None))
+        trainer = given(seed=settings.pop("seed", None))
+        return given(
+            model=model or f"{_references.split(dataset_id(data))[0]}-{name.lower()}",
+            dataset=data,
+            input_features="all",
+            output_features=[given(name=name, column=column, type="forecast", series=series, known=known) | settings],
+            trainer=trainer or None,
+        )
 
     def evaluate(
         self,

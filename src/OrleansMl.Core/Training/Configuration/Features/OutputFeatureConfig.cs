@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Core.Training.Tasks.Forecasts.Calendars;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
@@ -168,14 +169,34 @@ public sealed record OutputFeatureConfig
     [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
     public string? Query { get; init; }
 
-    /// <summary>Forecast: the time column.</summary>
+    /// <summary>Forecast: the time columns.</summary>
     [Key(
-        "The column with each observation's date, or with an integer that counts steps.",
+        "The column with each observation's date, period (2024-03, 2024Q1, 202405) or step number, or several columns such as [year, month].",
         For = "forecast",
         Unset = "required"
     )]
-    [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
-    public string? Time { get; init; }
+    [Form(typeof(TextOrListRule), ConfigTexts.Column, ConfigTexts.ColumnLength, 6)]
+    public IReadOnlyList<string> Time { get; init; } = [];
+
+    /// <summary>Forecast: the period over which rows are merged.</summary>
+    [Key(
+        "The period to sum the rows over: "
+            + StepSetting.Expected
+            + ". 'duplicates' can merge them in another way.",
+        For = "forecast",
+        Unset = "the rows' own step"
+    )]
+    [Text("a period", 50)]
+    public string? Step { get; init; }
+
+    /// <summary>Forecast: the zone whose clock the steps follow.</summary>
+    [Key(
+        "The time zone whose clock the steps follow, such as Europe/Berlin. Times without an offset then count as UTC.",
+        For = "forecast",
+        Unset = "the imported times' zone for steps of a day or more, otherwise UTC"
+    )]
+    [Text("an IANA time zone", 64)]
+    public string? TimeZone { get; init; }
 
     /// <summary>Forecast: the columns that identify a series.</summary>
     [Key(

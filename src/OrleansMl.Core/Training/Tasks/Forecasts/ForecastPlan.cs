@@ -32,6 +32,15 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
 
     public DuplicateRule Duplicates { get; init; }
 
+    /// <summary>The configured step, or null.</summary>
+    public string? Step { get; init; }
+
+    /// <summary>The configured time zone, or null.</summary>
+    public string? TimeZone { get; init; }
+
+    /// <summary>The time column's <see cref="DatasetColumn.TimeZone"/>.</summary>
+    public string? ImportedTimeZone { get; init; }
+
     public TimeGrid? Grid { get; init; }
 
     /// <summary>Whether the training rows span two years, so that the trees read the date within the year.</summary>
@@ -71,7 +80,15 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
         Columns().SequenceEqual(other.Columns())
         && Grid!.Unit == other.Grid!.Unit
         && Grid.Step == other.Grid.Step
-        && Grid.IndexOf(other.Grid.TimeOf(0)) is not null;
+        && Grid.OffsetOf(other.Grid) is not null;
+
+    /// <summary>Returns the keys that hold the time.</summary>
+    public IReadOnlyList<TensorSignature> TimeInputs() =>
+        [Keys[0], .. Keys.Where(key => key.ContinuesTime)];
+
+    /// <summary>Returns the keys that identify a series.</summary>
+    public IReadOnlyList<TensorSignature> SeriesInputs() =>
+        [.. Keys.Skip(1).Where(key => !key.ContinuesTime)];
 
     /// <summary>Returns the columns of the history: the time, the series columns and the target.</summary>
     public IReadOnlyList<string> Columns() =>

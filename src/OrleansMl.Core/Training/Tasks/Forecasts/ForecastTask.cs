@@ -3,12 +3,14 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Calendars;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks.Forecasts.Calendars;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Tasks.Forecasts;
@@ -71,7 +73,8 @@ internal sealed class ForecastTask : TableTask
 
     // The time always moves on. The history and the interval are derived by the cluster, and have no reference.
     internal override bool CanDrift(ModelSignature signature, TensorSignature tensor) =>
-        tensor is { Optional: false, Auxiliary: false } && tensor.Name != signature.Inputs[0].Name;
+        tensor is { Optional: false, Auxiliary: false, ContinuesTime: false }
+        && tensor.Name != signature.Inputs[0].Name;
 
     internal override void Check(TrainingConfig config, DocumentParseContext reading)
     {
@@ -79,7 +82,7 @@ internal sealed class ForecastTask : TableTask
         {
             reading.ReportKey(
                 "output_features",
-                "a forecast has one target. If the table has one column per series, reshape it to one row per series and time, as pandas.melt does, and name the new column under 'series'."
+                "a forecast has one target. If the table has one column per series, import it with --unpivot COLUMNS, and forecast 'value' with series: [series]."
             );
             return;
         }
@@ -89,6 +92,15 @@ internal sealed class ForecastTask : TableTask
         Require("horizon", "the number of steps to forecast", reading);
 
         var output = config.Outputs[0];
+        if (output.Step is { } step && StepSetting.Parse(step) is null)
+            reading.ReportKey(Path, "step", $"expected {StepSetting.Expected}, got '{step}'.");
+        if (output.TimeZone is { } zone && !LocalClock.Exists(zone))
+            reading.ReportKey(
+                Path,
+                "time_zone",
+                $"expected an IANA time zone such as Europe/Berlin, got '{zone}'."
+            );
+
         string[] keys = [.. ForecastMethods.All.Select(ForecastMethods.KeyOf)];
         foreach (var method in output.Methods.Except(keys))
             reading.ReportKey(
@@ -145,13 +157,14 @@ internal sealed class ForecastTask : TableTask
     {
         base.Check(config, dataset, start, reading);
         var output = config.Outputs[0];
-        CheckColumn(
-            "time",
-            output.Time!,
-            [ColumnKind.Date, ColumnKind.Integer],
-            "dates or integers",
-            "date"
-        );
+        foreach (var column in output.Time)
+            CheckColumn(
+                "time",
+                column,
+                [ColumnKind.Date, ColumnKind.Integer, ColumnKind.Text, ColumnKind.Number],
+                "dates, periods or integers",
+                "text"
+            );
         foreach (var column in output.Series)
             CheckColumn(
                 "series",
@@ -218,7 +231,7 @@ internal sealed class ForecastTask : TableTask
                 chosen,
                 [
                     .. notes,
-                    $"The forecast does not read {names}. If a column's future values are known, list it under 'known' (--known). If each column is a series, reshape the table to one row per series and time.",
+                    $"The forecast does not read {names}. If a column's future values are known, list it under 'known' (--known). If each column is a series, import the table with --unpivot COLUMNS.",
                 ]
             );
     }
@@ -229,7 +242,7 @@ internal sealed class ForecastTask : TableTask
         if (columns.Find(output.Column, FeatureType.Number, Path) is not { } target)
             return null;
 
-        string[] keys = [output.Time!, .. output.Series];
+        string[] keys = [.. output.Time, .. output.Series];
         var names = new FeatureNames([
             output.Name,
             .. config.Inputs.Select(input => input.Name),
@@ -256,7 +269,13 @@ internal sealed class ForecastTask : TableTask
                 Lags = output.Lags,
                 Backtests = output.Backtests,
                 Gaps = output.Gaps,
-                Duplicates = output.Duplicates,
+                Duplicates =
+                    output.Step is null || config.HasKey($"{Path}.duplicates")
+                        ? output.Duplicates
+                        : DuplicateRule.Sum,
+                Step = output.Step,
+                TimeZone = output.TimeZone,
+                ImportedTimeZone = columns.TimeZoneOf(keys[0]),
             },
         };
 
@@ -266,7 +285,13 @@ internal sealed class ForecastTask : TableTask
                 Name = names[column],
                 Column = names[column] == column ? null : column,
                 Kind = columns.KindOf(column),
-                Datatype = columns.KindOf(column) is ColumnKind.Text ? "BYTES" : "INT64",
+                Datatype = columns.KindOf(column) switch
+                {
+                    ColumnKind.Text => "BYTES",
+                    ColumnKind.Number => "FP64",
+                    _ => "INT64",
+                },
+                ContinuesTime = output.Time.Skip(1).Contains(column),
                 Shape = [-1, 1],
             };
     }
@@ -306,5 +331,5 @@ internal sealed class ForecastTask : TableTask
     }
 
     private static IEnumerable<string> ColumnsOf(OutputFeatureConfig output) =>
-        output.Series.Concat(output.Known).Prepend(output.Time).OfType<string>();
+        output.Time.Concat(output.Series).Concat(output.Known);
 }

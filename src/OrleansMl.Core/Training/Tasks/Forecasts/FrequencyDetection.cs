@@ -1,3 +1,5 @@
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Training.Tasks.Forecasts.Calendars;
 using static OrleansMl.Core.Training.Tasks.Forecasts.TimeGrid;
 
 namespace OrleansMl.Core.Training.Tasks.Forecasts;
@@ -30,7 +32,11 @@ internal static class FrequencyDetection
 
         var usual = Refine(grids.MaxBy(grid => grid.Value).Key, all);
         var shortest = Refine(grids.MinBy(grid => grid.Key.Length()).Key, all);
-        return usual != shortest && !Fits(usual) && Fits(shortest) ? shortest : usual;
+        if (Fits(usual))
+            return usual;
+        return Fits(shortest)
+            ? shortest
+            : FindUneven(usual, all, isWeekly).FirstOrDefault(Fits, usual);
 
         bool Fits(TimeGrid grid) => all.All(time => grid.IndexOf(time) is not null);
 
@@ -38,6 +44,40 @@ internal static class FrequencyDetection
             !areDates ? new(TimeUnit.Count, step, anchor)
             : !isWeekly && MonthsOf(step) is { } months ? new(TimeUnit.Month, months, anchor)
             : new(TimeUnit.Microsecond, Round(step), anchor);
+    }
+
+    /// <summary>Lists the calendars whose months, quarters or years begin on varying days.</summary>
+    private static IEnumerable<TimeGrid> FindUneven(
+        TimeGrid usual,
+        IEnumerable<long> all,
+        bool isWeekly
+    )
+    {
+        if (usual.Unit is TimeUnit.Count || usual.Length() < 4 * Week)
+            yield break;
+
+        long[] times = [.. all.Distinct().Order()];
+        var dates = Array.ConvertAll(times, DateOf);
+        var rule = MonthRule.Find(dates);
+        if (isWeekly && !dates.All(rule.Gives) && FiscalCycle.Find(times) is { } fiscal)
+            yield return fiscal;
+
+        // The last time may have moved into a neighboring month.
+        var month = Enumerable
+            .Range(-1, 3)
+            .Select(months => DateOf(usual.Anchor + (months * 2 * Week)))
+            .MinBy(date => (rule.DateIn(date) - dates[^1]).Duration());
+        var day = month.AddDays(
+            Math.Min(rule.Day, DateTime.DaysInMonth(month.Year, month.Month)) - month.Day
+        );
+        yield return new(
+            TimeUnit.Month,
+            (long)Math.Round(usual.Length() / MeanMonth),
+            DatasetDates.Of(day)
+        )
+        {
+            MonthDay = rule,
+        };
     }
 
     private static int? MonthsOf(long step) =>

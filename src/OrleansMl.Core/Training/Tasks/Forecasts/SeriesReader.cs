@@ -1,22 +1,22 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Calendars;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Training.Tasks.Forecasts.Calendars;
 
 namespace OrleansMl.Core.Training.Tasks.Forecasts;
 
 /// <summary>Collects a table's rows by series, and places them on a grid. Training and serving share it. Not thread-safe.</summary>
 public sealed class SeriesReader(ForecastPlan plan)
 {
-    /// <summary>The fraction of all rows that appends may put between the steps before the grid changes.</summary>
-    private const double MaxStrayFraction = 0.02;
-
     /// <summary>With <c>gaps: zero</c>, a series is late for at least this many steps before it counts as discontinued.</summary>
     private const int MinLateSteps = 28;
 
     private readonly Dictionary<string, List<Observation>> _series = [];
     private readonly List<SeriesNote> _notes = [];
+    private readonly TimeCells _times = new(plan);
+    private readonly List<(string Key, Observation Row)> _unread = [];
     private readonly int[] _rows = new int[3];
     private long _incomplete;
     private long _merged;
@@ -24,6 +24,8 @@ public sealed class SeriesReader(ForecastPlan plan)
     private long _gaps;
     private long _steps;
     private int _lateSeries;
+    private bool _isDecoded;
+    private bool _isLocal;
     private int _firstImport = int.MaxValue;
 
     /// <summary>The columns to read: the time, the series columns and the target.</summary>
@@ -32,15 +34,13 @@ public sealed class SeriesReader(ForecastPlan plan)
     /// <summary>For a served history, the dataset version that the model was trained on. Later rows then cause notes instead of errors.</summary>
     public int? TrainedOn { get; init; }
 
-    private bool AreDates => plan.Keys[0].Kind is ColumnKind.Date;
-
     /// <summary>Adds the rows of <see cref="Columns"/>. A row without a target is no observation.</summary>
     /// <param name="import">The dataset version that added the rows. They correct those of earlier versions.</param>
     /// <exception cref="InvalidInputException">There are too many rows.</exception>
     public void Add(DatasetBatch batch, int import)
     {
         _firstImport = Math.Min(_firstImport, import);
-        var (times, targets) = (batch.Columns[0], batch.Columns[^1]);
+        var targets = batch.Columns[^1];
         List<Observation>? series = null;
         for (var row = 0; row < batch.Rows; row++)
         {
@@ -51,10 +51,14 @@ public sealed class SeriesReader(ForecastPlan plan)
 
             var place = new RowPlace(batch.Splits[row], ++_rows[batch.Splits[row]]);
             series ??= FindSeries(batch, row);
-            if (series is null || times.Missing?[row] is true || !double.IsFinite(value))
+            if (
+                series is null
+                || _times.Encode(batch.Columns, row) is not { } code
+                || !double.IsFinite(value)
+            )
                 _incomplete++;
             else
-                series.Add(new(times.Integers![row], value, place, import));
+                series.Add(new(code, value, place, import));
         }
 
         if (_rows.Sum(rows => (long)rows) > SeriesTable.MaxSteps)
@@ -63,13 +67,14 @@ public sealed class SeriesReader(ForecastPlan plan)
             );
     }
 
-    /// <summary>Adds an observation that a caller sent.</summary>
+    /// <summary>Adds an observation that a caller sent, with its time on the grid's clock.</summary>
     public void Add(string key, long time, double value) =>
         ListOf(key).Add(new(time, value, default, Import: 0));
 
     /// <summary>Extends each series backward with the values that another table has before its first row.</summary>
     public void AddEarlier(SeriesTable history)
     {
+        Localize(history.Grid);
         foreach (var (key, rows) in _series.Where(series => series.Value.Count > 0))
         {
             if (!history.Series.TryGetValue(key, out var series))
@@ -85,36 +90,21 @@ public sealed class SeriesReader(ForecastPlan plan)
     }
 
     /// <summary>Finds the grid of the rows.</summary>
-    /// <exception cref="InvalidInputException">No series has two times.</exception>
+    /// <exception cref="InvalidInputException">The rows have no times, or no regular step.</exception>
     public TimeGrid DetectGrid()
     {
+        var notation = _times.Detect(
+            _series.Values.SelectMany(rows => rows).Select(row => row.Time)
+        );
+        Decode(notation);
         Sort();
-        var farFuture =
-            StrayRows.FindFarFuture(_series.Values, plan.Horizon, AreDates) ?? long.MaxValue;
-        var all = _series.Values.SelectMany(rows => rows).Where(row => row.Time < farFuture);
+        var grid = new GridDetection(plan, _series.Values, notation).Find();
 
-        // One appended Saturday must not turn business days into days.
-        if (all.Any(row => row.Import > _firstImport) && Find(_firstImport) is { } original)
-        {
-            var strays = all.Count(row => original.IndexOf(row.Time) is null);
-            if (strays > 0 && strays <= Math.Max(_series.Count, MaxStrayFraction * all.Count()))
-                return original;
-        }
-
-        return Find(int.MaxValue)
-            ?? throw new InvalidInputException(
-                $"No series has rows at two different times in '{Columns[0]}'. Check that 'series' names only the columns that identify a series."
-            );
-
-        TimeGrid? Find(int lastImport) =>
-            FrequencyDetection.Find(
-                [
-                    .. _series.Values.Select(rows =>
-                        rows.Where(row => row.Import <= lastImport && row.Time < farFuture)
-                            .Select(row => row.Time)
-                    ),
-                ],
-                AreDates
+        var original = _unread.FindAll(each => each.Row.Import == _firstImport);
+        return original.Count == 0
+            ? grid
+            : throw new InvalidInputException(
+                $"time: {_times.DescribeUnread(original[0].Row.Time, grid)}. Correct the value, or import the file with --missing and that value to leave out its rows."
             );
     }
 
@@ -122,15 +112,31 @@ public sealed class SeriesReader(ForecastPlan plan)
     /// <param name="keepsRows">Whether to fill <see cref="TimeSeries.Rows"/>.</param>
     public SeriesTable ToTable(TimeGrid grid, bool keepsRows = false)
     {
+        Localize(grid);
         Sort();
         var repair = new SeriesRepair(plan, grid, _firstImport, TrainedOn);
         // A history that the caller sent is taken as it is.
         if (_firstImport < int.MaxValue)
         {
-            var farFuture = StrayRows.FindFarFuture(_series.Values, plan.Horizon, AreDates);
+            var farFuture = StrayRows.FindFarFuture(
+                _series.Values,
+                plan.Horizon,
+                grid.Unit is not TimeUnit.Count,
+                grid
+            );
             foreach (var (key, rows) in _series)
                 repair.Apply(key, rows, farFuture);
+            foreach (var unread in _unread.GroupBy(each => each.Key, each => each.Row))
+                repair.ReportUnread(
+                    unread.Key,
+                    _series[unread.Key],
+                    [.. unread],
+                    _times.DescribeUnread(unread.Last().Time, grid)
+                );
         }
+
+        if (grid.Aggregates && plan.Duplicates is DuplicateRule.Sum)
+            repair.RemovePartialSteps(_series);
 
         var end = _series
             .Values.Where(rows => rows.Count > 0)
@@ -147,7 +153,7 @@ public sealed class SeriesReader(ForecastPlan plan)
         }
         return new SeriesTable(placed, problems, grid)
         {
-            Notes = [.. repair.Summarize(), .. Describe()],
+            Notes = [.. DescribeCalendar(grid), .. repair.Summarize(), .. Describe()],
             Caveats = repair.Notes.Concat(_notes).ToLookup(note => note.Key),
             MisfitFraction = (double)repair.Misfits / Math.Max(1, _rows.Sum()),
         };
@@ -160,9 +166,45 @@ public sealed class SeriesReader(ForecastPlan plan)
         return targets.Missing?[row] is true || double.IsNaN(value) ? null : value;
     }
 
-    private static bool HasKeyOfPreviousRow(DatasetBatch batch, int row)
+    /// <summary>Replaces the codes of the dataset's rows with their times.</summary>
+    private void Decode(TimeNotation? notation)
     {
-        for (var i = 1; i < batch.Columns.Count - 1; i++)
+        if (_isDecoded || notation is null)
+            return;
+
+        _isDecoded = true;
+        foreach (var (key, rows) in _series)
+        {
+            _unread.AddRange(rows.Where(IsUnread).Select(row => (key, row)));
+            rows.RemoveAll(IsUnread);
+        }
+        Convert(code => _times.Decode(code, notation)!.Value);
+
+        bool IsUnread(Observation row) =>
+            row.Place != default && _times.Decode(row.Time, notation) is null;
+    }
+
+    private void Localize(TimeGrid grid)
+    {
+        Decode(grid.Notation);
+        if (!_isLocal && grid.Clock is not null)
+            Convert(grid.ToLocal);
+        _isLocal = true;
+    }
+
+    private void Convert(Func<long, long> convert)
+    {
+        foreach (var rows in _series.Values)
+        foreach (ref var row in CollectionsMarshal.AsSpan(rows))
+        {
+            if (row.Place != default)
+                row = row with { Time = convert(row.Time) };
+        }
+    }
+
+    private bool HasKeyOfPreviousRow(DatasetBatch batch, int row)
+    {
+        for (var i = _times.Count; i < batch.Columns.Count - 1; i++)
         {
             var column = batch.Columns[i];
             var isSame = column.Texts is { } texts
@@ -177,10 +219,10 @@ public sealed class SeriesReader(ForecastPlan plan)
 
     private List<Observation>? FindSeries(DatasetBatch batch, int row)
     {
-        var parts = new string[batch.Columns.Count - 2];
+        var parts = new string[batch.Columns.Count - _times.Count - 1];
         for (var i = 0; i < parts.Length; i++)
         {
-            if (CategoryText.Of(null, batch.Columns[i + 1], row) is not { } part)
+            if (CategoryText.Of(null, batch.Columns[i + _times.Count], row) is not { } part)
                 return null;
             parts[i] = part;
         }
@@ -207,7 +249,7 @@ public sealed class SeriesReader(ForecastPlan plan)
         foreach (var (time, _, _, _) in rows)
         {
             if (grid.IndexOf(time) is not { } index)
-                return $"has a row at {grid.Format(time)}, but the other times are {grid.Describe()} apart, such as {grid.Format(grid.Anchor)}. Aggregate the rows to regular times.";
+                return $"has a row at {grid.Format(time)}, but the other times are {grid.Describe()} apart, such as {grid.Format(grid.Anchor)}. Set 'step' (--step) to sum the rows per day, week or month.";
 
             (previous, repeats) = (index, index == previous ? repeats + 1 : 0);
             if (
@@ -215,7 +257,7 @@ public sealed class SeriesReader(ForecastPlan plan)
                 && plan.Duplicates is DuplicateRule.Reject
                 && !(repeats == 1 && SeriesRepair.MayRepeat(time, grid))
             )
-                return $"has several rows at {grid.Format(time)}. If they belong to different series, name the columns that tell them apart under 'series' (--series). Otherwise, set 'duplicates' to sum, mean or last.";
+                return $"has several rows at {grid.Format(time)}. If they belong to different series, name the columns that tell them apart under 'series' (--series). {(grid.Unit is TimeUnit.Count ? "If the time has several columns, name them all, as in 'time: [year, month]' (--time year,month). " : "")}Otherwise, set 'duplicates' to sum, mean or last.";
         }
 
         var steps = last - grid.IndexOf(rows[0].Time)!.Value + 1;
@@ -308,6 +350,20 @@ public sealed class SeriesReader(ForecastPlan plan)
         };
     }
 
+    private IEnumerable<string> DescribeCalendar(TimeGrid grid)
+    {
+        if (grid.Notation is { } notation)
+            yield return $"Read {_times.Names} as {notation.Resolution.Name}.";
+        if (grid.Fiscal is { } fiscal)
+            yield return $"The steps are fiscal periods, which continue with {string.Join(", ", fiscal.Weeks)} weeks. Retrain after a year of 53 weeks.";
+        if (grid.Clock is { } clock)
+            yield return $"The steps follow the clock of {clock.Name}. 'time_zone' (--time-zone) sets another.";
+        else if (plan.ImportedTimeZone is { } zone && grid.Length() < TimeGrid.Day)
+            yield return $"The steps are in UTC, although the times were written in {zone}. Set 'time_zone' (--time-zone) if the daily pattern follows daylight saving time.";
+        if (grid.Aggregates && _merged > 0)
+            yield return $"Each step has the {(plan.Duplicates is DuplicateRule.Last ? "last value" : $"{plan.Duplicates}".ToLowerInvariant())} of its rows, and any known columns of its last row.";
+    }
+
     private IEnumerable<string> Describe()
     {
         if (_incomplete > 0)
@@ -321,6 +377,6 @@ public sealed class SeriesReader(ForecastPlan plan)
         if (_gaps > 0)
             yield return plan.Gaps is GapValue.Zero
                 ? $"{_gaps:N0} of {_steps:N0} steps have no value, and count as 0."
-                : $"{_gaps:N0} of {_steps:N0} steps have no value, and count as unknown. If a missing row means 0, as in a list of sales, set 'gaps: zero'.";
+                : $"{_gaps:N0} of {_steps:N0} steps have no value, and count as unknown. If a missing row means 0, as in a list of sales, set 'gaps: zero' (--gaps zero).";
     }
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Training.Tasks.Forecasts.Calendars;
 
 namespace OrleansMl.Core.Training.Tasks.Forecasts;
 
@@ -12,8 +13,12 @@ internal sealed class SeriesRepair(
     int? trainedOn
 )
 {
+    private const string IncompleteEnd = "Left out until the last step is complete";
+
     private readonly List<SeriesNote> _notes = [];
     private readonly Dictionary<string, (long Rows, long Time)> _totals = [];
+    private long _unread;
+    private string? _unreadProblem;
 
     /// <summary>The repairs of recent rows that the training did not see.</summary>
     public IReadOnlyList<SeriesNote> Notes => _notes;
@@ -23,7 +28,9 @@ internal sealed class SeriesRepair(
 
     /// <summary>Describes the repairs of all series, without naming any.</summary>
     public IEnumerable<string> Summarize() =>
-        _totals.Select(total => Describe(total.Key, total.Value.Rows, total.Value.Time));
+        _totals
+            .Select(total => Describe(total.Key, total.Value.Rows, total.Value.Time))
+            .Concat(_unread > 0 ? [DescribeUnread(_unread)] : []);
 
     /// <summary>Repairs a series' rows, which are in ascending order.</summary>
     /// <param name="farFuture">The first time that is mistyped, or null.</param>
@@ -56,11 +63,67 @@ internal sealed class SeriesRepair(
             );
     }
 
+    /// <summary>Reports the rows of a series whose time cells are no times.</summary>
+    public void ReportUnread(
+        string key,
+        List<Observation> rows,
+        List<Observation> unread,
+        string problem
+    )
+    {
+        Misfits += unread.Count;
+        _unread += unread.Count;
+        _unreadProblem = problem;
+        if (IsRecent(rows, unread.Max(row => row.Import)))
+            _notes.Add(new(key, DescribeUnread(unread.Count)));
+    }
+
+    /// <summary>Removes the rows of a first or last step that is incomplete, in the whole table or in a series that is late.</summary>
+    public void RemovePartialSteps(IReadOnlyDictionary<string, List<Observation>> series)
+    {
+        // The steps that another table supplied are summed already.
+        var isSent = firstImport == int.MaxValue;
+        long[] times = [.. series.Values.SelectMany(TimesOf).Distinct().Order()];
+        var first = PartialSteps.Find(times, grid, isEnd: false);
+        var last = PartialSteps.Find(Enumerable.Reverse(times), grid, isEnd: true);
+        foreach (var (key, rows) in series)
+        {
+            var own = PartialSteps.Find(
+                TimesOf(rows).Reverse(),
+                grid,
+                isEnd: true,
+                mustBeRegular: true
+            );
+            var start = first is null ? long.MinValue : grid.TimeOf(first.Value + 1);
+            var end = (own ?? last) is { } index ? grid.TimeOf(index) : long.MaxValue;
+            var leading = Remove(rows, row => IsSingle(row) && row.Time < start);
+            var trailing = Remove(rows, row => IsSingle(row) && row.Time >= end);
+            Report(
+                key,
+                rows,
+                leading,
+                "Left out, because the first step is incomplete",
+                isRoutine: true
+            );
+            Report(key, rows, trailing, IncompleteEnd, isRoutine: true);
+            if (isSent && trailing.Count > 0)
+                _notes.Add(new(key, Describe(IncompleteEnd, trailing.Count, trailing[^1].Time)));
+        }
+
+        bool IsSingle(Observation row) => isSent || row.Place != default;
+
+        IEnumerable<long> TimesOf(List<Observation> rows) =>
+            rows.Where(IsSingle).Select(row => row.Time);
+    }
+
     /// <summary>Clocks are set back in the night to a Sunday in autumn, which is in March or April in the southern hemisphere.</summary>
     public static bool MayRepeat(long time, TimeGrid grid) =>
         grid is { Unit: TimeUnit.Microsecond, Step: <= TimeGrid.Hour }
-        && TimeGrid.DateOf(time)
-            is { DayOfWeek: DayOfWeek.Sunday, Hour: <= 3, Month: 3 or 4 or 10 or 11 };
+        && (
+            grid.Clock?.InstantsOf(time).Skip(1).Any()
+            ?? TimeGrid.DateOf(time)
+                is { DayOfWeek: DayOfWeek.Sunday, Hour: <= 3, Month: 3 or 4 or 10 or 11 }
+        );
 
     private void Correct(string key, List<Observation> rows)
     {
@@ -175,17 +238,20 @@ internal sealed class SeriesRepair(
             repaired[^1].Time
         );
         var newest = repaired.Max(row => row.Import);
-        if (trainedOn is null || newest <= trainedOn)
-            return;
-
-        // The note ends once the series has grown by a horizon.
-        var rowsSince = rows.Count - 1 - rows.FindLastIndex(row => row.Import <= newest);
         var recent = repaired.FindAll(row => row.Import == newest);
-        if (rowsSince < plan.Horizon)
+        if (IsRecent(rows, newest))
             _notes.Add(
                 new(key, Describe(action, recent.Count, recent[^1].Time)) { IsRoutine = isRoutine }
             );
     }
+
+    /// <summary>A note on rows that training did not see ends once the series has grown by a horizon.</summary>
+    private bool IsRecent(List<Observation> rows, int import) =>
+        import > trainedOn
+        && rows.Count - 1 - rows.FindLastIndex(row => row.Import <= import) < plan.Horizon;
+
+    private string DescribeUnread(long rows) =>
+        $"Left out {Plurals.Count(rows, "row")}: {_unreadProblem}.";
 
     private string Describe(string action, long rows, long time) =>
         $"{action}: {Plurals.Count(rows, "row", "rows, such as the one")} at {grid.Format(time)}.";

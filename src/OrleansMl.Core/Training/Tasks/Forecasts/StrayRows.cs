@@ -59,7 +59,8 @@ internal static class StrayRows
     public static long? FindFarFuture(
         IReadOnlyCollection<List<Observation>> series,
         int horizon,
-        bool areDates
+        bool areDates,
+        TimeGrid? grid
     )
     {
         long[] times =
@@ -70,7 +71,10 @@ internal static class StrayRows
         if (gaps.Length < MinValues)
             return null;
 
-        var step = gaps.Order().ElementAt(gaps.Length / 2);
+        var step = Math.Max(
+            gaps.Order().ElementAt(gaps.Length / 2),
+            grid is { Aggregates: true } ? grid.Length() : 0
+        );
         var candidates = Math.Max(MaxStrayTimes, times.Length / MinValues);
         for (var i = times.Length - candidates; i < times.Length; i++)
         {

@@ -288,7 +288,15 @@ internal sealed class CellReader(
     private bool TryDate(ReadOnlySpan<char> cell, out long value)
     {
         value = 0;
-        if (!DateText.TryRead(cell, out var date))
+        if (reading.Periods?.Read(cell.ToString()) is { } start)
+        {
+            value = start;
+            return true;
+        }
+        if (
+            !DateText.TryRead(cell, out var date)
+            || date.Offset != (reading.UtcOffset ?? date.Offset)
+        )
             return false;
         if (!reading.IsOrderSettled && date.DayFirst != date.MonthFirst)
             return false;

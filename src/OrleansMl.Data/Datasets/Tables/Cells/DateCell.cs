@@ -7,4 +7,7 @@ internal readonly record struct DateCell(long? DayFirst, long? MonthFirst)
 {
     /// <summary>Whether the date is ambiguous, like 03/04/2025.</summary>
     public bool IsAmbiguous => DayFirst is { } day && MonthFirst is { } month && day != month;
+
+    /// <summary>The written offset from UTC in microseconds, which is already subtracted.</summary>
+    public long Offset { get; init; }
 }

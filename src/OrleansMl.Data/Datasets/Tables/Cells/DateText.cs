@@ -1,3 +1,5 @@
+using OrleansMl.Core.Datasets.Calendars;
+
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
 /// <summary>
@@ -31,9 +33,12 @@ internal static class DateText
             return false;
         if (rest.IsEmpty)
             return true;
-        if (!TryTime(rest, out var time))
+        if (!TryTime(rest, out var time, out var offset))
             return false;
-        found = new DateCell(found.DayFirst + time, found.MonthFirst + time);
+        found = new DateCell(found.DayFirst + time, found.MonthFirst + time)
+        {
+            Offset = offset * TimeSpan.MicrosecondsPerMinute,
+        };
         return true;
     }
 
@@ -133,9 +138,10 @@ internal static class DateText
                 / TimeSpan.TicksPerMicrosecond
             : null;
 
-    private static bool TryTime(ReadOnlySpan<char> rest, out long microseconds)
+    private static bool TryTime(ReadOnlySpan<char> rest, out long microseconds, out int offset)
     {
         microseconds = 0;
+        offset = 0;
         if (rest[0] is not ('T' or 't' or ' ' or ','))
             return false;
         rest = rest[1..].Trim();
@@ -162,7 +168,7 @@ internal static class DateText
         }
         if (hours == 24 && minutes + seconds + part > 0)
             return false;
-        if (!TryOffset(rest, out var offset))
+        if (!TryOffset(rest, out offset))
             return false;
         microseconds = ((((hours * 60L) + minutes - offset) * 60) + seconds) * 1_000_000 + part;
         return true;

@@ -1,9 +1,9 @@
 using System.Collections.Frozen;
 
-namespace OrleansMl.Data.Datasets.Tables.Cells;
+namespace OrleansMl.Core.Datasets.Calendars;
 
 /// <summary>Month names and abbreviations in the Latin-script languages most common in spreadsheets.</summary>
-internal static class MonthNames
+public static class MonthNames
 {
     private const int Shortest = 3;
     private const int Longest = 12;
