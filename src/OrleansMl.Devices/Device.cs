@@ -1,14 +1,16 @@
-using System.Net;
 using OrleansMl.Client;
 using OrleansMl.Client.Federated;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Federated;
 using OrleansMl.Devices.Files;
+using OrleansMl.Devices.Models;
 
 namespace OrleansMl.Devices;
 
 /// <summary>
-/// Trains a federated job's model on this device's examples, and predicts with it locally. The cluster sends the model and its
+/// Trains a federated model on this device's examples, and predicts with it locally. The cluster sends the model and its
 /// preprocessing, so the app needs no model code. All work runs in the background, and the app may predict while the device trains.
+/// Given a model and alias, the device predicts with the alias's version, and finds the model's current job.
 /// </summary>
 /// <example>
 /// <code>
@@ -25,22 +27,20 @@ public sealed class Device : IDisposable
     private static readonly TimeSpan DefaultLongPoll = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan ShortPause = TimeSpan.FromSeconds(2);
 
-    private readonly string _job;
-    private readonly string _folder;
+    private readonly string _name;
     private readonly DeviceOptions _options;
     private readonly GatewayTransport _transport;
-    private readonly FileDeviceStore _store;
-    private readonly FileCache _cache;
+    private readonly DeviceFolder _folder;
+    private readonly Enrolment _enrolment;
+    private readonly AliasVersion? _alias;
     private readonly LocalModel _model;
-    private readonly Participation _participation;
+    private readonly CurrentJob _job;
     private readonly BackgroundCalls _calls;
-    private readonly Gate _enrolling = new();
-    private DeviceSession? _session;
     private int _failures;
 
     /// <summary>Opens a device without using the network.</summary>
     /// <param name="url">A gateway's address, or several separated by commas.</param>
-    /// <param name="job">The federated job.</param>
+    /// <param name="job">A model and alias, such as <c>push@champion</c>, or the name of a job.</param>
     /// <param name="folder">A folder in the app's private storage for the device's secret, model and state. It serves one job at a time.</param>
     /// <param name="options">The optional settings.</param>
     public Device(string url, string job, string folder, DeviceOptions? options = null)
@@ -56,7 +56,7 @@ public sealed class Device : IDisposable
 
     /// <summary>Opens a device that fails over between gateways, without using the network.</summary>
     /// <param name="urls">The addresses of one cluster's gateways.</param>
-    /// <param name="job">The federated job.</param>
+    /// <param name="job">A model and alias, such as <c>push@champion</c>, or the name of a job.</param>
     /// <param name="folder">A folder in the app's private storage for the device's secret, model and state. It serves one job at a time.</param>
     /// <param name="options">The optional settings.</param>
     public Device(
@@ -71,10 +71,15 @@ public sealed class Device : IDisposable
         _options = options ?? new DeviceOptions();
         if (_options.FindError() is { } error)
             throw new ArgumentOutOfRangeException(nameof(options), error);
+        if (!DeviceConnection.IsAlias(job) && _options is not { BundledModel: null, Columns: null })
+            throw new ArgumentException(
+                $"BundledModel and Columns need a name such as 'push@champion', got '{job}'.",
+                nameof(job)
+            );
 
-        _store = new FileDeviceStore(folder);
-        (_job, _folder) = (job, Path.GetFullPath(folder));
-        _cache = new FileCache(Path.Combine(folder, "files"));
+        ArgumentException.ThrowIfNullOrEmpty(folder);
+        _name = job;
+        _folder = new DeviceFolder(folder);
         _transport = new GatewayTransport(
             new OrleansMlClientOptions
             {
@@ -85,14 +90,21 @@ public sealed class Device : IDisposable
                 TimeProvider = _options.TimeProvider,
             }
         );
-        _model = new LocalModel(job, _store, _cache, _options.Threads);
-        _participation = new Participation(job, _options, _cache, _model);
-        _calls = new BackgroundCalls([_participation, _model, _transport, _enrolling]);
+        _enrolment = new Enrolment(_transport, _folder, _options);
+        _alias = DeviceConnection.IsAlias(job) ? new AliasVersion(job, _folder, _options) : null;
+        _model = new LocalModel(
+            _alias ?? (IStoredModel)new JobModel(job, _folder),
+            _folder,
+            _options.Threads
+        );
+        _job = new CurrentJob(job, _alias, _folder, _options);
+        _calls = new BackgroundCalls([_job, _model, _transport, _enrolment, _folder]);
     }
 
     /// <summary>
     /// The training examples, which never leave the device; see <see cref="Example"/>. They are read by index, so the collection may load
-    /// them lazily. To change them during a round, assign a new collection; the next round uses it.
+    /// them lazily. To change them during a round, assign a new collection; the next round uses it. Examples that do not fit the
+    /// model are skipped, and counted in <see cref="RoundOutcome.Skipped"/>.
     /// </summary>
     public IReadOnlyList<IReadOnlyDictionary<string, object?>> Examples
     {
@@ -111,28 +123,63 @@ public sealed class Device : IDisposable
     } = [];
 
     /// <summary>Where the device trains, and why it does not use the provider of <see cref="DeviceOptions.AppendProvider"/>.</summary>
-    public ProviderStatus Provider => _participation.ProviderStatus;
+    public ProviderStatus Provider => _job.ProviderStatus;
 
     /// <summary>Enrols the device and returns its number. The other methods enrol when they need to.</summary>
     /// <exception cref="OrleansMlException">The cluster is unreachable, or rejects the device.</exception>
     public Task<long> EnrolAsync(CancellationToken cancellationToken = default) =>
-        _calls.RunAsync(async token => (await ConnectAsync(token)).Device, cancellationToken);
+        UnlessForgottenAsync(
+            async token => (await _enrolment.ConnectAsync(token)).Device,
+            cancellationToken
+        );
+
+    /// <summary>Enrols a device that was forgotten, and returns its number. Call it only if the user asks for that.</summary>
+    /// <exception cref="OrleansMlException">The cluster is unreachable, or rejects the device.</exception>
+    public Task<long> EnrolAgainAsync(CancellationToken cancellationToken = default) =>
+        _calls.RunAsync(_enrolment.RejoinAsync, cancellationToken);
+
+    /// <summary>Makes the cluster forget this device, and erases its state. It then stays out until <see cref="EnrolAgainAsync"/>.</summary>
+    /// <exception cref="OrleansMlException">The cluster is unreachable. Nothing was erased.</exception>
+    public Task ForgetAsync(CancellationToken cancellationToken = default) =>
+        _calls.RunAsync(
+            async token =>
+            {
+                await _enrolment.ForgetAsync(token);
+                return true;
+            },
+            cancellationToken
+        );
+
+    /// <summary>Returns the version that predicts, and whether the device was forgotten, without using the network.</summary>
+    /// <exception cref="InvalidDataException">The bundled model is damaged, or is another model.</exception>
+    public Task<DeviceStatus> GetStatusAsync(CancellationToken cancellationToken = default) =>
+        _calls.RunAsync(
+            async token => new DeviceStatus
+            {
+                Version = _alias is null ? null : (await _alias.FindAsync(token))?.Version,
+                Reason = _alias is null
+                    ? null
+                    : await _folder.ReadTextAsync(DeviceFolder.ReasonEntry, token),
+                Forgotten = _folder.IsForgotten,
+            },
+            cancellationToken
+        );
 
     /// <summary>
     /// Finishes an interrupted round, or checks in once and trains for at most one round. Being offline, paused or unable to run the job
     /// is an outcome with a <see cref="RoundOutcome.Reason"/>, not an exception.
     /// </summary>
     /// <param name="cancellationToken">Stops the work, even within a training step.</param>
-    /// <exception cref="InvalidInputException">An example does not fit the model.</exception>
+    /// <exception cref="InvalidInputException">The training graph fails on the examples.</exception>
     /// <exception cref="InvalidOperationException">Another call or process is already taking part from the same folder.</exception>
     /// <exception cref="OrleansMlException">The cluster rejects the device.</exception>
     public Task<RoundOutcome> TakePartAsync(CancellationToken cancellationToken = default) =>
         ExclusivelyAsync(token => AttemptAsync(TimeSpan.Zero, token), cancellationToken);
 
-    /// <summary>Takes part until the job has ended, and downloads the final model.</summary>
+    /// <summary>Takes part until the named job has ended, and downloads its final model. With an alias, it continues from job to job.</summary>
     /// <param name="onOutcome">Receives the outcome of each check-in, on a background thread.</param>
     /// <param name="cancellationToken">Stops the work, even within a training step.</param>
-    /// <exception cref="InvalidInputException">An example does not fit the model.</exception>
+    /// <exception cref="InvalidInputException">The training graph fails on the examples.</exception>
     /// <exception cref="InvalidOperationException">Another call or process is already taking part from the same folder.</exception>
     /// <exception cref="OrleansMlException">The cluster rejects the device.</exception>
     public Task RunAsync(
@@ -140,25 +187,60 @@ public sealed class Device : IDisposable
         CancellationToken cancellationToken = default
     ) => ExclusivelyAsync(token => RepeatAsync(onOutcome, token), cancellationToken);
 
-    /// <summary>Downloads the job's current model for predictions, regardless of <see cref="DeviceOptions.MayTrain"/>.</summary>
+    /// <summary>
+    /// Downloads the alias's version or the job's current model, regardless of <see cref="DeviceOptions.MayTrain"/>. If the device keeps an
+    /// earlier version, <see cref="GetStatusAsync"/> says why.
+    /// </summary>
     /// <exception cref="OrleansMlException">The cluster is unreachable, or has no model of this job for the device.</exception>
     /// <exception cref="NotSupportedException">The job has no graph that this library can read.</exception>
     public Task RefreshAsync(CancellationToken cancellationToken = default) =>
-        _calls.RunAsync(
+        UnlessForgottenAsync<object>(
             async token =>
             {
-                var downloads = new JobDownloads(
-                    await ConnectAsync(token),
-                    _job,
-                    _cache,
-                    new Interruption(token)
-                );
+                var session = await _enrolment.ConnectAsync(token);
+                var interruption = new Interruption(token);
+                if (_alias is not null)
+                    return await _alias.RefreshAsync(session, Examples, interruption);
+
+                var downloads = new JobDownloads(session, _name, _folder.Cache, interruption);
                 var current = await downloads.GetModelAsync();
-                await _model.DownloadAsync(downloads, current, needsLatest: true, token);
+                await new JobModel(_name, _folder).DownloadAsync(
+                    downloads,
+                    current,
+                    needsLatest: true,
+                    token
+                );
                 return current;
             },
             cancellationToken
         );
+
+    /// <summary>Fits only the personal weights to <see cref="Examples"/>, from their current values, without using the network.</summary>
+    /// <param name="options">The settings of the gradient descent.</param>
+    /// <param name="cancellationToken">Stops the work, which then changes nothing.</param>
+    /// <exception cref="InvalidInputException">No example fits the model.</exception>
+    /// <exception cref="InvalidOperationException">The device has no model, or the model has no personal weights.</exception>
+    /// <exception cref="OrleansMlException">The device was forgotten.</exception>
+    public Task<Personalization> PersonalizeAsync(
+        PersonalizationOptions? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        options ??= new PersonalizationOptions();
+        if (
+            options
+            is not { Epochs: > 0, Batch: >= 0, LearningRate: > 0 and < double.PositiveInfinity }
+        )
+            throw new ArgumentOutOfRangeException(
+                nameof(options),
+                $"Expected Epochs > 0, LearningRate > 0 and Batch >= 0, got {options}."
+            );
+
+        return UnlessForgottenAsync(
+            token => _model.PersonalizeAsync(Examples, options, token),
+            cancellationToken
+        );
+    }
 
     /// <summary>
     /// Predicts with the last downloaded model and this device's personal weights, without using the network. In a job with several
@@ -187,35 +269,23 @@ public sealed class Device : IDisposable
         _calls.RunAsync(
             async token =>
             {
-                await using var _ = LockFolder();
+                await using var _ = _folder.Lock();
                 try
                 {
                     return await work(token);
                 }
                 finally
                 {
-                    _participation.Unload();
+                    _job.Unload();
                 }
             },
             cancellationToken
         );
 
-    /// <summary>Two participants with the same saved secrets could give different responses in secure aggregation.</summary>
-    private FileStream LockFolder()
-    {
-        var path = Path.Combine(_folder, "lock");
-        try
-        {
-            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
-        }
-        catch (IOException error) when (File.Exists(path))
-        {
-            throw new InvalidOperationException(
-                $"Another call or process is already taking part from the folder {_folder}. Give each device its own folder.",
-                error
-            );
-        }
-    }
+    private Task<T> UnlessForgottenAsync<T>(
+        Func<CancellationToken, Task<T>> call,
+        CancellationToken cancellationToken
+    ) => _calls.RunAsync(token => _enrolment.GuardAsync(() => call(token)), cancellationToken);
 
     private async Task<RoundOutcome> RepeatAsync(
         Action<RoundOutcome>? onOutcome,
@@ -230,8 +300,8 @@ public sealed class Device : IDisposable
                 return outcome;
 
             if (outcome.RetryAfter >= DeviceSession.Pause)
-                _participation.Unload();
-            await _participation.WaitAsync(_session, outcome, cancellationToken);
+                _job.Unload();
+            await _job.WaitAsync(_enrolment.Session, outcome, cancellationToken);
         }
     }
 
@@ -243,17 +313,40 @@ public sealed class Device : IDisposable
         var interruption = new Interruption(_options.MayTrain, cancellationToken);
         try
         {
-            interruption.Check();
-            var outcome = await _participation.TakePartAsync(
-                await ConnectAsync(cancellationToken),
-                new DeviceExamples(Examples, HeldOutExamples),
-                _options.LongPollTimeout ?? defaultWait,
-                interruption
-            );
+            var outcome = await _enrolment.GuardAsync(async () =>
+            {
+                interruption.Check();
+                return await _job.TakePartAsync(
+                    await _enrolment.ConnectAsync(cancellationToken),
+                    new DeviceExamples(Examples, HeldOutExamples),
+                    _options.LongPollTimeout ?? defaultWait,
+                    interruption
+                );
+            });
             _failures = 0;
             return outcome;
         }
-        catch (OrleansMlException error) when (DeviceSession.IsTemporary(error))
+        catch (OrleansMlException error) when (DeviceErrors.IsForgotten(error))
+        {
+            return new RoundOutcome
+            {
+                Reason = error.Message,
+                Forgotten = true,
+                Ended = true,
+            };
+        }
+        catch (OrleansMlException error)
+            when (error.Code is OrleansMlErrorCodes.NotFound or UpdateRefusals.NotSelected)
+        {
+            // An app may ship before its model or job exists, and an operator may lift a block.
+            return new RoundOutcome
+            {
+                Reason = error.Message,
+                RetryAfter = error.RetryAfter ?? DeviceSession.Pause,
+            };
+        }
+        catch (OrleansMlException error)
+            when (error.Code is not DeviceErrors.Unauthorized && !DeviceErrors.IsFinal(error))
         {
             return new RoundOutcome
             {
@@ -262,10 +355,10 @@ public sealed class Device : IDisposable
             };
         }
         catch (OrleansMlException error)
-            when (error.Status is HttpStatusCode.Unauthorized && _session is not null)
+            when (error.Code is DeviceErrors.Unauthorized && _enrolment.Session is not null)
         {
-            // A restored cluster may have forgotten the device, which must then enrol again.
-            _session = null;
+            // A restored cluster may not know the device, which must then enrol again.
+            _enrolment.Session = null;
             return new RoundOutcome { Reason = error.Message, RetryAfter = BackOff() };
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
@@ -280,24 +373,4 @@ public sealed class Device : IDisposable
 
     /// <summary>Doubles from 2 to 32 s, so that a brief outage does not cost the device its round.</summary>
     private TimeSpan BackOff() => ShortPause * (1 << Math.Min(_failures++, 4));
-
-    private async Task<DeviceSession> ConnectAsync(CancellationToken cancellationToken)
-    {
-        using var _ = await _enrolling.EnterAsync(cancellationToken);
-        return _session ??= await DeviceSession.OpenAsync(
-            _transport,
-            new DeviceSessionOptions
-            {
-                Store = _store,
-                Job = _job,
-                Labels = _options.Labels,
-                EnrolmentToken = _options.EnrolmentToken,
-                Attestation = _options.Attestation,
-                Identity = _options.Identity,
-                RunsGraphs = true,
-                Journal = new RoundJournal(_store, _job),
-            },
-            cancellationToken
-        );
-    }
 }

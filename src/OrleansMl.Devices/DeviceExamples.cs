@@ -1,4 +1,6 @@
 using OrleansMl.Client.Federated;
+using OrleansMl.Contracts;
+using OrleansMl.Devices.Files;
 using OrleansMl.Devices.Graphs;
 
 namespace OrleansMl.Devices;
@@ -20,4 +22,43 @@ internal sealed record DeviceExamples(
         task.Plan.Measure is null
             ? new GraphTrainer(model, Training, task, interruption).Run()
             : GraphScoring.Run(model, HeldOut, task, interruption);
+
+    /// <summary>Like <see cref="Run"/>, but skips the examples that do not fit, and continues the work of earlier wake-ups.</summary>
+    public LocalUpdate Continue(
+        GraphModel model,
+        LocalTask task,
+        TaskCheckpoint checkpoint,
+        Interruption interruption
+    )
+    {
+        var wereChecked = checkpoint.Progress.Rows is not null;
+        try
+        {
+            var trains = task.Plan.Measure is null;
+            var usable = new UsableExamples(
+                model,
+                trains ? Training : HeldOut,
+                checkpoint,
+                interruption
+            );
+            var update = trains
+                ? new GraphTrainer(model, usable, task, interruption)
+                {
+                    Checkpoint = checkpoint,
+                }.Run()
+                : GraphScoring.Run(model, usable, task, interruption);
+            return update with { Skipped = usable.Skipped };
+        }
+        catch (InvalidInputException) when (wereChecked)
+        {
+            // The app has replaced examples since an earlier wake-up checked them.
+            checkpoint.Progress.Rows = null;
+            return Continue(model, task, checkpoint, interruption);
+        }
+        catch (OperationCanceledException)
+        {
+            checkpoint.Save();
+            throw;
+        }
+    }
 }

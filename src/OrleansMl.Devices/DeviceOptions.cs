@@ -26,6 +26,15 @@ public sealed record DeviceOptions
     /// <summary>The operators of a reduced ONNX Runtime build. The device declines a job that needs others. By default, all are available.</summary>
     public IReadOnlyList<string>? Operators { get; init; }
 
+    /// <summary>Opens the file from <c>oml model devices export</c>, with which the device predicts until it has downloaded the alias's version.</summary>
+    public Func<Stream>? BundledModel { get; init; }
+
+    /// <summary>
+    /// The columns that this version of the app can supply. The device keeps its model version if a new one requires others. By default,
+    /// they are those of the first and last of <see cref="Device.Examples"/>.
+    /// </summary>
+    public IReadOnlyCollection<string>? Columns { get; init; }
+
     /// <summary>The number of threads that ONNX Runtime uses, 1 to 256. The default is 1.</summary>
     public int Threads { get; init; } = 1;
 

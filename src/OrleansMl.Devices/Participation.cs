@@ -4,40 +4,46 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Devices.Files;
 using OrleansMl.Devices.Graphs;
 using OrleansMl.Devices.Inputs;
+using OrleansMl.Devices.Models;
 using OrleansMl.Devices.Providers;
 
 namespace OrleansMl.Devices;
 
-/// <summary>Runs a device's check-ins. Downloads and checks come first, so that a device does not occupy a place in a round that it cannot fill.</summary>
+/// <summary>Runs a device's check-ins in one job. Downloads and checks come first, so that a device does not occupy a place in a round that it cannot fill.</summary>
 internal sealed class Participation(
     string job,
     DeviceOptions options,
-    FileCache cache,
-    LocalModel local
+    DeviceFolder folder,
+    Provider? provider
 ) : IDisposable
 {
-    private const long FeatureBytes = 64 << 20;
-
-    // Checking all examples would decode a whole photo library for a check-in that may get no task.
-    private const int CheckedExamples = 16;
-
     private static readonly TimeSpan RoundPoll = TimeSpan.FromSeconds(3);
 
-    private static readonly RoundOutcome NoExamples = new()
-    {
-        Reason = "The device has no examples.",
-        RetryAfter = DeviceSession.Pause,
-    };
-
-    private readonly Provider? _provider = options.AppendProvider is { } append
-        ? new(append)
-        : null;
+    private readonly JobModel _model = new(job, folder);
     private (DeviceFile File, GraphModel Model)? _graphs;
 
     /// <summary>The round that accepted this device's update, until it is known to have finished.</summary>
     private int? _openRound;
 
-    public ProviderStatus ProviderStatus => _provider?.Status ?? new();
+    public string Job => job;
+
+    /// <summary>Whether the app predicts with the job's model, instead of an alias's version.</summary>
+    public bool NeedsFinalModel { get; init; }
+
+    /// <summary>Sends the stored update. Returns null if there is none.</summary>
+    public async Task<RoundOutcome?> ResumeAsync(
+        DeviceSession session,
+        CancellationToken cancellationToken
+    )
+    {
+        var resumed = await session.ForJob(job).ResumeAsync(cancellationToken);
+        return resumed?.Refusal is UpdateRefusals.RoundClosed or OrleansMlErrorCodes.Conflict
+            ? resumed with
+            {
+                RetryAfter = TimeSpan.Zero,
+            }
+            : resumed;
+    }
 
     /// <exception cref="NotSupportedException">The device cannot run the job.</exception>
     public async Task<RoundOutcome> TakePartAsync(
@@ -48,15 +54,7 @@ internal sealed class Participation(
     )
     {
         var token = interruption.Token;
-        if (await session.ResumeAsync(token) is { } resumed)
-            return resumed.Refusal is UpdateRefusals.RoundClosed or OrleansMlErrorCodes.Conflict
-                ? resumed with
-                {
-                    RetryAfter = TimeSpan.Zero,
-                }
-                : resumed;
-
-        var downloads = new JobDownloads(session, job, cache, interruption);
+        var downloads = new JobDownloads(session, job, folder.Cache, interruption);
         try
         {
             var current = await downloads.GetModelAsync();
@@ -65,29 +63,10 @@ internal sealed class Participation(
             if (current.Ended)
                 return await EndAsync(downloads, current, token);
 
-            if (current.CollectsStatistics)
-                return examples.Training.Count == 0
-                    ? NoExamples
-                    : await session.CountAsync(
-                        new CheckInRequest { WaitSeconds = (int)Math.Ceiling(wait.TotalSeconds) },
-                        measurement =>
-                            ColumnCounts.Of(measurement, examples.Training, interruption),
-                        token
-                    );
-
-            // The cluster counts the devices that decline, for the job's operator.
-            if (current.Model.Graph is { } needs && options.FindUnmetRequirement(needs) is not null)
-                return await CheckInAsync(session, examples, TimeSpan.Zero, interruption);
-
-            var graph = RequireSupport(current.Model);
-            await local.DownloadAsync(downloads, current, needsLatest: false, token);
-            if (examples is { Training.Count: 0, HeldOut.Count: 0 })
-                return NoExamples;
-
-            var model = await LoadAsync(graph, token);
-            Check(model, examples.Training, token);
-            Check(model, examples.HeldOut, token);
-            var outcome = await CheckInAsync(session, examples, wait, interruption);
+            var request = new CheckInRequest { WaitSeconds = (int)Math.Ceiling(wait.TotalSeconds) };
+            var outcome = current.CollectsStatistics
+                ? await CountAsync(session, request, examples, interruption)
+                : await OfferAsync(session, request, current, examples, interruption);
             return !outcome.Accepted && await downloads.GetModelAsync() is { Ended: true } last
                 ? await EndAsync(downloads, last, token)
                 : outcome;
@@ -96,11 +75,6 @@ internal sealed class Participation(
         {
             // The job ended before it had a model.
             return new RoundOutcome { Ended = true, Reason = error.Message };
-        }
-        catch (OrleansMlException error) when (error.Code is OrleansMlErrorCodes.NotFound)
-        {
-            // An app may ship before its job is submitted.
-            return new RoundOutcome { Reason = error.Message, RetryAfter = DeviceSession.Pause };
         }
     }
 
@@ -135,55 +109,157 @@ internal sealed class Participation(
 
     public void Dispose() => _graphs?.Model.Dispose();
 
-    private static void Check(
-        GraphModel model,
-        IReadOnlyList<IReadOnlyDictionary<string, object?>> examples,
-        CancellationToken cancellationToken
+    private Task<RoundOutcome> CountAsync(
+        DeviceSession session,
+        CheckInRequest request,
+        DeviceExamples examples,
+        Interruption interruption
+    ) =>
+        examples.Training.Count == 0
+            ? DeclineAsync(session, Decline.NoExamples, interruption.Token)
+            : session
+                .ForJob(job)
+                .CountAsync(
+                    request,
+                    measurement => ColumnCounts.Of(measurement, examples.Training, interruption),
+                    interruption.Token
+                );
+
+    /// <summary>Checks in for the work that the device and its examples allow. The cluster counts the devices that decline, for the job's operator.</summary>
+    private async Task<RoundOutcome> OfferAsync(
+        DeviceSession session,
+        CheckInRequest request,
+        CurrentModel current,
+        DeviceExamples examples,
+        Interruption interruption
     )
     {
-        for (var i = 0; i < Math.Min(examples.Count, CheckedExamples); i++)
+        var token = interruption.Token;
+        if (current.Model.Graph is { } needs && options.FindUnmetRequirement(needs) is not null)
+            return await CheckInAsync(session, new CheckInRequest(), examples, interruption);
+
+        GraphModel model;
+        try
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            var example = examples[i];
-            foreach (var column in model.Columns)
-                column.Encode(example, i);
+            var graph = RequireSupport(current.Model);
+            var downloads = new JobDownloads(session, job, folder.Cache, interruption);
+            await _model.DownloadAsync(downloads, current, needsLatest: false, token);
+            if (examples is { Training.Count: 0, HeldOut.Count: 0 })
+                return await DeclineAsync(session, Decline.NoExamples, token);
+
+            model = await LoadAsync(graph, token);
         }
+        catch (NotSupportedException error)
+        {
+            return await DeclineAsync(
+                session,
+                new Decline(error.Message, DeviceDecline.UnsupportedModel),
+                token
+            );
+        }
+
+        var decline = UsableExamples.FindDecline(model, examples.Training, interruption);
+        var unusable = UsableExamples.FindDecline(model, examples.HeldOut, interruption);
+        if (decline is not null && unusable is not null)
+            return await DeclineAsync(
+                session,
+                examples.Training.Count > 0 ? decline : unusable,
+                token
+            );
+
+        var offered = new DeviceExamples(
+            decline is null ? examples.Training : [],
+            unusable is null ? examples.HeldOut : []
+        );
+        var outcome = await CheckInAsync(
+            session,
+            request with
+            {
+                Declined = decline?.ForCluster(),
+            },
+            offered,
+            interruption
+        );
+        if (unusable is not null && examples.HeldOut.Count > 0)
+            return outcome with
+            {
+                Warnings = [.. outcome.Warnings, $"Held-out examples: {unusable.Message}"],
+            };
+
+        return outcome.Job is null && decline is not null
+            ? outcome with
+            {
+                Reason = decline.Message,
+            }
+            : outcome;
     }
+
+    private async Task<RoundOutcome> DeclineAsync(
+        DeviceSession session,
+        Decline decline,
+        CancellationToken cancellationToken
+    ) =>
+        new()
+        {
+            Reason = decline.Message,
+            RetryAfter = await session
+                .ForJob(job)
+                .DeclineAsync(decline.ForCluster(), cancellationToken),
+        };
 
     private Task<RoundOutcome> CheckInAsync(
         DeviceSession session,
+        CheckInRequest request,
         DeviceExamples examples,
-        TimeSpan wait,
         Interruption interruption
     )
     {
         interruption.Check();
-        var request = new CheckInRequest
+        request = request with
         {
-            WaitSeconds = (int)Math.Ceiling(wait.TotalSeconds),
             MemoryBytes = options.MemoryBytes,
             Operators = options.Operators,
             Capabilities = examples.Capabilities,
         };
-        return session.TakePartAsync(request, GetWeightsAsync, TrainAsync, interruption.Token);
+        BaseWeights? weights = null;
+        return session
+            .ForJob(job, _graphs?.Model.Manifest.Targets)
+            .TakePartAsync(request, GetWeightsAsync, TrainAsync, interruption.Token);
 
         Task<byte[]> GetWeightsAsync(CheckInAnswer task)
         {
             interruption.Check();
-            return RequireSupport(task.Plan!.Model).Manifest == _graphs?.File
-                ? local.GetWeightsAsync(session.Connection, task, interruption.Token)
-                : throw new OrleansMlException(
+            if (RequireSupport(task.Plan!.Model).Manifest != _graphs?.File)
+                throw new OrleansMlException(
                     $"The graph of job '{job}' changed during the check-in."
                 );
+            if ((task.Plan.Measure is null ? examples.Training : examples.HeldOut).Count == 0)
+                throw new NotSupportedException(
+                    "The device no longer has usable examples for its task."
+                );
+
+            weights = task.Base;
+            var downloads = new JobDownloads(session, job, folder.Cache, interruption);
+            return _model.GetWeightsAsync(session.Connection, downloads, task, interruption.Token);
         }
 
-        Task<LocalUpdate> TrainAsync(LocalTask task, CancellationToken token) =>
-            Task.Factory.StartNew(
-                () => examples.Run(_graphs!.Value.Model, task, interruption),
+        async Task<LocalUpdate> TrainAsync(LocalTask task, CancellationToken token)
+        {
+            var checkpoint = await TaskCheckpoint.OpenAsync(
+                folder,
+                $"{job}/{task.Round}/{weights!.Sha256}",
+                options.TimeProvider,
+                token
+            );
+            var update = await Task.Factory.StartNew(
+                () => examples.Continue(_graphs!.Value.Model, task, checkpoint, interruption),
                 token,
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default
             );
+            folder.Delete(DeviceFolder.CheckpointEntry);
+            return update;
+        }
     }
 
     private async Task<bool> HasAdvancedAsync(
@@ -196,16 +272,16 @@ internal sealed class Participation(
             var model = await session.Connection.GetModelAsync(job, cancellationToken);
             return model.Ended || model.Round >= _openRound;
         }
-        catch (OrleansMlException)
+        catch (OrleansMlException error)
         {
             // The next check-in reports a failure that lasts.
-            return false;
+            return error.Code is OrleansMlErrorCodes.Conflict || DeviceErrors.IsForgotten(error);
         }
     }
 
     private DeviceGraph RequireSupport(DevicePlanModel model)
     {
-        var graph = LocalModel.GraphOf(model);
+        var graph = JobModel.GraphOf(model);
         return (options.FindUnmetRequirement(graph) ?? NativeRuntime.Failure) is { } lack
             ? throw new NotSupportedException(lack)
             : graph;
@@ -217,11 +293,11 @@ internal sealed class Participation(
             return loaded.Model;
 
         Unload();
-        var manifest = await cache.ReadManifestAsync(graph.Manifest, cancellationToken);
-        var spare = options.MemoryBytes - graph.MemoryBytes ?? FeatureBytes;
-        var model = new GraphModel(manifest, cache.Folder, options.Threads, spare)
+        var manifest = await folder.Cache.ReadManifestAsync(graph.Manifest, cancellationToken);
+        var spare = options.MemoryBytes - graph.MemoryBytes ?? GraphModel.DefaultFeatureBytes;
+        var model = new GraphModel(manifest, folder.Cache.Folder, options.Threads, spare)
         {
-            Provider = _provider,
+            Provider = provider,
         };
         try
         {
@@ -244,10 +320,14 @@ internal sealed class Participation(
     )
     {
         var reason = $"Job '{job}' has ended.";
+        folder.Delete(DeviceFolder.CheckpointEntry);
+        if (!NeedsFinalModel)
+            return new RoundOutcome { Ended = true, Reason = reason };
+
         try
         {
             RequireSupport(model.Model);
-            await local.DownloadAsync(downloads, model, needsLatest: true, cancellationToken);
+            await _model.DownloadAsync(downloads, model, needsLatest: true, cancellationToken);
         }
         catch (NotSupportedException error)
         {

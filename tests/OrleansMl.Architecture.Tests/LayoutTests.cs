@@ -55,7 +55,7 @@ public sealed partial class LayoutTests
     public void Every_fake_of_a_service_says_which_documentation_it_follows()
     {
         // These servers run production code and are not fakes.
-        string[] real = ["EpollServer.cs", "PeerSilo.cs", "TestGateway.cs"];
+        string[] real = ["EpollServer.cs", "PeerSilo.cs", "RelayBackend.cs", "TestGateway.cs"];
         var silent = SourceTree
             .Files("*.cs")
             .Where(path =>
@@ -79,6 +79,7 @@ public sealed partial class LayoutTests
             "OrleansMl.Install.Tests",
             "OrleansMl.Architecture.Tests",
             "OrleansMl.Benchmarks",
+            "OrleansMl.DeviceDriver",
             "OrleansMl.LifecycleApp",
             "OrleansMl.TestSupport",
             "OrleansMl.WarmCli",

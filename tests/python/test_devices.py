@@ -13,7 +13,7 @@ from federated_jobs import CLASSES, TARGET, Convolutional, as_examples, enrolmen
 from torch.nn.functional import cross_entropy
 
 import orleansml
-from orleansml.device import Device, TorchTraining, _connection, _device, _files
+from orleansml.device import Device, TorchTraining, _connection, _device
 
 DATA = [signals(count, seed=count) for count in (12, 20, 28)]
 WORK = {"steps": 3, "batch": 0, "learning_rate": 0.2, "max_examples": 100}
@@ -135,22 +135,6 @@ def test_a_graph_a_pytorch_loop_and_a_flower_client_compute_fedprox_under_secure
     assert [row["label"] for row in predictions] == [CLASSES[index] for index in probabilities.argmax(1)]
 
 
-@pytest.mark.parametrize(("encoding", "error"), [("int4", 0.2), ("top_k", 0.3), ("random_mask", 1e-4)])
-def test_the_cluster_decodes_updates_that_arrive_in_parts(clinic, monkeypatch, encoding, error):
-    job = f"clinic.{encoding.replace('_', '-')}"
-    clinic.job(job, 1, update={"encoding": encoding} | ({} if encoding == "int4" else {"share": 0.5}))
-    monkeypatch.setattr(_connection, "PART_BYTES", 200)
-
-    run_together(*(clinic.device(job, index).run for index in range(3)))
-
-    change = weights(clinic.result(job)) - weights(clinic.start)
-    expected = weights(federated_average(clinic.start, 1, updates_statistics=encoding == "int4")) - weights(
-        clinic.start
-    )
-    assert (change != 0).float().mean() > 0.35
-    assert (change - expected)[change != 0].norm() < error * expected.norm()
-
-
 def test_scaffold_and_personal_weights_agree_between_the_graph_and_a_pytorch_loop(clinic):
     job = "clinic.scaffold"
     clinic.job(job, 3, {"personal": ["head.*"], "freeze_statistics": True}, strategy={"type": "scaffold"})
@@ -163,30 +147,6 @@ def test_scaffold_and_personal_weights_agree_between_the_graph_and_a_pytorch_loo
     np.testing.assert_allclose(graph, torch_loop, atol=1e-5)
     assert not np.allclose(graph, other, atol=1e-3)
 
-
-def test_a_device_declines_resumes_a_download_and_names_a_bad_example(clinic, oml, monkeypatch):
-    job = "clinic.guards"
-    clinic.job(job, 1)
-    cache = clinic.folder / "3/files"
-
-    assert "Conv" in clinic.device(job, 3, operators=["Add"]).take_part().reason
-    assert "lacks the memory" in clinic.device(job, 3, memory_bytes=1000).take_part().reason
-    assert not cache.exists()
-
-    monkeypatch.setattr(_files, "PART_BYTES", 500)
-    paused = clinic.device(job, 3, may_train=lambda: all(file.stat().st_size < 2000 for file in cache.glob("*.part")))
-    assert "may_train" in paused.take_part().reason
-    [partial] = cache.glob("*.part")
-    partial.write_bytes(bytes(2000))
-    device = clinic.device(job, 3)
-    assert "damaged" in device.take_part().reason
-
-    for change, message in [
-        ({"label": "Low"}, r"Example 1, column 'label': expected one of .*'low'.* got 'Low'"),
-        ({"signal": np.zeros((8, 3))}, r"expected the shape \[3, .*got float64 \[8, 3\]"),
-        ({"signal": np.full((3, 8), np.nan)}, "expected finite values"),
-    ]:
-        device.examples = [good := as_examples(DATA[0])[0], good | change]
+    for signal, message in [(np.zeros((8, 3)), "expected the shape"), (np.full((3, 8), np.nan), "expected finite")]:
         with pytest.raises(orleansml.InvalidInputError, match=message):
-            device.run()
-    oml("fl", "cancel", job)
+            devices[0].predict([{"signal": signal}])

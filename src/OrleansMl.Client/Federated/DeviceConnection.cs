@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Net;
+using System.Net.Http.Headers;
 using System.Text.Json.Serialization.Metadata;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
@@ -16,6 +18,9 @@ internal sealed class DeviceConnection(
     private const string Root = "fl/v1";
     private const string FullContentType = "application/octet-stream";
     private const string DeltaContentType = "application/vnd.oml.delta";
+    private const string ReceivedHeader = "OML-Received";
+    private const int PartBytes = 1 << 20;
+    private const int MaxUploadRestarts = 3;
 
     // The gateway holds a long poll slightly longer than requested.
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(2);
@@ -33,11 +38,21 @@ internal sealed class DeviceConnection(
     public TimeProvider Time => transport.Options.TimeProvider;
 
     /// <summary>Registers the device, or renews its token.</summary>
-    public async Task RegisterAsync(string? enrolmentToken, CancellationToken cancellationToken) =>
+    public async Task RegisterAsync(
+        string? enrolmentToken,
+        bool rejoins,
+        CancellationToken cancellationToken
+    ) =>
         _device = await transport.SendAsync(
             transport.At($"{Root}/devices").Call(HttpMethod.Post) with
             {
-                Content = GatewayContent.Json(registration, DeviceJson.Default.DeviceRegistration),
+                Content = GatewayContent.Json(
+                    registration with
+                    {
+                        Rejoin = rejoins,
+                    },
+                    DeviceJson.Default.DeviceRegistration
+                ),
                 Token = enrolmentToken ?? "",
             },
             DeviceJson.Default.DeviceRegistered,
@@ -68,15 +83,53 @@ internal sealed class DeviceConnection(
             cancellationToken
         );
 
-    /// <summary>Requests one of a job's files from an offset, and leaves the body to the caller.</summary>
+    public Task<AliasedModel> GetAliasAsync(string name, CancellationToken cancellationToken) =>
+        SendAsync(
+            transport.At($"{Root}/models").Add(name).Get(),
+            DeviceJson.Default.AliasedModel,
+            cancellationToken
+        );
+
+    public async Task ForgetAsync(CancellationToken cancellationToken)
+    {
+        using var _ = await SendAsync(
+            transport.At($"{Root}/forget").Call(HttpMethod.Post),
+            cancellationToken
+        );
+    }
+
+    /// <summary>Whether a name is a model and alias instead of a job.</summary>
+    public static bool IsAlias(string name) => name.Contains('@', StringComparison.Ordinal);
+
+    /// <summary>Requests a task's weights from an offset, and leaves the body to the caller.</summary>
+    public Task<HttpResponseMessage> OpenWeightsAsync(
+        string task,
+        long offset,
+        CancellationToken cancellationToken
+    ) =>
+        SendAsync(
+            Task(task, "weights").Get() with
+            {
+                Accept = FullContentType,
+                Streamed = true,
+                Offset = offset,
+            },
+            cancellationToken
+        );
+
+    /// <summary>Requests a file of a job or an alias from an offset, and leaves the body to the caller.</summary>
     public Task<HttpResponseMessage> GetFileAsync(
-        string job,
+        string name,
         ArtifactId file,
         long offset,
         CancellationToken cancellationToken
     ) =>
         SendAsync(
-            transport.At($"{Root}/jobs").Add(job, "files", file.Hex).Get() with
+            transport
+                .At(Root)
+                .Add(IsAlias(name) ? "models" : "jobs")
+                .Add(name, "files", file.Hex)
+                .Get() with
             {
                 Accept = FullContentType,
                 Streamed = true,
@@ -137,22 +190,36 @@ internal sealed class DeviceConnection(
         }
     }
 
-    /// <summary>Sends a complete update. The call is idempotent, so a retry gets the original response.</summary>
-    public Task<UpdateAnswer> SendUpdateAsync(
+    /// <summary>
+    /// Sends an update. The call is idempotent, so a retry gets the original response. If <paramref name="isResumable"/> is set, a large
+    /// update continues where an earlier call stopped.
+    /// </summary>
+    public async Task<UpdateAnswer> SendUpdateAsync(
         string task,
         byte[] update,
+        bool isResumable,
         CancellationToken cancellationToken
-    ) =>
-        SendAsync(
-            Task(task, "update").With("sha256", ArtifactId.Of(update)).Call(HttpMethod.Put) with
+    )
+    {
+        var path = Task(task, "update").With("sha256", ArtifactId.Of(update));
+        for (
+            var attempt = 0;
+            isResumable && update.Length > PartBytes && attempt <= MaxUploadRestarts;
+            attempt++
+        )
+        {
+            try
             {
-                Content = GatewayContent.Binary(update),
-                Transfer = true,
-                TransferBytes = update.Length,
-            },
-            DeviceJson.Default.UpdateAnswer,
-            cancellationToken
-        );
+                return await SendPartsAsync(path, update, cancellationToken);
+            }
+            catch (OrleansMlException error)
+                when (error.Status is HttpStatusCode.RequestedRangeNotSatisfiable)
+            {
+                // A part broke off, or reached another silo. If a load balancer keeps doing that, only the whole file gets through.
+            }
+        }
+        return await PutAsync(path, update, null, cancellationToken);
+    }
 
     /// <summary>Sends a message for a step of secure aggregation. Sending the same message again is harmless.</summary>
     public async Task SendStepAsync(
@@ -193,6 +260,67 @@ internal sealed class DeviceConnection(
         }
     }
 
+    private async Task<UpdateAnswer> SendPartsAsync(
+        GatewayPath path,
+        byte[] update,
+        CancellationToken cancellationToken
+    )
+    {
+        for (var start = await GetReceivedAsync(path, cancellationToken); ; start += PartBytes)
+        {
+            var part = update.AsMemory(start, Math.Min(PartBytes, update.Length - start));
+            var range = part.IsEmpty
+                ? new ContentRangeHeaderValue(update.Length)
+                : new ContentRangeHeaderValue(start, start + part.Length - 1, update.Length);
+            var response = await PutAsync(path, part, range, cancellationToken);
+
+            // Only an acceptance names a round. It comes early if the response to an earlier upload was lost.
+            if (response.Round > 0)
+                return response;
+            if (start + part.Length == update.Length)
+                throw new OrleansMlException(
+                    "The gateway has received the whole update, but has not accepted it yet."
+                );
+        }
+    }
+
+    private async Task<int> GetReceivedAsync(GatewayPath path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var response = await SendAsync(path.Call(HttpMethod.Head), cancellationToken);
+            return response.Headers.TryGetValues(ReceivedHeader, out var values)
+                ? int.Parse(values.First(), CultureInfo.InvariantCulture)
+                : 0;
+        }
+        catch (OrleansMlException error) when (!DeviceSession.IsTemporary(error))
+        {
+            // This response has no body, so only the first part's can say whether the task has ended.
+            return 0;
+        }
+    }
+
+    private Task<UpdateAnswer> PutAsync(
+        GatewayPath path,
+        ReadOnlyMemory<byte> body,
+        ContentRangeHeaderValue? range,
+        CancellationToken cancellationToken
+    ) =>
+        SendAsync(
+            path.Call(HttpMethod.Put) with
+            {
+                Content = () =>
+                    new ReadOnlyMemoryContent(body)
+                    {
+                        Headers = { ContentType = new(FullContentType), ContentRange = range },
+                    },
+                Transfer = true,
+                TransferBytes = body.Length,
+            },
+            DeviceJson.Default.UpdateAnswer,
+            cancellationToken
+        );
+
     private static byte[]? TryApply(byte[] before, byte[] delta)
     {
         using var into = new MemoryStream(before.Length);
@@ -220,14 +348,24 @@ internal sealed class DeviceConnection(
             cancellationToken
         );
 
-    private Task<HttpResponseMessage> SendAsync(
+    private async Task<HttpResponseMessage> SendAsync(
         GatewayCall call,
         CancellationToken cancellationToken
-    ) =>
-        KnownAsync(
+    )
+    {
+        var response = await KnownAsync(
             token => transport.SendAsync(call with { Token = token }, cancellationToken),
             cancellationToken
         );
+        if (response.Content.Headers.ContentType?.MediaType is not "text/html")
+            return response;
+
+        // A captive portal responds to every request with its own page.
+        response.Dispose();
+        throw new OrleansMlException(
+            $"{call} returned a web page instead of a gateway's response."
+        );
+    }
 
     private async Task<T> KnownAsync<T>(
         Func<string, Task<T>> call,
@@ -235,7 +373,7 @@ internal sealed class DeviceConnection(
     )
     {
         if (_device is null)
-            await RegisterAsync(enrolmentToken: null, cancellationToken);
+            await RegisterAsync(enrolmentToken: null, rejoins: false, cancellationToken);
         try
         {
             return await call(_device!.Token);
@@ -243,7 +381,7 @@ internal sealed class DeviceConnection(
         catch (OrleansMlException e) when (e.Status == HttpStatusCode.Unauthorized)
         {
             // Register again with the long-lived secret: tokens expire, and a restored cluster may not recognize one.
-            await RegisterAsync(enrolmentToken: null, cancellationToken);
+            await RegisterAsync(enrolmentToken: null, rejoins: false, cancellationToken);
             return await call(_device!.Token);
         }
     }

@@ -21,6 +21,7 @@ namespace OrleansMl.Client.Federated;
 [JsonSerializable(typeof(CheckInAnswer))]
 [JsonSerializable(typeof(UpdateAnswer))]
 [JsonSerializable(typeof(CurrentModel))]
+[JsonSerializable(typeof(AliasedModel))]
 [JsonSerializable(typeof(DeviceManifest))]
 [JsonSerializable(typeof(PendingUpdate))]
 internal sealed partial class DeviceJson : JsonSerializerContext;

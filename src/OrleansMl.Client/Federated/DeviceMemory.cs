@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Client.Federated;
 
@@ -17,11 +18,17 @@ internal sealed class DeviceMemory(IDeviceStore store)
     /// <summary>The weights that stay on the device.</summary>
     public const string Personal = "personal";
 
+    /// <summary>The personal weights that outlive a job. Their key is a <see cref="PersonalWeights.Lineage"/> instead of the job.</summary>
+    public const string Lineage = "lineage";
+
     /// <summary>The index of the model that the device last trained in a job with several models, as one byte.</summary>
     public const string Cluster = "cluster";
 
     /// <summary>The weights file from the previous round.</summary>
     public const string Base = "base";
+
+    /// <summary>The targets of the job's manifest. Without them, personal weights last for one job.</summary>
+    public IReadOnlyList<DeviceTarget>? Targets { get; init; }
 
     /// <summary>Copies the stored array into the given values, unless the stored array is missing or has a different length.</summary>
     public async ValueTask RecallAsync(

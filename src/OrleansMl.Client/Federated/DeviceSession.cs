@@ -47,10 +47,14 @@ public sealed class DeviceSession
     private readonly WeightsDownload _weights;
     private readonly UpdateDelivery _delivery;
 
-    private DeviceSession(DeviceSessionOptions options, DeviceConnection connection)
+    private DeviceSession(
+        DeviceSessionOptions options,
+        DeviceConnection connection,
+        IReadOnlyList<DeviceTarget>? targets = null
+    )
     {
         (_options, _connection) = (options, connection);
-        _memory = new DeviceMemory(options.Store);
+        _memory = new DeviceMemory(options.Store) { Targets = targets };
         _weights = new WeightsDownload(connection, options.KeepWeights ? _memory : null);
         _delivery = new UpdateDelivery(connection, options);
     }
@@ -96,12 +100,20 @@ public sealed class DeviceSession
 
         try
         {
-            await connection.RegisterAsync(options.EnrolmentToken, cancellationToken);
+            await connection.RegisterAsync(
+                options.EnrolmentToken,
+                options.Rejoins,
+                cancellationToken
+            );
         }
         catch (OrleansMlException error) when (!isNew && error.Reason == "enrolment_expired")
         {
             // An enrolled device outlives the token that came with its app.
-            await connection.RegisterAsync(enrolmentToken: null, cancellationToken);
+            await connection.RegisterAsync(
+                enrolmentToken: null,
+                options.Rejoins,
+                cancellationToken
+            );
         }
         return new DeviceSession(options, connection);
     }
@@ -136,6 +148,33 @@ public sealed class DeviceSession
             training,
             cancellationToken
         );
+    }
+
+    /// <summary>Returns a session on the same connection that takes part in one job, and keeps its updates in a journal.</summary>
+    internal DeviceSession ForJob(string job, IReadOnlyList<DeviceTarget>? targets = null) =>
+        new(
+            _options with
+            {
+                Job = job,
+                Journal = new RoundJournal(_options.Store, job),
+            },
+            _connection,
+            targets
+        );
+
+    /// <summary>Reports why the device takes no task. Returns how long to wait.</summary>
+    internal async Task<TimeSpan> DeclineAsync(
+        DeviceDecline reason,
+        CancellationToken cancellationToken
+    )
+    {
+        var request = new CheckInRequest { Capabilities = ["measure_only"], Declined = reason };
+        var outcome = await CheckInAsync(
+            request,
+            _ => Task.FromResult(new RoundOutcome { RetryAfter = Pause }),
+            cancellationToken
+        );
+        return outcome.RetryAfter;
     }
 
     /// <summary>Finishes the round in the journal. Returns null if there is none.</summary>
@@ -245,7 +284,7 @@ public sealed class DeviceSession
             var result = await training(work.Task, cancellationToken);
             return await _delivery.SendAsync(
                 result.Sums is { } sums
-                    ? MeasurementWork.Finish(response, sums)
+                    ? MeasurementWork.Finish(response, sums, result.Skipped)
                     : work.Finish(response, result),
                 cancellationToken
             );

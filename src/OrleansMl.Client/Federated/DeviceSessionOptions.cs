@@ -72,6 +72,9 @@ public sealed record DeviceSessionOptions
     /// <summary>Where a finished update is kept until it has been delivered, or null if an interrupted round is abandoned.</summary>
     internal RoundJournal? Journal { get; init; }
 
+    /// <summary>Whether the app enrols a forgotten device on purpose.</summary>
+    internal bool Rejoins { get; init; }
+
     /// <summary>Further capabilities that the training delegate has.</summary>
     internal IReadOnlyList<string> Capabilities { get; init; } = [];
 }

@@ -25,6 +25,8 @@ public sealed record LocalUpdate
     /// </summary>
     public long? EvaluatedExamples { get; init; }
 
+    internal SkippedExamples? Skipped { get; init; }
+
     /// <summary>In an evaluation round, the sums to send instead of a weight change.</summary>
     internal float[]? Sums { get; init; }
 }

@@ -47,13 +47,18 @@ internal static class MeasurementWork
     }
 
     /// <summary>Turns the device's sums into an update that is ready to be sent or masked. They never exceed the plan's clipping norm.</summary>
-    public static PendingUpdate Finish(CheckInAnswer response, float[] sums)
+    public static PendingUpdate Finish(
+        CheckInAnswer response,
+        float[] sums,
+        SkippedExamples? skipped = null
+    )
     {
         var update = new PendingUpdate
         {
             Task = response,
             Examples = 1,
             State = [],
+            Skipped = skipped,
         };
         if (response.Plan!.Secure is not null)
         {
@@ -66,7 +71,9 @@ internal static class MeasurementWork
         MemoryMarshal
             .AsBytes(sums.AsSpan())
             .CopyTo(builder.Add(DeviceMeasurement.Tensor, SafetensorsType.F32, [sums.Length]));
-        update.File = builder.ToBytes(new Dictionary<string, string> { ["examples"] = "1" });
+        var metadata = new Dictionary<string, string> { ["examples"] = "1" };
+        skipped?.AddTo(metadata, response.Plan);
+        update.File = builder.ToBytes(metadata);
         return update;
     }
 }

@@ -17,6 +17,11 @@ internal sealed class PendingUpdate
     /// <summary>The <see cref="DeviceMemory"/> entries to write once the update is accepted.</summary>
     public required Dictionary<string, byte[]> State { get; init; }
 
+    /// <summary>The key of the <see cref="DeviceMemory.Lineage"/> entry in <see cref="State"/>.</summary>
+    public string? Lineage { get; init; }
+
+    public SkippedExamples? Skipped { get; init; }
+
     /// <summary>In a secure round, the 32-bit floats to send, until they have been masked.</summary>
     public byte[]? Unmasked { get; set; }
 

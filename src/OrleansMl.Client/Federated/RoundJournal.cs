@@ -5,7 +5,9 @@ namespace OrleansMl.Client.Federated;
 /// <summary>Stores a round in progress as one entry, so that its update and its secrets change atomically.</summary>
 internal sealed class RoundJournal(IDeviceStore store, string job)
 {
-    private readonly string _entry = $"round-{job}";
+    public const string Kind = "round";
+
+    private readonly string _entry = $"{Kind}-{job}";
 
     public async Task<PendingUpdate?> ReadAsync(CancellationToken cancellationToken)
     {

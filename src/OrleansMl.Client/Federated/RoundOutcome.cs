@@ -33,8 +33,17 @@ public sealed record RoundOutcome
     /// <summary>A human-readable explanation of the rejection, or of why there was no work.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>Whether the job has ended, so that the app can stop scheduling work. Only <c>OrleansMl.Devices.Device</c> sets this property.</summary>
+    /// <summary>Whether the job that the app named has ended or the device was forgotten, so that the app can stop scheduling work. Only <c>OrleansMl.Devices.Device</c> sets this property.</summary>
     public bool Ended { get; init; }
+
+    /// <summary>Whether the device was forgotten. It has erased its state, and stays out until the app enrols it again.</summary>
+    public bool Forgotten { get; init; }
+
+    /// <summary>The number of examples that the accepted update leaves out, because they do not fit the model.</summary>
+    public int Skipped { get; init; }
+
+    /// <summary>The first skipped example's error, and the optional columns that no example has.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>How long the server asks the device to wait before the next check-in.</summary>
     [JsonIgnore]

@@ -16,7 +16,8 @@ internal sealed class RoundWork(
     UpdateLayout layout,
     float[] common,
     float[] own,
-    float[] residual
+    float[] residual,
+    PersonalWeights? personal
 )
 {
     private readonly DevicePlan _plan = task.Plan;
@@ -41,13 +42,22 @@ internal sealed class RoundWork(
         var one = ClusterTensors.One(layout, plan.Clusters);
         // Jobs with several models have no personal weights.
         var whole = plan.Clusters > 1 ? one : RoundFile.AddPersonal(layout, tensors);
-        var values = RoundFile.Read(tensors, whole);
+        var weights = new DeviceWeights(whole, RoundFile.Read(tensors, whole));
+        var personal =
+            memory.Targets is { } targets && whole.Elements > one.Elements
+                ? new PersonalWeights(weights, plan.Model, targets)
+                : null;
         await memory.RecallAsync(
             DeviceMemory.Personal,
             response.Job!,
-            values.AsMemory((int)one.Elements),
+            weights.Values.AsMemory((int)one.Elements),
             cancellationToken
         );
+        personal?.Load(
+            await memory.ReadFileAsync(DeviceMemory.Lineage, personal.Lineage, cancellationToken)
+        );
+        float[] values = [.. weights.Values];
+
         // Until a round produces the global control variate, it is zero and absent from the file.
         float[] common =
             !plan.Control ? []
@@ -69,7 +79,6 @@ internal sealed class RoundWork(
         // Personal weights get no correction, since they have no global value to drift from.
         var correction = new float[plan.Control ? values.Length : 0];
         TensorPrimitives.Subtract(common, own, correction);
-        var weights = new DeviceWeights(whole, [.. values]);
         var task = new LocalTask
         {
             Job = response.Job!,
@@ -81,7 +90,7 @@ internal sealed class RoundWork(
             Correction = correction,
             Remaining = TimeSpan.FromSeconds(response.RemainingSeconds ?? 0),
         };
-        return new RoundWork(task, device, layout, common, own, residual);
+        return new RoundWork(task, device, layout, common, own, residual, personal);
     }
 
     /// <summary>Encodes the update file.</summary>
@@ -126,7 +135,9 @@ internal sealed class RoundWork(
             state[DeviceMemory.Control] = ToBytes(own);
         if (residual.Length > 0)
             state[DeviceMemory.Residual] = ToBytes(residual);
-        if (Task.Base.Length > layout.Elements)
+        if (personal is not null)
+            state[DeviceMemory.Lineage] = personal.ToBytes();
+        else if (Task.Base.Length > layout.Elements)
             state[DeviceMemory.Personal] = ToBytes(
                 Task.Weights.Values.AsSpan((int)layout.Elements)
             );
@@ -142,6 +153,8 @@ internal sealed class RoundWork(
             File = file,
             Unmasked = unmasked,
             State = state,
+            Lineage = personal?.Lineage,
+            Skipped = told.Skipped,
         };
     }
 
@@ -260,6 +273,7 @@ internal sealed class RoundWork(
         if (told.EvaluatedExamples is { } evaluated)
             foreach (var name in told.Metrics.Keys.Append("loss"))
                 metadata[$"examples.{name}"] = evaluated.ToString(CultureInfo.InvariantCulture);
+        told.Skipped?.AddTo(metadata, _plan);
         return metadata;
     }
 }

@@ -42,7 +42,12 @@ internal sealed class SecureTurn(
 
         if (update.AcceptedIn is null)
         {
-            var response = await connection.SendUpdateAsync(_task, update.File!, cancellationToken);
+            var response = await connection.SendUpdateAsync(
+                _task,
+                update.File!,
+                isResumable: journal is not null,
+                cancellationToken
+            );
             (update.AcceptedIn, update.File) = (response.Round, null);
             await SaveAsync(client);
         }

@@ -25,7 +25,7 @@ internal sealed class UpdateDelivery(DeviceConnection connection, DeviceSessionO
                 Status: HttpStatusCode.Conflict
                     or HttpStatusCode.UnprocessableEntity
                     or HttpStatusCode.Forbidden
-            } e => new RoundOutcome
+            } e when !DeviceErrors.IsForgotten(e) => new RoundOutcome
             {
                 Job = job,
                 Refusal = e.Reason ?? e.Code,
@@ -48,7 +48,10 @@ internal sealed class UpdateDelivery(DeviceConnection connection, DeviceSessionO
                     cancellationToken
                 );
             foreach (var (name, content) in update.State)
-                await _memory.WriteFileAsync(name, update.Task.Job!, content, cancellationToken);
+            {
+                var key = name is DeviceMemory.Lineage ? update.Lineage : update.Task.Job;
+                await _memory.WriteFileAsync(name, key!, content, cancellationToken);
+            }
 
             await ForgetAsync();
             return new RoundOutcome
@@ -56,6 +59,8 @@ internal sealed class UpdateDelivery(DeviceConnection connection, DeviceSessionO
                 Job = update.Task.Job,
                 Round = round,
                 Model = update.Model,
+                Skipped = update.Skipped?.Counts.Values.Sum() ?? 0,
+                Warnings = update.Skipped?.Warnings ?? [],
             };
         }
         catch (Exception error)
@@ -63,7 +68,8 @@ internal sealed class UpdateDelivery(DeviceConnection connection, DeviceSessionO
                 && !DeviceSession.IsTemporary(error)
             )
         {
-            await ForgetAsync();
+            if (error is not OrleansMlException response || DeviceErrors.IsFinal(response))
+                await ForgetAsync();
             if (AsRejection(error, update.Task.Job) is { } outcome)
                 return outcome;
             throw;
@@ -80,6 +86,7 @@ internal sealed class UpdateDelivery(DeviceConnection connection, DeviceSessionO
         var response = await connection.SendUpdateAsync(
             update.Task.Task!,
             update.File!,
+            isResumable: _journal is not null,
             cancellationToken
         );
         return response.Round;

@@ -35,7 +35,11 @@ internal sealed class FileCache(string folder)
     }
 
     /// <summary>Stores content whose hash the caller has verified.</summary>
-    public async Task AddAsync(DeviceFile file, byte[] content, CancellationToken cancellationToken)
+    public async Task AddAsync(
+        DeviceFile file,
+        ReadOnlyMemory<byte> content,
+        CancellationToken cancellationToken
+    )
     {
         await _store.WriteAsync(file.Sha256.Hex, content, cancellationToken);
         _verified[file.Sha256] = true;
@@ -70,7 +74,7 @@ internal sealed class FileCache(string folder)
         return format is >= 1 and <= DeviceManifest.CompoundsFormat
             ? json.Deserialize(DeviceJson.Default.DeviceManifest)!
             : throw new NotSupportedException(
-                $"The job's manifest has format {format}, but this version of OrleansMl.Devices reads formats up to {DeviceManifest.CompoundsFormat}. Update the app."
+                $"The model's manifest has format {format}, but this version of OrleansMl.Devices reads formats up to {DeviceManifest.CompoundsFormat}. Update the app."
             );
     }
 

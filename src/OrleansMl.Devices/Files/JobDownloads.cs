@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Devices.Files;
 
-/// <summary>Downloads a job's files into a cache. An interrupted download continues where it stopped, also after a restart.</summary>
+/// <summary>Downloads the files of a job or an alias into a cache. An interrupted download continues where it stopped, also after a restart.</summary>
 internal sealed class JobDownloads(
     DeviceSession session,
     string job,
@@ -29,7 +29,8 @@ internal sealed class JobDownloads(
         return manifest;
     }
 
-    public async Task FetchAsync(DeviceFile file)
+    /// <summary>Downloads a file, or with <paramref name="task"/> that task's weights.</summary>
+    public async Task FetchAsync(DeviceFile file, string? task = null)
     {
         if (await cache.ContainsAsync(file, interruption.Token))
             return;
@@ -38,16 +39,16 @@ internal sealed class JobDownloads(
         var partial = $"{cache.PathOf(file)}.partial";
         for (var attempt = 0; attempt < 2; attempt++)
         {
-            await DownloadAsync(file, partial);
+            await DownloadAsync(file, task, partial);
             if (await cache.TryAdoptAsync(file, partial, interruption.Token))
                 return;
         }
         throw new OrleansMlException(
-            $"The file {file.Sha256} of job '{job}' was downloaded twice, and had a different SHA-256 both times."
+            $"The file {file.Sha256} of '{job}' was downloaded twice, and had a different SHA-256 both times."
         );
     }
 
-    private async Task DownloadAsync(DeviceFile file, string partial)
+    private async Task DownloadAsync(DeviceFile file, string? task, string partial)
     {
         var retry = new StreamRetry(_connection.Transport, $"The download of {file.Sha256}");
         await using var target = new FileStream(
@@ -57,7 +58,7 @@ internal sealed class JobDownloads(
             FileShare.None
         );
         var furthest = target.Seek(0, SeekOrigin.End);
-        while (target.Length < file.Bytes && await AppendAsync(file, target) is { } failure)
+        while (target.Length < file.Bytes && await AppendAsync(file, task, target) is { } failure)
         {
             if (target.Length > furthest)
                 retry.Reset();
@@ -67,14 +68,11 @@ internal sealed class JobDownloads(
     }
 
     /// <summary>Requests the rest of the file. Returns why the response broke off, or null if it was complete.</summary>
-    private async Task<string?> AppendAsync(DeviceFile file, FileStream target)
+    private async Task<string?> AppendAsync(DeviceFile file, string? task, FileStream target)
     {
-        using var response = await _connection.GetFileAsync(
-            job,
-            file.Sha256,
-            target.Length,
-            interruption.Token
-        );
+        using var response = task is not null
+            ? await _connection.OpenWeightsAsync(task, target.Length, interruption.Token)
+            : await _connection.GetFileAsync(job, file.Sha256, target.Length, interruption.Token);
         // A proxy may ignore the range.
         if (response.StatusCode is not HttpStatusCode.PartialContent)
             target.SetLength(0);

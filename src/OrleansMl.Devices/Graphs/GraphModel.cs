@@ -8,6 +8,8 @@ namespace OrleansMl.Devices.Graphs;
 /// <summary>A job's graphs and preprocessing. It holds no trained weights, so simulated devices share one instance. Thread-safe until disposal.</summary>
 internal sealed class GraphModel : IDisposable
 {
+    public const long DefaultFeatureBytes = 64 << 20;
+
     private readonly Lock _lock = new();
     private readonly Dictionary<DeviceFile, GraphSession> _sessions = [];
     private readonly string _folder;
@@ -65,9 +67,13 @@ internal sealed class GraphModel : IDisposable
 
     /// <summary>Loads the graphs that training needs, so that a missing operator shows before a round.</summary>
     /// <exception cref="NotSupportedException">The runtime cannot load a graph.</exception>
-    public void LoadTraining()
+    public void LoadTraining() => Verify(Manifest.Training);
+
+    /// <summary>Loads a graph, and the frozen encoder before it.</summary>
+    /// <exception cref="NotSupportedException">The runtime cannot load a graph.</exception>
+    public void Verify(DeviceFile graph)
     {
-        Load(Manifest.Training);
+        Load(graph);
         if (Manifest.Features is { } encoder)
             Load(encoder);
     }

@@ -3,6 +3,7 @@ using OrleansMl.Client.Federated;
 using OrleansMl.Client.Federated.Training;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Devices.Files;
 
 namespace OrleansMl.Devices.Graphs;
 
@@ -32,6 +33,12 @@ internal sealed class GraphTrainer(
     ];
     private float[]? _sums;
 
+    /// <summary>Holds the progress across wake-ups, or null if interrupted training starts again.</summary>
+    public TaskCheckpoint? Checkpoint { get; init; }
+
+    /// <summary>The number of leading weights that are not trained.</summary>
+    public int FrozenLength { get; init; }
+
     /// <summary>Batch normalization makes rows depend on each other, and has no variance for a single row.</summary>
     private bool NormalizesBatches => _manifest.Statistics.Count > 0;
 
@@ -48,10 +55,10 @@ internal sealed class GraphTrainer(
     public LocalUpdate Run()
     {
         task.Statistics = _manifest.Statistics;
-        return LocalSgd.Run(task, _count, Evaluate, Train);
+        return LocalSgd.Run(task, _count, EvaluateOnce, Train);
     }
 
-    private (double Loss, double Accuracy) Evaluate()
+    public (double Loss, double Accuracy) Evaluate()
     {
         using var graph = new BoundGraph(model, _manifest.Evaluation, task.Weights, interruption);
         using var reader = new RowReader(model, graph, examples, interruption);
@@ -74,6 +81,17 @@ internal sealed class GraphTrainer(
                 sums[i] += (double)outputs[i].GetTensorDataAsSpan<float>()[0] * rows.Length;
         }
         return (sums[0] / _count, sums.Length > 1 ? sums[1] / _count : double.NaN);
+    }
+
+    private (double Loss, double Accuracy) EvaluateOnce()
+    {
+        var chosen = task.Chosen ?? 0;
+        if (Checkpoint?.Progress.Scores.GetValueOrDefault(chosen) is [var loss, var accuracy])
+            return (loss, accuracy);
+
+        var scores = Evaluate();
+        Checkpoint?.Progress.Scores[chosen] = [scores.Loss, scores.Accuracy];
+        return scores;
     }
 
     /// <summary>A batch-level loss may be undefined for a single row, so such a remainder joins the last batch.</summary>
@@ -105,13 +123,15 @@ internal sealed class GraphTrainer(
             work.Epochs == 1 ? 0 : RowCacheBytes
         );
 
-        var steps = 0;
+        var steps = Checkpoint?.Resume(task.Weights.Values) ?? 0;
         foreach (
-            var batch in LocalSgd.Batches(
-                work,
-                _count,
-                smallest: NormalizesBatches || (HasBatchLoss && work.Batch != 1) ? 2 : 1
-            )
+            var batch in LocalSgd
+                .Batches(
+                    work,
+                    _count,
+                    smallest: NormalizesBatches || (HasBatchLoss && work.Batch != 1) ? 2 : 1
+                )
+                .Skip(steps)
         )
         {
             // A full batch runs in chunks of even size, so that its memory does not grow with the number of examples.
@@ -133,6 +153,7 @@ internal sealed class GraphTrainer(
                 work
             );
             steps++;
+            Checkpoint?.CountStep();
         }
         return steps;
     }
@@ -175,6 +196,9 @@ internal sealed class GraphTrainer(
     /// <summary>Descends along a parameter's gradient, or stores a statistic's new value.</summary>
     private void Apply(int output, ReadOnlySpan<float> values, DeviceWork work)
     {
+        if (_places[output].Start < FrozenLength)
+            return;
+
         var weights = task.Weights.Values.AsSpan(_places[output].Start, _places[output].Length);
         if (output >= _manifest.Parameters.Count)
         {

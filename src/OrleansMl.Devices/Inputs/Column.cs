@@ -15,6 +15,9 @@ internal abstract class Column(string name, string tensor, string datatype)
     /// <summary>The columns of an example that it reads.</summary>
     public virtual IReadOnlyList<string> Names => [name];
 
+    /// <summary>Whether the value may be missing, or the column absent.</summary>
+    public virtual bool IsOptional => false;
+
     /// <summary>Whether cells of different lengths can share a batch.</summary>
     public virtual bool IsPadded => false;
 
@@ -49,10 +52,9 @@ internal abstract class Column(string name, string tensor, string datatype)
         if (example is null)
             throw new InvalidInputException($"Example {index} is null.");
 
-        // Even an optional column needs its key, or a misspelled name would train on missing values.
-        if (!example.TryGetValue(name, out var value))
+        if (!example.TryGetValue(name, out var value) && !IsOptional)
             throw new InvalidInputException(
-                $"Example {index} has no column '{name}'. Its columns are: {string.Join(", ", example.Keys)}. Use null for a missing value."
+                $"Example {index} has no column '{name}'. Its columns are: {string.Join(", ", example.Keys)}."
             );
 
         try

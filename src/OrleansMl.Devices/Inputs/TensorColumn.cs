@@ -16,6 +16,8 @@ internal sealed class TensorColumn(DeviceInput input)
 
     public DeviceInput Input => input;
 
+    public override bool IsOptional => input.Optional;
+
     /// <summary>The number of elements if each variable dimension is 1.</summary>
     private long Size => _shape.Aggregate(1L, (size, length) => size * Math.Abs(length));
 

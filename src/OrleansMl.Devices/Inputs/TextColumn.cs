@@ -15,6 +15,8 @@ internal sealed class TextColumn(DeviceInput input, TextTokenizer tokenizer)
 
     public override bool IsPadded => input.Mask is not null;
 
+    public override bool IsOptional => input.Optional;
+
     public override OrtValue CreateTensor(string tensorName, Cell[] cells)
     {
         var length = Math.Max(1, cells.Max(cell => cell.Shape[0]));

@@ -232,4 +232,6 @@ def _read_error(response: urllib.error.HTTPError, url: str) -> errors.OrleansMlE
         lines.append(f"Trace ID in the silo's log: {body['traceId']}")
     if response.code == 401 and DEVICE_ROUTES not in response.url:
         lines.append("Set OML_API_KEY, or pass the key to orleansml.Client(url, key).")
-    return kind("\n".join(lines), code, response.code)
+    error = kind("\n".join(lines), code, response.code)
+    error.reason = body.get("reason")
+    return error

@@ -12,6 +12,8 @@ class OrleansMlError(Exception):
         self.status = status
         self.retry_after: int | None = None
         """The seconds that the cluster asks the caller to wait."""
+        self.reason: str | None = None
+        """The device protocol's refinement of `code`, such as `forgotten`."""
 
 
 class InvalidInputError(OrleansMlError, ValueError):

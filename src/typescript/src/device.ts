@@ -1,31 +1,48 @@
-import { Safetensors } from "./encoding/safetensors.js";
-import { ClusterError, DeclinedError, OfflineError, PausedError } from "./errors.js";
+import { toJson } from "./encoding/bytes.js";
+import {
+    ClusterError,
+    DeclinedError,
+    isNotFound,
+    messageOf,
+    OfflineError,
+    PausedError,
+    saysForgotten,
+} from "./errors.js";
 import { Dataset } from "./model/dataset.js";
-import { countExamples, type Examples, type Prediction } from "./model/examples.js";
-import { ModelWeights } from "./model/model-weights.js";
+import type { Examples, Prediction } from "./model/examples.js";
 import { predict } from "./model/prediction.js";
 import { Provider, type ProviderStatus } from "./model/provider.js";
-import { findShortfall } from "./model/requirements.js";
 import { supportsSessionOptions } from "./model/runtime.js";
 import { disableTelemetry } from "./model/telemetry.js";
-import { chooseCluster } from "./model/training.js";
-import { type CallOptions, type DeviceOptions, type Outcome, type RunOptions, validateOptions } from "./options.js";
+import {
+    type CallOptions,
+    type DeviceOptions,
+    type DeviceStatus,
+    type Outcome,
+    type Personalization,
+    type PersonalizeOptions,
+    type RunOptions,
+    validateOptions,
+} from "./options.js";
 import { Connection } from "./protocol/connection.js";
-import type { CurrentModel, Measure, NoTask, Task } from "./protocol/messages.js";
 import { Transport } from "./protocol/transport.js";
+import { AliasCache } from "./rounds/alias-cache.js";
 import { Delivery } from "./rounds/delivery.js";
-import { LocalRound } from "./rounds/local-round.js";
-import { Measurement } from "./rounds/measurement.js";
 import { ModelCache } from "./rounds/model-cache.js";
+import { ended, notAccepted } from "./rounds/outcomes.js";
 import { Pacing } from "./rounds/pacing.js";
+import { Participation } from "./rounds/participation.js";
 import { PendingRound } from "./rounds/pending-round.js";
+import { personalize } from "./rounds/personalization.js";
 import { type Checkpoint, cancellationCheckpoint, Mutex } from "./scheduling.js";
+import { erase, FORGOTTEN, isForgotten, readJson, removeWhere } from "./storage/entries.js";
 
-const RETRY_SECONDS = 30;
+const JOB_ENTRY = "current-job";
 const PAUSE_SECONDS = 5;
+const AFTER_JOB_SECONDS = 1;
 const LONG_POLL_SECONDS = 5;
 
-/** A participant in one federated job. Its examples never leave it. Creating a device does not use the network. */
+/** Trains a federated model, and predicts with it. Its examples never leave it. Creating a device does not use the network. */
 export class Device {
     /** The training examples. Replace or extend them at any time; the next round uses them. */
     examples: Examples = [];
@@ -34,7 +51,11 @@ export class Device {
 
     private readonly transport: Transport;
     private readonly accelerator: Provider;
+    /** The model that predicts. */
     private readonly models: ModelCache;
+    /** The current job's model. It is `models` if the app named the job. */
+    private job?: ModelCache;
+    private readonly eviction = new Mutex();
     private readonly mutex = new Mutex();
     private readonly pacing: Pacing;
 
@@ -47,8 +68,15 @@ export class Device {
 
         this.transport = new Transport([options.url].flat(), options.fetch);
         this.accelerator = new Provider(options.provider);
-        this.models = new ModelCache(options, this.accelerator);
-        this.pacing = new Pacing(options.store, options.job);
+        this.pacing = new Pacing(options.store);
+
+        const name = options.model ?? options.job ?? "";
+        if (name.includes("@")) {
+            this.models = new AliasCache(name, options, this.accelerator, this.eviction);
+        } else {
+            this.models = new ModelCache(name, options, this.accelerator, this.eviction);
+            this.job = this.models;
+        }
     }
 
     /** Where the device trains, and why it does not use the provider of its options. */
@@ -65,17 +93,47 @@ export class Device {
         );
     }
 
+    /** Enrols a device that was forgotten, and returns its number. Call it only if the user asks for that. */
+    enrolAgain({ signal }: CallOptions = {}): Promise<number> {
+        return this.lock(signal, cancellationCheckpoint(signal), async (connection) => {
+            if (await isForgotten(this.options.store)) await this.erase();
+            const { device } = await connection.register(true);
+            await this.options.store.remove(FORGOTTEN);
+            return device;
+        });
+    }
+
+    /**
+     * Makes the cluster forget this device, and erases its state.
+     * @throws OfflineError if the cluster is unavailable. Nothing was erased.
+     */
+    async forget({ signal }: CallOptions = {}): Promise<void> {
+        try {
+            await this.connect(signal, cancellationCheckpoint(signal), async (connection) => {
+                await connection.forget();
+                await this.erase();
+            });
+        } catch (error) {
+            if (!saysForgotten(error)) throw error;
+        }
+    }
+
+    /** Returns the version that predicts, and whether the device was forgotten. Never uses the network. */
+    async status(): Promise<DeviceStatus> {
+        const version = (await this.models.held())?.version;
+        return { version, reason: await this.models.reason(), forgotten: await isForgotten(this.options.store) };
+    }
+
     /**
      * Checks in once and takes part in at most one round, or finishes an interrupted round.
-     * Being offline, declining and a rejected update are outcomes.
-     * @throws ExampleError if an example does not fit the model.
+     * Being offline, declining and a rejected update are outcomes. Examples that do not fit the model are skipped.
      * @throws ClusterError if the enrolment fails or the job does not exist.
      */
     takePart({ signal }: CallOptions = {}): Promise<Outcome> {
         return this.attempt(0, signal);
     }
 
-    /** Takes part until the job has ended; the device then holds the final model. Throws as `takePart` does. */
+    /** Takes part until an outcome has `ended`. With `model`, it continues from job to job. Throws as `takePart` does. */
     async run({ signal, onOutcome }: RunOptions = {}): Promise<void> {
         while (true) {
             const outcome = await this.attempt(LONG_POLL_SECONDS, signal);
@@ -86,12 +144,22 @@ export class Device {
     }
 
     /**
-     * Downloads the job's current model, regardless of `mayTrain`. It waits for a round in progress.
+     * Downloads the alias's version or the job's current model, regardless of `mayTrain`. If the device keeps an earlier
+     * version, `status` says why. It waits for a round in progress.
      * @throws OfflineError if the cluster is unavailable. The next call resumes the download.
      */
     refresh({ signal }: CallOptions = {}): Promise<void> {
-        return this.connect(signal, cancellationCheckpoint(signal), async (connection) =>
-            this.download(connection, await connection.currentModel()),
+        return this.connect(signal, cancellationCheckpoint(signal), async (connection) => {
+            if (this.models instanceof AliasCache) await this.models.follow(connection, this.examples);
+            else await this.join(connection, this.models).download(await connection.currentModel());
+        });
+    }
+
+    /** Fits only the personal weights to `examples`, from their current values. Never uses the network. */
+    personalize(options: PersonalizeOptions = {}): Promise<Personalization> {
+        const checkpoint = cancellationCheckpoint(options.signal);
+        return this.connect(options.signal, checkpoint, () =>
+            personalize(this.models, this.examples, options, checkpoint),
         );
     }
 
@@ -114,15 +182,21 @@ export class Device {
 
     /** Frees the model's memory after a round in progress. A later call loads the model again. */
     close(): Promise<void> {
-        return this.mutex.run(() => this.models.close());
+        return this.mutex.run(() => this.unload());
     }
 
     private async attempt(waitSeconds: number, signal?: AbortSignal): Promise<Outcome> {
         const checkpoint = this.trainingCheckpoint(signal);
         try {
-            await checkpoint();
-            return await this.connect(signal, checkpoint, (connection) => this.participate(connection, waitSeconds));
+            const outcome = await this.connect(signal, checkpoint, (connection) =>
+                this.participate(connection, waitSeconds),
+            );
+            this.pacing.resetBackOff();
+            return outcome;
         } catch (error) {
+            if (saysForgotten(error)) return { ...ended(messageOf(error)), forgotten: true };
+            // An app may ship before its model is published.
+            if (isNotFound(error) && this.models instanceof AliasCache) return notAccepted(messageOf(error));
             if (error instanceof OfflineError) return notAccepted(error.message, this.pacing.backOff(error.retryAfter));
             if (error instanceof PausedError) return notAccepted(error.message, PAUSE_SECONDS);
             if (error instanceof DeclinedError) return notAccepted(error.message);
@@ -134,139 +208,61 @@ export class Device {
     }
 
     private async participate(connection: Connection, waitSeconds: number): Promise<Outcome> {
+        await connection.checkpoint();
+        const { models } = this;
         const interrupted = await PendingRound.load(this.options.store);
-        if (interrupted?.info.job === this.options.job) return this.deliver(connection, interrupted);
+        if (interrupted && (models instanceof AliasCache || interrupted.info.job === models.name)) {
+            return new Delivery(interrupted, connection, this.options).run();
+        }
+        if (!(models instanceof AliasCache)) return this.join(connection, models).checkIn(waitSeconds, this.pacing);
 
-        let current: CurrentModel;
+        const { job, retryAfterSeconds } = await models.follow(connection, this.examples);
+        if (this.job?.name !== job) await this.switchTo(job);
+        if (!this.job) return notAccepted(`'${models.name}' has no job for this device now.`, retryAfterSeconds);
+
+        const outcome = await this.join(connection, this.job).checkIn(waitSeconds, this.pacing);
+        // The next attempt gets the job's version if it was promoted, and another job may follow.
+        return outcome.ended ? { ...outcome, ended: false, retryAfter: AFTER_JOB_SECONDS } : outcome;
+    }
+
+    private async switchTo(job?: string): Promise<void> {
+        const { store } = this.options;
+        const previous = await readJson<string>(store, JOB_ENTRY);
+        if (job && job !== previous) {
+            if (previous) await removeWhere(store, (name) => /^state-[0-9a-f]{64}/.test(name));
+            await store.write(JOB_ENTRY, toJson(job));
+        }
+
+        await this.job?.close();
+        this.job = job ? new ModelCache(job, this.options, this.accelerator, this.eviction) : undefined;
+    }
+
+    private join(connection: Connection, job: ModelCache): Participation {
+        return new Participation(connection.forJob(job.name), job, this.options, this);
+    }
+
+    /** Returns the job's progress. For a forgotten device, the job counts as ended. */
+    private async peek(signal?: AbortSignal): Promise<{ ended: boolean; round: number } | undefined> {
+        const over = { ended: true, round: 0 };
         try {
-            current = await connection.currentModel();
+            return await this.connect(signal, this.trainingCheckpoint(signal), async (connection) => {
+                await connection.checkpoint();
+                return this.job && ((await this.join(connection, this.job).currentModel()) ?? over);
+            });
         } catch (error) {
-            // The job ended before it had a model.
-            if (error instanceof ClusterError && error.code === "conflict") return ended(error.message);
-            throw error;
-        }
-        if (current.ended) return this.finish(connection, current);
-
-        const shortfall = !current.collectsStatistics && findShortfall(current.model, this.options);
-        if (shortfall) {
-            // The cluster assigns no task, but shows the operator how many devices decline.
-            const declined = (await connection.checkIn(0)) as NoTask;
-            return notAccepted(shortfall, declined.retryAfterSeconds);
-        }
-
-        const response = await connection.checkIn(waitSeconds, await this.prepare(connection, current));
-        await this.pacing.recordCheckIn(current, response);
-        if (typeof response.task === "string") return this.deliver(connection, await this.train(connection, response));
-
-        current = await connection.currentModel();
-        return current.ended
-            ? this.finish(connection, current)
-            : notAccepted(response.reason ?? "The job has no task for this device.", response.retryAfterSeconds);
-    }
-
-    /**
-     * Everything that can fail or take long comes before the check-in, which occupies a place in the round.
-     * Returns the capabilities that depend on the examples.
-     */
-    private async prepare(connection: Connection, current: CurrentModel): Promise<string[]> {
-        if (!current.collectsStatistics) await this.models.prefetch(connection, current);
-        const canTrain = countExamples(this.examples) > 0;
-        const canEvaluate = !current.collectsStatistics && countExamples(this.heldOutExamples) > 0;
-        if (!canTrain && !canEvaluate) throw new DeclinedError("The device has no examples.");
-        if (current.collectsStatistics) return ["statistics", "measure_only"];
-
-        const { model } = await this.models.load();
-        await model.sessions.verify(model.manifest.training);
-        for (const examples of [this.examples, this.heldOutExamples].filter((each) => each.length > 0)) {
-            await new Dataset(model, examples, true, connection.checkpoint).validate();
-        }
-        return [...(canEvaluate ? ["evaluation"] : []), ...(canTrain ? [] : ["measure_only"])];
-    }
-
-    private async train(connection: Connection, task: Task): Promise<PendingRound> {
-        const deadline = performance.now() + task.remainingSeconds * 1000;
-        const checkpoint = async () => {
-            await connection.checkpoint();
-            // FedBuff accepts updates of earlier rounds.
-            if (task.plan.strategy !== "fedbuff" && performance.now() > deadline) {
-                throw new PausedError(`Round ${task.round} reached its deadline before the device finished training.`);
-            }
-        };
-
-        if (task.plan.measure) {
-            const update = await this.measure(connection, task, task.plan.measure, checkpoint);
-            const info = { job: this.options.job, task, examples: 1, steps: 0 };
-            return PendingRound.create(this.options.store, info, update, new Safetensors());
-        }
-
-        const shortfall = findShortfall(task.plan.model, this.options);
-        if (shortfall) throw new DeclinedError(shortfall);
-
-        await this.models.refreshFromTask(connection, task);
-        const { model, weights, stateEntry } = await this.models.load();
-        const data = new Dataset(model, this.examples, true, checkpoint);
-        if (data.length === 0) throw new DeclinedError("The device has no examples.");
-
-        const round = new LocalRound(task.plan, weights, data, checkpoint);
-        const update = await round.run();
-        const info = { job: this.options.job, task, examples: data.length, steps: round.steps, stateEntry };
-        return PendingRound.create(this.options.store, info, update, round.nextState);
-    }
-
-    private async measure(
-        connection: Connection,
-        task: Task,
-        measure: Measure,
-        checkpoint: Checkpoint,
-    ): Promise<Uint8Array> {
-        const { columns = [], scoring } = measure;
-        if (!scoring) return new Measurement(task.plan, measure, this.examples, checkpoint).count(columns);
-
-        await this.models.refreshFromTask(connection, task);
-        const { model, weights } = await this.models.load();
-        const models = [weights.read(0)];
-        if (scoring.compared) {
-            const file = await this.models.fetchWeights(connection, scoring.compared);
-            models.push(new ModelWeights(model.manifest, task.plan.model, file, new Safetensors()).read(0));
-        }
-        return new Measurement(task.plan, measure, this.heldOutExamples, checkpoint).score(scoring, model, models);
-    }
-
-    private async deliver(connection: Connection, round: PendingRound): Promise<Outcome> {
-        await new Delivery(round, connection, this.options).run();
-        return { accepted: true, round: round.info.task.round, retryAfter: 0, ended: false };
-    }
-
-    private async finish(connection: Connection, current: CurrentModel): Promise<Outcome> {
-        const reason = `Job '${this.options.job}' has ended.`;
-        try {
-            const shortfall = findShortfall(current.model, this.options);
-            if (shortfall) return ended(`${reason} ${shortfall}`);
-
-            await this.download(connection, current);
-            return ended(reason);
-        } catch (error) {
-            if (error instanceof DeclinedError) return ended(`${reason} ${error.message}`);
+            if (saysForgotten(error)) return over;
             throw error;
         }
     }
 
-    private async download(connection: Connection, current: CurrentModel): Promise<void> {
-        await this.models.refresh(connection, current);
-        if (current.clusters === 1 || countExamples(this.examples) === 0) return;
-
-        // The device may never have been selected for a round, and the models have changed since its last one.
-        const { model, weights, stateEntry } = await this.models.load();
-        const data = new Dataset(model, this.examples, true, connection.checkpoint);
-        weights.state.metadata.cluster = `${(await chooseCluster(data, weights, current.clusters)).cluster}`;
-        await this.options.store.write(stateEntry, weights.state.toBytes());
+    private async unload(): Promise<void> {
+        await this.models.close();
+        await this.job?.close();
     }
 
-    private peek(signal?: AbortSignal): Promise<CurrentModel> {
-        return this.connect(signal, this.trainingCheckpoint(signal), async (connection) => {
-            await connection.checkpoint();
-            return connection.currentModel();
-        });
+    private async erase(): Promise<void> {
+        await this.eviction.run(() => erase(this.options.store));
+        await this.unload();
     }
 
     private trainingCheckpoint(signal?: AbortSignal): Checkpoint {
@@ -280,8 +276,28 @@ export class Device {
         };
     }
 
-    /** Runs an action as the store's only writer. */
+    /** Runs an action unless the device was forgotten, and erases the device's state if it was. */
     private connect<T>(
+        signal: AbortSignal | undefined,
+        checkpoint: Checkpoint,
+        action: (connection: Connection) => Promise<T>,
+    ): Promise<T> {
+        return this.lock(signal, checkpoint, async (connection) => {
+            try {
+                if (!(await isForgotten(this.options.store))) return await action(connection);
+            } catch (error) {
+                if (!saysForgotten(error)) throw error;
+            }
+
+            await this.erase();
+            const message =
+                "This device was forgotten, and has erased its state. enrolAgain() lets it take part again.";
+            throw new ClusterError(message, 403, "not_selected", "forgotten");
+        });
+    }
+
+    /** Runs an action as the store's only writer. */
+    private lock<T>(
         signal: AbortSignal | undefined,
         checkpoint: Checkpoint,
         action: (connection: Connection) => Promise<T>,
@@ -292,18 +308,10 @@ export class Device {
             if (store.tryLock && !release) throw new PausedError("Another process or tab is using the device's store.");
 
             try {
-                return await action(new Connection(this.transport, this.options, checkpoint, signal));
+                return await action(new Connection(this.transport, this.options, this.models.name, checkpoint, signal));
             } finally {
                 await release?.();
             }
         }, signal);
     }
-}
-
-function notAccepted(reason: string, retryAfter?: number): Outcome {
-    return { accepted: false, reason, retryAfter: retryAfter ?? RETRY_SECONDS, ended: false };
-}
-
-function ended(reason: string): Outcome {
-    return { accepted: false, reason, retryAfter: 0, ended: true };
 }

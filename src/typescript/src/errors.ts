@@ -49,6 +49,14 @@ export class ExampleError extends Error {
     }
 }
 
+export function isNotFound(error: unknown): boolean {
+    return error instanceof ClusterError && error.code === "not_found";
+}
+
+export function saysForgotten(error: unknown): boolean {
+    return error instanceof ClusterError && error.reason === "forgotten";
+}
+
 export function describe(value: unknown): string {
     if (value === undefined) return "no value";
     if (typeof value === "string") return JSON.stringify(value.length > 60 ? `${value.slice(0, 60)}…` : value);

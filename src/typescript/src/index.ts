@@ -6,7 +6,15 @@ export type { Example, Examples, Prediction, Span, Value } from "./model/example
 export type { DecodedImage } from "./model/images.js";
 export type { ProviderStatus } from "./model/provider.js";
 export type { OnnxRuntime } from "./model/runtime.js";
-export type { CallOptions, DeviceOptions, Outcome, RunOptions } from "./options.js";
+export type {
+    CallOptions,
+    DeviceOptions,
+    DeviceStatus,
+    Outcome,
+    Personalization,
+    PersonalizeOptions,
+    RunOptions,
+} from "./options.js";
 export type { DeviceIdentity } from "./secure/identity.js";
 export { IndexedDbStore } from "./storage/indexed-db-store.js";
 export { MemoryStore, type Store } from "./storage/store.js";

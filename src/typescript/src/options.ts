@@ -6,8 +6,14 @@ import type { Store } from "./storage/store.js";
 export interface DeviceOptions {
     /** The cluster's address, or the addresses of several silos to fail over between. */
     url: string | readonly string[];
-    /** The federated job's name. */
-    job: string;
+    /** A model and alias, such as "push@champion". The device predicts with its version, and finds its current job. */
+    model?: string;
+    /** Instead of `model`: the name of one job, with whose latest weights the device predicts. */
+    job?: string;
+    /** Loads the file from `oml model devices export`, with which the device predicts until its first download. */
+    bundledModel?: () => Uint8Array | ArrayBuffer | Promise<Uint8Array | ArrayBuffer>;
+    /** The columns that the app can supply. The device keeps its version if a new one requires others. Default: those of the first and last example. */
+    columns?: readonly string[];
     /** The module `onnxruntime-web`, `onnxruntime-node` or `onnxruntime-react-native`. */
     runtime: OnnxRuntime;
     /** Holds the device's secret, its model and an unfinished round. Jobs that run at the same time need a store each. */
@@ -54,8 +60,42 @@ export interface Outcome {
     reason?: string;
     /** The number of seconds to wait before the next attempt. */
     retryAfter: number;
-    /** Whether the job has ended. */
+    /** Whether further attempts are useless: the job that the app named has ended, or the device was forgotten. */
     ended: boolean;
+    /** The job that accepted the update. */
+    job?: string;
+    /** Whether the device was forgotten. It has erased its state, and stays out until `enrolAgain`. */
+    forgotten?: boolean;
+    /** The number of examples that the accepted update leaves out, because they do not fit the model. */
+    skipped?: number;
+    /** The first skipped example's error, and the optional columns that no example has. */
+    warnings?: string[];
+}
+
+export interface DeviceStatus {
+    /** The version that predicts. Absent if the device has none yet, or if the app named a job. */
+    version?: number;
+    /** Why the last refresh did not adopt the alias's version. */
+    reason?: string;
+    forgotten: boolean;
+}
+
+export interface PersonalizeOptions extends CallOptions {
+    /** Default: 20. */
+    epochs?: number;
+    /** Default: 0.1. */
+    learningRate?: number;
+    /** The examples per step, or 0 for all. Default: 16. */
+    batch?: number;
+}
+
+/** The result of fitting the personal weights. The losses are means over the device's examples. */
+export interface Personalization {
+    lossBefore: number;
+    lossAfter: number;
+    /** Whether the loss fell. Otherwise, the device keeps its earlier weights. */
+    improved: boolean;
+    skipped: number;
 }
 
 export function validateOptions(options: DeviceOptions): void {
@@ -69,7 +109,17 @@ export function validateOptions(options: DeviceOptions): void {
         urls.length > 0 && urls.every((url) => /^https?:\/\/[^\s/?#]+[^\s?#]*$/i.test(url)),
         "one or more http(s) addresses",
     );
-    check("job", typeof options.job === "string" && options.job, "the name of a federated job");
+    const { model, job, bundledModel, columns } = options;
+    if (model === undefined) {
+        check("job", typeof job === "string" && job, "the name of a federated job, or the option 'model'");
+    } else {
+        check("model", /^[^@]+@[^@]+$/.test(model), "a model and alias, such as 'push@champion'");
+        check("job", job === undefined, "no job together with 'model'");
+    }
+
+    const isAlias = (model ?? job)?.includes("@");
+    check("bundledModel", !bundledModel || (isAlias && typeof bundledModel === "function"), "a function, with 'model'");
+    check("columns", !columns || (isAlias && Array.isArray(columns)), "an array of names, with 'model'");
     check("runtime", options.runtime?.InferenceSession, "an ONNX Runtime module");
     check("store", options.store?.read, "a FolderStore, an IndexedDbStore or another Store");
     check("mayTrain", options.mayTrain === undefined || typeof options.mayTrain === "function", "a function");

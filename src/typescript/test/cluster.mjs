@@ -25,8 +25,6 @@ const observer = await (await request("POST", "fl/v1/devices", { secret: "A".rep
 
 export class Job {
     name = `typescript-${randomUUID()}`;
-    /** SCAFFOLD's control variate after each round that `weightsAfter` has read. */
-    controls = [];
 
     static async submit(context, devices, { model, ...settings }) {
         const job = new Job();
@@ -70,11 +68,6 @@ export class Job {
                 const file = Safetensors.parse(
                     new Uint8Array(await (await get(`files/${model.weights.sha256}`)).arrayBuffer()),
                 );
-                this.controls[round] = Float64Array.from(
-                    file.has("control/weight")
-                        ? [...file.floats("control/weight"), 0, 0, 0]
-                        : Array(3 * WIDTH + 3).fill(0),
-                );
                 return Float64Array.from([...file.floats("weight"), ...file.floats("bias")]);
             }
             await setTimeout(50);
@@ -106,18 +99,18 @@ export function examplesOf(device) {
     }));
 }
 
-export function probabilities(weights, x) {
+function probabilities(weights, x) {
     const scores = CLASSES.map((_, c) =>
         Math.exp(x.reduce((sum, value, i) => sum + value * weights[c * WIDTH + i], weights[3 * WIDTH + c])),
     );
     return scores.map((score) => score / (scores[0] + scores[1] + scores[2]));
 }
 
-/** Returns the change that gradient descent on the cross-entropy makes. `extra` adds a term to each gradient. */
-export function referenceDelta(base, examples, extra = () => 0) {
+/** Returns the change that gradient descent on the cross-entropy makes. */
+export function referenceDelta(base, examples) {
     let weights = base;
     for (let step = 0; step < WORK.steps; step++) {
-        const gradient = weights.map(extra);
+        const gradient = new Float64Array(weights.length);
         for (const { x, label } of examples) {
             for (const [c, probability] of probabilities(weights, x).entries()) {
                 const error = (probability - (CLASSES[c] === label)) / examples.length;
@@ -131,7 +124,7 @@ export function referenceDelta(base, examples, extra = () => 0) {
 }
 
 export const subtract = (a, b) => a.map((value, i) => value - b[i]);
-export const norm = (values) => Math.sqrt(values.reduce((sum, value) => sum + value * value, 0));
+const norm = (values) => Math.sqrt(values.reduce((sum, value) => sum + value * value, 0));
 
 export function mean(vectors, weights = vectors.map((_, device) => device + 1)) {
     const total = weights.reduce((a, b) => a + b);

@@ -1,50 +1,15 @@
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { int64Bytes } from "../dist/encoding/bytes.js";
-import { Safetensors } from "../dist/encoding/safetensors.js";
 import { MemoryStore } from "../dist/index.js";
 import { Dataset } from "../dist/model/dataset.js";
 import { readTensor } from "../dist/model/examples.js";
 import { createTensor, stack } from "../dist/model/tensors.js";
 import { FolderStore } from "../dist/node.js";
 import { Pacing } from "../dist/rounds/pacing.js";
-import { writeRows } from "../dist/secure/packets.js";
-import { Ring } from "../dist/secure/ring.js";
-import { SecureClient } from "../dist/secure/secure-client.js";
 import { DiscreteGaussian } from "../dist/updates/privacy.js";
-
-function packet(lists) {
-    const file = new Safetensors();
-    for (const [name, numbers] of Object.entries(lists)) file.set(name, "I64", int64Bytes(numbers), [numbers.length]);
-    return file;
-}
-
-test("a device leaves secure aggregation when a response could reveal an update", () => {
-    const devices = [2, 3, 4];
-    const keys = devices.map(
-        (device) => new SecureClient("group", device, randomBytes(32)).keys().get("keys", "U8").bytes,
-    );
-    const shares = (devices) =>
-        writeRows(
-            packet({ devices }),
-            "shares",
-            92,
-            devices.map(() => randomBytes(92)),
-        );
-    const client = new SecureClient("group", 1, randomBytes(32));
-    client.shares(writeRows(packet({ devices, threshold: [2] }), "keys", 96, keys));
-
-    assert.throws(() => client.masks(shares([2])), /only 1 of its neighbours/);
-    assert.throws(() => client.masks(shares([2, 2])), /ascending/);
-    client.masks(shares(devices));
-    assert.throws(() => client.unmask(packet({ survivors: [2, 3], gone: [3] })), /both secrets/);
-    assert.throws(() => client.unmask(packet({ survivors: [2], gone: [3, 4] })), /only 1 of its neighbours/);
-    assert.throws(() => client.unmask(packet({ survivors: [2, 9], gone: [] })), /unknown device/);
-});
 
 test("noise follows the discrete Gaussian distribution", () => {
     const noise = new DiscreteGaussian(1.5);
@@ -53,15 +18,6 @@ test("noise follows the discrete Gaussian distribution", () => {
         const expected = (samples.length * Math.exp(-(value ** 2) / 4.5)) / Math.sqrt(4.5 * Math.PI);
         assert.ok(Math.abs(samples.filter((sample) => sample === value).length - expected) < 7 * Math.sqrt(expected));
     }
-});
-
-test("masked values get the planned noise, and their weight gets none", async () => {
-    const ring = new Ring({ ringBits: 64, levels: 2000, valueRange: 1 }, 40_001, async () => {});
-    await ring.fill(new Float32Array(40_000), 1, { clip: 0.5, noise: 3 });
-
-    const values = Array.from(new BigInt64Array(ring.words.buffer), Number);
-    assert.equal(values.pop(), 1);
-    assert.ok(Math.abs(Math.hypot(...values) / 200 / (3 * (0.5 * 512 + 100)) - 1) < 0.03);
 });
 
 test("with batch normalization, a single remaining row joins the previous batch", () => {
@@ -77,7 +33,6 @@ test("values that would be misread are rejected", () => {
         readTensor({ datatype: "FP32", shape: [1], ...input }, value, (expected) => assert.fail(expected));
 
     assert.throws(() => read({}, ""), /finite number/);
-    assert.throws(() => read({ optional: true }, undefined), /null if it is missing/);
     assert.throws(() => read({ datatype: "UINT8" }, 256), /0 to 255/);
     assert.throws(() => read({ shape: [2, 3] }, Array(3).fill([1, 2])), /shape \[2, 3\]/);
     for (const value of [1_700_000_000_000, "2025-02-30"])
@@ -98,9 +53,9 @@ test("rows of unequal lengths are padded if they have a mask, and batched separa
 
 test("a restarted device stops waiting when its round has finished", async (context) => {
     const store = new MemoryStore();
-    await new Pacing(store, "job").recordCheckIn({ round: 0 }, { task: "task", round: 1 });
-    const restarted = new Pacing(store, "job");
-    await restarted.recordCheckIn({ round: 0 }, { task: null });
+    await new Pacing(store).recordCheckIn({ job: "job", round: 0 }, { task: "task", round: 1 });
+    const restarted = new Pacing(store);
+    await restarted.recordCheckIn({ job: "job", round: 0 }, { task: null });
     context.mock.method(globalThis, "setTimeout", (wake) => queueMicrotask(wake));
     let polls = 0;
 

@@ -11,13 +11,27 @@ from http.client import HTTPMessage, HTTPResponse
 from typing import NamedTuple
 from urllib.error import HTTPError
 
-from .._bodies import Body, json_body
+from .._bodies import Body, given, json_body
 from .._transport import DEVICE_ROUTES, Json, Transport, error_of
 from ..errors import AuthenticationError, OrleansMlError, UnavailableError
 from ._interruption import Interruption
 from ._store import Store
 
-PART_BYTES = 4 << 20
+PART_BYTES = 1 << 20
+FORGOTTEN = "forgotten"
+
+TASK_REJECTIONS = {
+    "invalid_request",
+    "invalid_input",
+    "not_selected",
+    "not_found",
+    "conflict",
+    "round_closed",
+    "plan_outdated",
+    "body_too_large",
+    "update_rejected",
+}
+"""The codes that end a task. An app's backend or a proxy may respond with the same statuses, but knows no task."""
 
 _TIMEOUT_SECONDS = 120.0
 _MAX_UPLOAD_RESTARTS = 5
@@ -47,6 +61,17 @@ def binary_body(content: bytes) -> Body:
     return Body("application/octet-stream", [content])
 
 
+def is_forgotten(error: OrleansMlError) -> bool:
+    return error.reason == FORGOTTEN
+
+
+def is_temporary(error: OrleansMlError) -> bool:
+    """Returns whether the cluster was busy or not reached, so that the same request may succeed later."""
+    if error.status is None:
+        return isinstance(error, UnavailableError)
+    return error.code not in {*TASK_REJECTIONS, "unauthorized"}
+
+
 class Connection:
     def __init__(
         self,
@@ -65,7 +90,7 @@ class Connection:
 
     def registration(self) -> Json:
         stored: Json | None = self._store.read_json("registration")
-        return stored if stored and stored["labels"] == self._labels else self._register()
+        return stored if stored and stored["labels"] == self._labels else self.register()
 
     def call(
         self, method: str, path: str, body: Body | None = None, headers: Mapping[str, str] | None = None
@@ -74,7 +99,7 @@ class Connection:
         try:
             return self._send(token, method, path, body, headers)
         except AuthenticationError:
-            return self._send(self._register()["token"], method, path, body, headers)
+            return self._send(self.register()["token"], method, path, body, headers)
 
     def await_step(self, task: str, step: str) -> bytes:
         while True:
@@ -100,19 +125,29 @@ class Connection:
         self.call("PUT", path, binary_body(update)).json()
 
     def _upload_parts(self, path: str, update: bytes) -> None:
-        response = self.call("HEAD", path)
+        start = self._received(path)
         while True:
-            start = int(response.headers.get("OML-Received", 0))
             part = update[start : start + PART_BYTES]
             span = f"{start}-{start + len(part) - 1}" if part else "*"
             response = self.call("PUT", path, binary_body(part), {"Content-Range": f"bytes {span}/{len(update)}"})
             if response.json().get("accepted"):
                 return
+            start = int(response.json()["received"])
 
-    def _register(self) -> Json:
+    def _received(self, path: str) -> int:
+        try:
+            return int(self.call("HEAD", path).headers.get("OML-Received", 0))
+        except UnavailableError:
+            raise
+        except OrleansMlError:
+            # This response has no body, so only the first part's can say whether the task has ended.
+            return 0
+
+    def register(self, rejoin: bool = False) -> Json:
         if not self._store.has("secret"):
             self._store.write("secret", secrets.token_urlsafe(32).encode())
-        body = json_body({"secret": self._store.read("secret").decode(), "labels": self._labels})
+        secret = self._store.read("secret").decode()
+        body = json_body(given(secret=secret, labels=self._labels, rejoin=rejoin or None))
 
         try:
             response = self._send(self._enrolment_token, "POST", "devices", body, None)
@@ -134,7 +169,10 @@ class Connection:
         while True:
             url = self._urls[0]
             try:
-                return self.interruption.run(partial(self._request, url, token, method, path, body, headers))
+                response = self.interruption.run(partial(self._request, url, token, method, path, body, headers))
+                if response.headers.get_content_type() == "text/html":
+                    raise UnavailableError(f"{url} responded with a web page, not as an OrleansMl gateway.")
+                return response
             except (UnavailableError, OSError) as error:
                 self._urls.append(self._urls.pop(0))
                 untried -= 1

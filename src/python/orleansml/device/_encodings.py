@@ -5,6 +5,7 @@ import math
 import numpy as np
 
 from .._transport import Json
+from ._random import draw
 from ._training import Array, Tensors
 
 _BLOCK = 1024
@@ -64,12 +65,8 @@ def _quantize(tensor: Array, is_packed: bool) -> tuple[Array, Array, Array]:
 
 def _random_mask(seed: int, count: int, kept: int) -> Array:
     """Floyd's sample, drawn with SplitMix64."""
-    draws: Array = np.arange(1, kept + 1, dtype=np.uint64) * np.uint64(0x9E3779B97F4A7C15) + np.uint64(seed % 2**64)
-    draws = (draws ^ draws >> 30) * np.uint64(0xBF58476D1CE4E5B9)
-    draws = (draws ^ draws >> 27) * np.uint64(0x94D049BB133111EB)
-
     taken = np.zeros(count, bool)
-    for last, draw in enumerate(draws ^ draws >> 31, count - kept):
-        index = int(draw) * (last + 1) >> 64
+    for last, number in enumerate(draw(seed, kept), count - kept):
+        index = int(number) * (last + 1) >> 64
         taken[last if taken[index] else index] = True
     return np.flatnonzero(taken)

@@ -34,6 +34,28 @@ def as_examples(given: Examples | pd.DataFrame) -> Examples:
     return given
 
 
+class ExampleError(InvalidInputError):
+    """One example does not fit the model."""
+
+    def __init__(self, message: str, example: Any = None, column: str | None = None) -> None:
+        super().__init__(message)
+        self.column = column
+        self.is_absent = column is not None and column not in example
+        self.is_missing = column is not None and is_missing(example.get(column))
+
+
+def required_columns(manifest: Json) -> set[str]:
+    """Returns the columns without which a model cannot predict."""
+    inputs = [column for column in manifest["inputs"] if not column.get("lossOnly")]
+    return {name for column in inputs for name in _required(column, for_prediction(column.get("encoding")))}
+
+
+def _required(column: Json, encoding: Json | None) -> list[str]:
+    if encoding:
+        return list(encoding["columns"])
+    return [] if column.get("optional") else [column["name"]]
+
+
 class ExampleEncoder:
     def __init__(self, manifest: Json, path_of: Callable[[Json], Path]) -> None:
         self._inputs: list[Json] = manifest["inputs"]
@@ -41,6 +63,7 @@ class ExampleEncoder:
         self._classes = {target["tensor"]: Vocabulary(target.get("classes") or []) for target in self._targets}
         self._categories = {column["name"]: Vocabulary(column.get("values") or []) for column in self._inputs}
         self._warned: set[str] = set()
+        self.optional_columns: list[str] = [column["name"] for column in self._inputs if column.get("optional")]
 
         texts = [column for column in self._inputs if column["type"] == "text"]
         self._tokenizers = {text["ids"]: TextTokenizer(text, path_of(text["tokenizer"])) for text in texts}
@@ -54,29 +77,26 @@ class ExampleEncoder:
             elif text.get("encoding"):
                 self._loss_padding |= padding
 
-    def encode(self, examples: Examples, index: int, with_targets: bool) -> Tensors:
-        example = examples[index]
+    def encode(self, example: Any, index: int, with_targets: bool) -> Tensors:
         if not isinstance(example, Mapping):
-            raise InvalidInputError(f"Example {index}: expected a dict of columns, got {type(example).__name__}.")
+            raise ExampleError(f"Example {index}: expected a dict of columns, got {type(example).__name__}.")
 
         tensors: Tensors = {}
         for column in self._inputs + (self._targets if with_targets else []):
             if column.get("lossOnly") and not with_targets:
                 continue
             encoding = column.get("encoding") if with_targets else for_prediction(column.get("encoding"))
-            for name in encoding["columns"] if encoding else [column["name"]]:
+            for name in _required(column, encoding):
                 if name not in example:
-                    raise InvalidInputError(
-                        f"Example {index} lacks the column {name!r}; it has {reprlib.repr(list(example))}. "
-                        "Pass None for a missing value."
-                    )
+                    message = f"Example {index} lacks the column {name!r}; it has {reprlib.repr(list(example))}."
+                    raise ExampleError(message, example, name)
 
             try:
                 tensors |= self._encode_task(column, encoding, example) if encoding else self._encode(column, example)
             except InvalidInputError as error:
                 name = error.column if isinstance(error, InvalidColumnError) else column["name"]
-                received = _describe(example[name])
-                raise InvalidInputError(f"Example {index}, column {name!r}: {error}, got {received}.") from None
+                message = f"Example {index}, column {name!r}: {error}, got {_describe(example.get(name))}."
+                raise ExampleError(message, example, name) from None
         return tensors
 
     def pad(self, rows: Sequence[Tensors], indices: Sequence[int]) -> None:
@@ -112,7 +132,7 @@ class ExampleEncoder:
         ]
 
     def _encode(self, column: Json, example: Mapping[str, Any]) -> Tensors:
-        value = example[column["name"]]
+        value = example.get(column["name"])
         if column.get("classes"):
             return {column["tensor"]: _label(self._classes[column["tensor"]], value)}
 

@@ -8,8 +8,9 @@ from http import HTTPStatus
 from pathlib import Path
 
 from .._transport import Json
-from ..errors import OrleansMlError, UnavailableError
+from ..errors import InvalidInputError, OrleansMlError, UnavailableError
 from ._connection import PART_BYTES, Connection
+from ._store import Store
 
 _HASH = re.compile("[0-9a-f]{64}")
 
@@ -58,8 +59,14 @@ class FileCache:
         self._verified.add(partial.replace(path))
         return path
 
+    def add(self, file: Json, content: bytes) -> None:
+        if (received := hashlib.sha256(content).hexdigest()) != file["sha256"]:
+            raise InvalidInputError(f"expected a file with the SHA-256 {file['sha256']}, got {received}")
+        Store(self._folder).write(received, content)
+        self._verified.add(self.path(file))
+
     def keep_only(self, hashes: Collection[str]) -> None:
-        for path in self._folder.iterdir():
+        for path in self._folder.glob("*"):
             if _HASH.fullmatch(path.stem) and path.stem not in hashes:
                 path.unlink()
                 self._verified.discard(path)

@@ -1,15 +1,17 @@
 """Stochastic gradient descent with the gradients of the job's training graph."""
 
 import itertools
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
 import numpy as np
 
 from .._transport import Json
 from ..errors import InvalidInputError
+from ._checkpoint import Checkpoint
 from ._examples import Examples
 from ._graphs import Graphs
+from ._random import shuffle
 from ._training import Array, LocalTask, Tensors, Trained
 
 ALL_STRATEGIES = ["control", "clusters"]
@@ -22,6 +24,8 @@ _FULL_BATCH_PART = 32
 class GraphTraining:
     graphs: Graphs
     examples: Examples
+    checkpoint: Checkpoint
+    frozen: Collection[str] = ()
 
     def capabilities(self) -> list[str]:
         return ALL_STRATEGIES
@@ -31,13 +35,16 @@ class GraphTraining:
         return {name: float(score.item()) for name, score in scores.items()}
 
     def train(self, task: LocalTask) -> Trained:
-        weights = {name: values.copy() for name, values in task.base.items()}
+        weights = {name: values.copy() for name, values in (self.checkpoint.weights or task.base).items()}
         rate, proximal = task.work["learningRate"], task.work.get("proximal", 0)
 
-        steps = 0
-        for batch in itertools.islice(self._batches(task.work), task.work.get("steps")):
+        parameters = [name for name in self.graphs.manifest["parameters"] if name not in self.frozen]
+        statistics = [name for name in self.graphs.manifest.get("statistics", []) if name not in self.frozen]
+
+        steps = self.checkpoint.progress.get("steps", 0)
+        for batch in itertools.islice(self._batches(task.work), steps, task.work.get("steps")):
             outputs = self._mean("training", task, weights, batch)
-            for name in self.graphs.manifest["parameters"]:
+            for name in parameters:
                 gradient = outputs[f"gradient/{name}"]
                 if proximal:
                     gradient = gradient + proximal * (weights[name] - task.base[name])
@@ -45,14 +52,18 @@ class GraphTraining:
                     gradient = gradient + task.correction[name]
                 weights[name] -= rate * gradient
 
-            weights |= {name: outputs[f"statistic/{name}"] for name in self.graphs.manifest.get("statistics", [])}
+            weights |= {name: outputs[f"statistic/{name}"] for name in statistics}
             steps += 1
+            self.checkpoint.weights = weights
+            self.checkpoint.progress["steps"] = steps
+            self.checkpoint.save_if_due()
         return Trained(weights, len(self.examples), steps)
 
     def _batches(self, work: Json) -> Iterator[Array]:
-        random, count = np.random.default_rng(work.get("seed", 0) % 2**64), len(self.examples)
-        for _ in range(work.get("steps") or work["epochs"]):
-            yield from self._split(random.permutation(count), work["batch"] or count)
+        order = list(range(len(self.examples)))
+        for epoch in range(work.get("steps") or work["epochs"]):
+            shuffle(order, work.get("seed", 0), epoch)
+            yield from self._split(np.array(order), work["batch"] or len(order))
 
     def _mean(self, graph: str, task: LocalTask, weights: Tensors, indices: Array) -> Tensors:
         mean: Tensors = {}

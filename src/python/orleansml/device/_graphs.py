@@ -23,12 +23,18 @@ class Graphs:
         self.sessions = Sessions(lambda graph: path_of(manifest[graph]), threads, provider)
         self._features: dict[bytes, Tensors] = {}
 
+    def load(self, graph: str) -> None:
+        """Declines if the runtime cannot load the graph, or the frozen encoder before it."""
+        if self.manifest.get("features"):
+            self.sessions.inputs_of("features")
+        self.sessions.inputs_of(graph)
+
     def run(
         self, graph: str, weights: Tensors, examples: Examples, indices: Iterable[int], interruption: Interruption
     ) -> Iterator[tuple[list[int], Tensors]]:
         """Yields the outputs for each part of a batch, with the part's positions in the batch."""
         positions = [int(index) for index in indices]
-        rows = [self.encoder.encode(examples, index, with_targets=graph != "inference") for index in positions]
+        rows = [self.encoder.encode(examples[index], index, with_targets=graph != "inference") for index in positions]
         if graph != "inference":
             self.encoder.pad(rows, positions)
         if self.manifest.get("features"):

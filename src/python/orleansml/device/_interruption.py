@@ -14,11 +14,16 @@ _POLL_SECONDS = 0.1
 
 
 class Interrupted(Exception):
-    """The app stopped the device. A finished update is kept for the next call."""
+    """The app stopped the device. Its progress is kept for the next call."""
 
 
 class Declined(OrleansMlError):
-    """The device cannot or must not complete its task."""
+    """The device cannot or must not complete its task. `reason` and `column` are those of a check-in's `declined`."""
+
+    def __init__(self, message: str, reason: str = "unsupported_model", column: str | None = None) -> None:
+        super().__init__(message)
+        self.reason = reason
+        self.column = column
 
 
 @dataclass(frozen=True)

@@ -14,6 +14,7 @@ from ._examples import Examples, as_text, is_missing, parse
 from ._graphs import Graphs
 from ._interruption import Declined, Interruption
 from ._privacy import add_noise
+from ._screening import UsableExamples
 from ._training import Array, Tensors
 from ._values import Vocabulary
 
@@ -34,16 +35,18 @@ def count_columns(plan: Json, examples: Examples, interruption: Interruption) ->
             values.append(example.get(column["name"]))
 
     sums = [_count_column(column, values) for column, values in zip(columns, cells, strict=True)]
-    return _as_update(plan, len(examples), sums)
+    return _as_update(plan, len(examples), sums, {})
 
 
 def score_models(
-    plan: Json, graphs: Graphs, models: Sequence[Tensors], examples: Examples, interruption: Interruption
+    plan: Json, graphs: Graphs, models: Sequence[Tensors], examples: UsableExamples, interruption: Interruption
 ) -> bytes:
     """Returns the update of an evaluation round. `models` holds the job's weights, and then the compared version's."""
     scoring, target = plan["measure"]["scoring"], graphs.manifest["targets"][0]["tensor"]
     chosen = _choose(plan["measure"], len(examples))
-    actual = np.array([graphs.encoder.encode(examples, index, with_targets=True)[target].item() for index in chosen])
+    actual = np.array(
+        [graphs.encoder.encode(examples[index], index, with_targets=True)[target].item() for index in chosen]
+    )
     scale = 0.25 / plan["measure"]["maxExamples"]
 
     sums, all_scores = [], []
@@ -57,7 +60,7 @@ def score_models(
 
     if len(models) == 2:
         sums.append(np.array([np.square(all_scores[0] - all_scores[1]).sum()]))
-    return _as_update(plan, len(examples), sums)
+    return _as_update(plan, len(examples), sums, examples.metadata(plan))
 
 
 def _choose(measure: Json, examples: int) -> list[int]:
@@ -66,7 +69,7 @@ def _choose(measure: Json, examples: int) -> list[int]:
     return [index * examples // count for index in range(count)]
 
 
-def _as_update(plan: Json, examples: int, sums: list[Array]) -> bytes:
+def _as_update(plan: Json, examples: int, sums: list[Array], metadata: dict[str, str]) -> bytes:
     limit = plan["measure"]["maxExamples"]
     count = min(examples, limit)
     values = np.concatenate([[count, examples > count, 0.25 / limit * count**2], *sums]).astype(np.float32)
@@ -75,7 +78,7 @@ def _as_update(plan: Json, examples: int, sums: list[Array]) -> bytes:
         return save({"values": values, "weight": np.array(1), "steps": np.array(0)})
     if (plan.get("privacy") or {}).get("noise"):
         values = add_noise(values, plan["privacy"])
-    return save({"measurement": values}, {"examples": "1"})
+    return save({"measurement": values}, metadata | {"examples": "1"})
 
 
 def _count_column(column: Json, cells: list[Any]) -> Array:

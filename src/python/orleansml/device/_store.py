@@ -41,6 +41,9 @@ class Store:
     def write_json(self, name: str, value: object) -> None:
         self.write(name, json.dumps(value).encode())
 
+    def remove(self, name: str) -> None:
+        (self.folder / name).unlink(missing_ok=True)
+
     def clear(self) -> None:
         """Removes all entries in one step."""
         removed = self.folder.with_suffix(".removed")

@@ -8,22 +8,32 @@ from safetensors.numpy import save
 from .._transport import Json
 from .._warnings import warn
 from ..errors import InvalidInputError, TrainingWarning
+from ._checkpoint import Checkpoint
 from ._encodings import encode, flatten, unflatten
 from ._interruption import Declined, Interruption
 from ._privacy import add_noise, clip
 from ._training import EVALUATED, Array, LocalTask, Tensors, Trained, Training
 
-_CONTROL, _CLUSTER, _PERSONAL = "control/", "cluster/", "personal/"
+PERSONAL = "personal/"
+
+_CONTROL = "control/"
+_CLUSTER = "cluster/"
 
 
 def local_weights(received: Tensors, state: Tensors, cluster: int) -> Tensors:
     """Returns one of the job's models, with the device's personal weights."""
     names = [name for name in received if not name.startswith((_CONTROL, _CLUSTER, "optimizer."))]
-    return {name: state.get(_PERSONAL + name, received[_prefix(cluster) + name]) for name in names}
+    return {name: state.get(PERSONAL + name, received[_prefix(cluster) + name]) for name in names}
 
 
 def train_update(
-    assignment: Json, received: Tensors, state: Tensors, training: Training, interruption: Interruption
+    assignment: Json,
+    received: Tensors,
+    state: Tensors,
+    training: Training,
+    interruption: Interruption,
+    checkpoint: Checkpoint,
+    metadata: dict[str, str],
 ) -> tuple[bytes, Tensors]:
     """Returns the update and the next state. Under secure aggregation, the update has yet to be masked."""
     plan = assignment["plan"]
@@ -36,7 +46,9 @@ def train_update(
         LocalTask(assignment["round"], plan["work"], local_weights(received, state, cluster), correction, interruption)
         for cluster in range(plan.get("clusters", 1))
     ]
-    cluster, scores = _choose(plan, tasks, training)
+    if "choice" not in checkpoint.progress:
+        checkpoint.progress["choice"] = _choose(plan, tasks, training)
+    cluster, scores = checkpoint.progress["choice"]
     trained = training.train(tasks[cluster])
     if not all(np.isfinite(values).all() for values in trained.weights.values()):
         raise Declined("Training diverged: the weights are infinite or NaN. Lower the job's work.learning_rate.")
@@ -47,7 +59,7 @@ def train_update(
         delta = clip(delta, plan["privacy"])
 
     shared = {tensor["name"] for tensor in layout}
-    kept = {_PERSONAL + name: values for name, values in trained.weights.items() if name not in shared}
+    kept = {PERSONAL + name: values for name, values in trained.weights.items() if name not in shared}
     kept["cluster"] = np.array(cluster)
     if plan.get("secure"):
         return _for_masking(plan, delta, trained), kept
@@ -68,7 +80,7 @@ def train_update(
         kept["control"] = state.get("control", 0) + sent
 
     # Real counts and scores would weaken local differential privacy.
-    return save(file, {"examples": "1"} if is_noisy else _metadata(trained, scores)), kept
+    return save(file, {"examples": "1"} if is_noisy else metadata | _metadata(trained, scores)), kept
 
 
 def _choose(plan: Json, tasks: list[LocalTask], training: Training) -> tuple[int, dict[str, float]]:

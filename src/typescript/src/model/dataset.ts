@@ -26,17 +26,6 @@ export class Dataset {
         this.examples = Array.isArray(examples) ? examples.slice() : examples;
     }
 
-    /** Checks the examples that are new. Loading a lazy collection may be slow, so only its first example is checked. */
-    async validate(): Promise<void> {
-        const { examples, model } = this;
-        for (const [index, example] of (Array.isArray(examples) ? examples : [await examples.at(0)]).entries()) {
-            if (model.validated.has(example)) continue;
-            if (index % DEFAULT_BATCH === 0) await this.checkpoint();
-            model.read(example, index, this.withTargets);
-            model.validated.add(example);
-        }
-    }
-
     indices(): number[] {
         return Array.from({ length: this.length }, (_, index) => index);
     }

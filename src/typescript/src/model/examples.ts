@@ -52,8 +52,6 @@ type TensorType = Pick<TensorInput, "datatype" | "shape"> & Partial<TensorInput>
 
 export function readTensor(input: TensorType, value: Value, reject: Reject): Tensor {
     const { datatype, shape, optional } = input;
-    // An absent column is more likely a misspelling than a missing value.
-    if (value === undefined && optional) reject("a value, or null if it is missing", describe(value));
     const isMissing = datatype === "BYTES" ? isAbsent : isBlank;
     if (isMissing(value) && optional && datatype in MISSING && !shape.includes(-1)) {
         return createTensor(datatype, shape, new Array(elementCount(shape)).fill(MISSING[datatype]));
@@ -129,7 +127,7 @@ export function isBlank(value: Value): boolean {
     return isAbsent(value) || (typeof value === "string" && !normalize(value));
 }
 
-function isAbsent(value: Value): boolean {
+export function isAbsent(value: Value): boolean {
     return value === undefined || value === null || Number.isNaN(value);
 }
 

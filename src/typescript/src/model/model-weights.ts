@@ -1,3 +1,4 @@
+import { concat, hashOf, toJson } from "../encoding/bytes.js";
 import type { Safetensors } from "../encoding/safetensors.js";
 import type { Manifest, PlanModel } from "../protocol/messages.js";
 import type { Tensors } from "./tensors.js";
@@ -8,9 +9,15 @@ export function clusterPrefix(cluster: number): string {
     return cluster === 0 ? "" : `cluster/${cluster}/`;
 }
 
+/** Copies the personal tensors of one state into another, and returns that. */
+export function copyPersonal(from: Safetensors, to: Safetensors): Safetensors {
+    for (const [name, tensor] of from.tensors) if (name.startsWith(PERSONAL)) to.tensors.set(name, tensor);
+    return to;
+}
+
 /** A weights file, combined with the state that the device has kept from its last accepted round. */
 export class ModelWeights {
-    private readonly shared: Set<string>;
+    readonly shared: Set<string>;
 
     constructor(
         private readonly manifest: Manifest,
@@ -23,6 +30,19 @@ export class ModelWeights {
 
     get cluster(): number | undefined {
         return this.state.metadata.cluster ? Number(this.state.metadata.cluster) : undefined;
+    }
+
+    get personalNames(): string[] {
+        return [...this.manifest.parameters, ...this.manifest.statistics]
+            .filter((name) => !this.shared.has(name))
+            .sort();
+    }
+
+    /** Versions keep the initial values of personal tensors, so these identify a model across its jobs. */
+    async lineageEntry(): Promise<string> {
+        const targets = this.manifest.targets.map(({ name, classes }) => [name, classes]);
+        const initial = this.personalNames.map((name) => this.file.get(name, "F32").bytes);
+        return `lineage-${await hashOf(concat([toJson([targets, this.personalNames]), ...initial]))}`;
     }
 
     /** Returns a copy of one cluster's weights, named as the graphs' inputs. */

@@ -16,7 +16,6 @@ type ColumnReader = (cellOf: (column: string) => Cell, withTargets: boolean) => 
 
 /** A job's graphs and preprocessing, which stay the same in every round. */
 export class Model {
-    readonly validated = new WeakSet<Example>();
     // Keyed by content, so that it stays valid across rounds however the app changes its examples.
     private readonly features = new RowCache<string>();
 

@@ -1,7 +1,7 @@
 import { DeclinedError } from "../errors.js";
 import type { GraphInfo, Manifest, PlanModel } from "../protocol/messages.js";
 import { type OnnxRuntime, supportsSessionOptions, supportsStrings } from "./runtime.js";
-import { TASK_ENCODERS } from "./tasks.js";
+import { predictionColumns, TASK_ENCODERS } from "./tasks.js";
 import { DATATYPES } from "./tensors.js";
 
 export function graphOf(model: PlanModel): GraphInfo {
@@ -29,11 +29,18 @@ export function findShortfall(
     return missing.length > 0 ? `The job needs operators that the device lacks: ${missing.join(", ")}.` : undefined;
 }
 
+/** Returns the columns without which a model cannot predict. */
+export function requiredColumns(manifest: Manifest): string[] {
+    return manifest.inputs
+        .filter((input) => !input.optional && !input.lossOnly)
+        .flatMap(
+            (input) => (input.type === "text" && input.encoding && predictionColumns(input.encoding)) || input.name,
+        );
+}
+
 export function checkManifest(manifest: Manifest, runtime: OnnxRuntime): void {
     if (![1, 2, 3, 4, 5].includes(manifest.format)) {
-        throw new DeclinedError(
-            `The job's model has format ${manifest.format}, expected 1 to 5. Update @orleansml/device.`,
-        );
+        throw new DeclinedError(`The model has format ${manifest.format}, expected 1 to 5. Update @orleansml/device.`);
     }
 
     for (const { name, type, datatype } of manifest.inputs) {

@@ -38,7 +38,8 @@ export function predictionColumns({ type, columns }: TokenEncoding): string[] | 
 
 /** Returns the text that the tokenizer reads. */
 function readText(input: TextInput, { value, reject }: Cell, isOptional?: boolean): string {
-    const text = isOptional && value === null ? "" : value;
+    const isMissing = value === null || (value === undefined && input.optional);
+    const text = isOptional && isMissing ? "" : value;
     const prompted = typeof text === "string" ? (input.prompt ?? "") + text : reject("a string", describe(value));
     return input.strip ? strip(prompted) : prompted;
 }

@@ -2,9 +2,10 @@ import type { FileInfo, Work } from "../protocol/messages.js";
 import { SplitMix64 } from "../random.js";
 import { type Dataset, DEFAULT_BATCH } from "./dataset.js";
 import type { ModelWeights } from "./model-weights.js";
+import type { Progress } from "./progress.js";
 import { type Tensors, tensorOf } from "./tensors.js";
 
-// As in the .NET SDK, so that both visit the examples in the same order.
+// Every SDK visits the examples in the same order.
 const ORDER_PURPOSE = 2;
 // A step over all examples runs in parts, which bounds its memory.
 const FULL_BATCH_PART = 32;
@@ -38,20 +39,34 @@ export async function chooseCluster(
     return scores.reduce((best, next) => (next.loss < best.loss || Number.isNaN(best.loss) ? next : best));
 }
 
+export async function meanLoss(data: Dataset, weights: Tensors, batch: number): Promise<number> {
+    const { evaluation } = data.model.manifest;
+    const means = await meanOutputs(data, evaluation, weights, data.indices(), batch || DEFAULT_BATCH);
+    return tensorOf(means, "loss").data[0];
+}
+
 /** Trains the weights in place by SGD, with FedProx's proximal term and SCAFFOLD's correction. Returns the number of steps. */
 export async function train(
     data: Dataset,
     weights: Tensors<Float32Array>,
     work: Work,
-    correction?: Map<string, Float32Array>,
+    progress: Progress,
+    { correction, frozen }: { correction?: Map<string, Float32Array>; frozen?: Set<string> },
 ): Promise<number> {
-    const { training, parameters, statistics, batchLoss } = data.model.manifest;
+    const { training, batchLoss } = data.model.manifest;
+    const parameters = data.model.manifest.parameters.filter((name) => !frozen?.has(name));
+    const statistics = data.model.manifest.statistics.filter((name) => !frozen?.has(name));
     const anchors = new Map(
         work.proximal > 0 ? parameters.map((name) => [name, tensorOf(weights, name).data.slice()]) : [],
     );
-    let steps = 0;
+    const { done } = progress;
+    progress.resume(weights);
 
+    let position = 0;
     for (const batch of batches(data, work)) {
+        if (done.steps === work.steps) break;
+        if (position++ < done.steps) continue;
+
         const size = batchLoss ? batch.length : work.batch || FULL_BATCH_PART;
         const outputs = await meanOutputs(data, training, weights, batch, size);
         for (const name of parameters) {
@@ -65,9 +80,10 @@ export async function train(
         }
         for (const name of statistics) tensorOf(weights, name).data.set(tensorOf(outputs, `statistic/${name}`).data);
 
-        if (++steps === work.steps) break;
+        done.steps++;
+        await progress.saveIfDue();
     }
-    return steps;
+    return done.steps;
 }
 
 function* batches(data: Dataset, work: Work): Generator<number[]> {

@@ -3,7 +3,7 @@ import { ClusterError, OfflineError } from "../errors.js";
 import type { DeviceOptions } from "../options.js";
 import { randomBytes } from "../random.js";
 import type { Checkpoint } from "../scheduling.js";
-import type { CurrentModel, FileInfo, NoTask, Task } from "./messages.js";
+import type { AliasedModel, CurrentModel, FileInfo, NoTask, Task } from "./messages.js";
 import type { HttpRequest, HttpResponse, Transport } from "./transport.js";
 
 const CAPABILITIES = ["graph", "int8", "int4", "top_k", "random_mask", "control", "noise", "clusters", "secure"];
@@ -23,15 +23,20 @@ interface Enrolment {
 /** The protocol's routes, for the duration of one call of a device. */
 export class Connection {
     private enrolment?: Enrolment;
-    private readonly jobPath: string;
+    private readonly path: string;
 
     constructor(
         private readonly transport: Transport,
         private readonly options: DeviceOptions,
+        private readonly name: string,
         readonly checkpoint: Checkpoint,
         private readonly signal?: AbortSignal,
     ) {
-        this.jobPath = `jobs/${encodeURIComponent(options.job)}`;
+        this.path = `${name.includes("@") ? "models" : "jobs"}/${encodeURIComponent(name)}`;
+    }
+
+    forJob(job: string): Connection {
+        return new Connection(this.transport, this.options, job, this.checkpoint, this.signal);
     }
 
     /** Reuses the stored token, because each registration costs the cluster a database write. */
@@ -44,20 +49,37 @@ export class Connection {
     }
 
     async currentModel(): Promise<CurrentModel> {
-        return fromJson((await this.send({ method: "GET", path: `${this.jobPath}/model` })).body);
+        return fromJson((await this.send({ method: "GET", path: `${this.path}/model` })).body);
     }
 
-    async checkIn(waitSeconds: number, forExamples: string[] = []): Promise<Task | NoTask> {
-        const { job, memoryBytes, operators, identity } = this.options;
-        const capabilities = [...CAPABILITIES, ...forExamples, ...(identity ? ["secure_active"] : [])];
-        const body = JSON.stringify({ protocol: 1, job, capabilities, memoryBytes, operators, waitSeconds });
+    async aliasedModel(): Promise<AliasedModel> {
+        return fromJson((await this.send({ method: "GET", path: this.path })).body);
+    }
+
+    async forget(): Promise<void> {
+        await this.send({ method: "POST", path: "forget", headers: JSON_CONTENT, body: "{}" });
+    }
+
+    async checkIn(
+        waitSeconds: number,
+        forExamples: string[] = [],
+        decline?: { reason: string; column?: string },
+    ): Promise<Task | NoTask> {
+        const { memoryBytes, operators, identity } = this.options;
+        const capabilities = [...CAPABILITIES, ...forExamples];
+        if (identity) capabilities.push("secure_active");
+        if (decline) capabilities.push("measure_only");
+
+        const job = this.name;
+        const declined = decline && { reason: decline.reason, column: decline.column };
+        const body = JSON.stringify({ protocol: 1, job, capabilities, memoryBytes, operators, waitSeconds, declined });
         return fromJson(
             (await this.send({ method: "POST", path: "check-in", headers: JSON_CONTENT, body, waitSeconds })).body,
         );
     }
 
     readFile(file: FileInfo, start: number, end: number): Promise<Uint8Array> {
-        return this.readRange(`${this.jobPath}/files/${file.sha256}`, start, end);
+        return this.readRange(`${this.path}/files/${file.sha256}`, start, end);
     }
 
     readWeights(task: Task, start: number, end: number): Promise<Uint8Array> {
@@ -140,7 +162,7 @@ export class Connection {
         return hashOf(toJson([this.options.labels, this.options.enrolmentToken]));
     }
 
-    private async register(): Promise<Enrolment> {
+    async register(rejoin?: true): Promise<Enrolment> {
         const { store, labels = {}, attestation, enrolmentToken } = this.options;
         const stored = await store.read("secret");
         const secret = stored ?? randomBytes(32);
@@ -154,7 +176,7 @@ export class Connection {
             method: "POST",
             path: "devices",
             headers: JSON_CONTENT,
-            body: JSON.stringify({ secret: encoded, labels, attestation }),
+            body: JSON.stringify({ secret: encoded, labels, attestation, rejoin }),
         };
         const response = await this.sendWith(enrolmentToken, request).catch((error) => {
             // An enrolled device outlives the enrolment token that came with its app.

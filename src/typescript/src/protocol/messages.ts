@@ -32,6 +32,18 @@ export interface CurrentModel {
     collectsStatistics?: boolean;
 }
 
+/** `version`, `model` and `weights` are absent together, and `reason` then says why. */
+export interface AliasedModel {
+    name: string;
+    alias: string;
+    version?: number;
+    model?: PlanModel;
+    weights?: FileInfo;
+    job?: string;
+    reason?: string;
+    retryAfterSeconds: number;
+}
+
 export interface Work {
     epochs?: number;
     steps?: number;
@@ -212,7 +224,7 @@ export interface Manifest {
     parameters: string[];
     statistics: string[];
     /** With `lossOnly`, predictions do not need the column. */
-    inputs: ((TensorInput | TextInput | ImageInput | MaskInput) & { lossOnly?: boolean })[];
+    inputs: ((TensorInput | TextInput | ImageInput | MaskInput) & { lossOnly?: boolean; optional?: boolean })[];
     /** Whether a batch's loss is not the mean of its parts' losses, so that each batch must run whole. */
     batchLoss?: boolean;
     targets: Target[];

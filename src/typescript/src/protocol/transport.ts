@@ -6,6 +6,19 @@ const TIMEOUT_SECONDS = 15;
 const MIN_BYTES_PER_SECOND = 10_000;
 // A longer wait is left to the caller, whose background task may have little time.
 const MAX_RETRY_SECONDS = 2;
+// An app's backend may respond with the same statuses, and codes of its own.
+const FINAL_CODES = [
+    "invalid_request",
+    "invalid_input",
+    "unauthorized",
+    "not_selected",
+    "not_found",
+    "conflict",
+    "round_closed",
+    "plan_outdated",
+    "body_too_large",
+    "update_rejected",
+];
 
 export interface HttpRequest {
     method: string;
@@ -64,7 +77,7 @@ export class Transport {
                 retryAfter,
             );
         }
-        if (status >= 500 || status === 429 || status === 408) throw new OfflineError(error, retryAfter);
+        if (!FINAL_CODES.includes(code)) throw new OfflineError(error, retryAfter);
         throw new ClusterError(error, status, code, reason, retryAfter);
     }
 

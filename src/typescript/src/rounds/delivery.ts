@@ -1,7 +1,7 @@
 import { bufferOf } from "../encoding/bytes.js";
 import { Safetensors } from "../encoding/safetensors.js";
 import { ClusterError, DeclinedError } from "../errors.js";
-import type { DeviceOptions } from "../options.js";
+import type { DeviceOptions, Outcome } from "../options.js";
 import type { Connection } from "../protocol/connection.js";
 import type { SecureSettings } from "../protocol/messages.js";
 import { randomBytes } from "../random.js";
@@ -19,7 +19,7 @@ export class Delivery {
     ) {}
 
     /** Returns once the update has been accepted. The round stays in the store unless its result is final. */
-    async run(): Promise<void> {
+    async run(): Promise<Outcome> {
         const { secure } = this.round.info.task.plan;
         try {
             await (secure ? this.aggregateSecurely(secure) : this.upload(this.round.update));
@@ -30,6 +30,9 @@ export class Delivery {
             throw error;
         }
         await this.round.discard();
+
+        const { job, task, skipped = 0, warnings = [] } = this.round.info;
+        return { accepted: true, round: task.round, retryAfter: 0, ended: false, job, skipped, warnings };
     }
 
     private async upload(update: Uint8Array): Promise<void> {

@@ -3,6 +3,7 @@ import { elementCount, Safetensors } from "../encoding/safetensors.js";
 import { DeclinedError } from "../errors.js";
 import type { Dataset } from "../model/dataset.js";
 import { clusterPrefix, type ModelWeights } from "../model/model-weights.js";
+import type { Progress } from "../model/progress.js";
 import type { Tensors } from "../model/tensors.js";
 import { chooseCluster, type Scores, train } from "../model/training.js";
 import type { Plan } from "../protocol/messages.js";
@@ -23,20 +24,23 @@ export class LocalRound {
         private readonly weights: ModelWeights,
         private readonly data: Dataset,
         private readonly checkpoint: Checkpoint,
+        private readonly skipped: Record<string, string>,
     ) {
         this.length = plan.model.tensors.reduce((sum, tensor) => sum + elementCount(tensor.shape), 0);
     }
 
     /** Returns the update file, or with secure aggregation the float32 values that are to be masked. */
-    async run(): Promise<Uint8Array> {
+    async run(progress: Progress): Promise<Uint8Array> {
         const { plan, weights, data } = this;
         const isScored = plan.clusters > 1 || plan.evaluate || plan.strategy === "qfedavg" || !plan.work;
-        const scores = isScored ? await chooseCluster(data, weights, plan.clusters, plan.work?.batch) : undefined;
+        if (isScored) progress.done.scores ??= await chooseCluster(data, weights, plan.clusters, plan.work?.batch);
+        const { scores } = progress.done;
         const cluster = scores?.cluster ?? 0;
 
         const local = weights.read(cluster);
         if (plan.work) {
-            this.steps = await train(data, local, plan.work, plan.control ? this.driftCorrection() : undefined);
+            const correction = plan.control ? this.driftCorrection() : undefined;
+            this.steps = await train(data, local, plan.work, progress, { correction });
         }
         weights.saveLocalParts(local, cluster, this.nextState);
 
@@ -106,13 +110,14 @@ export class LocalRound {
         if (this.plan.privacy?.noise) return { examples: "1" };
 
         const values = {
+            ...this.skipped,
             examples: this.data.length,
             steps: this.steps,
             loss: scores?.loss,
             "metric.accuracy": scores?.accuracy,
         };
         return Object.fromEntries(
-            Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [[name, `${value}`]])),
+            Object.entries(values).flatMap(([name, value]) => (value == null ? [] : [[name, `${value}`]])),
         );
     }
 

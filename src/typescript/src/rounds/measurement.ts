@@ -29,6 +29,7 @@ export class Measurement {
         measure: Measure,
         private readonly examples: Examples,
         private readonly checkpoint: Checkpoint,
+        private readonly skipped: Record<string, string> = {},
     ) {
         const count = Math.min(examples.length, measure.maxExamples);
         this.chosen = Array.from({ length: count }, (_, i) => Math.floor((i * examples.length) / count));
@@ -86,7 +87,7 @@ export class Measurement {
         if (this.plan.secure) return bytesOf(values);
 
         if (this.plan.privacy?.noise) await addNoise(values, this.plan.privacy, this.checkpoint);
-        return new Safetensors({ examples: "1" }).set("measurement", "F32", values).toBytes();
+        return new Safetensors({ ...this.skipped, examples: "1" }).set("measurement", "F32", values).toBytes();
     }
 }
 

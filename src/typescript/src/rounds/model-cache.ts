@@ -2,41 +2,52 @@ import { fromJson, hashOf, toJson } from "../encoding/bytes.js";
 import { Safetensors } from "../encoding/safetensors.js";
 import { ClusterError, DeclinedError } from "../errors.js";
 import { Model } from "../model/model.js";
-import { ModelWeights } from "../model/model-weights.js";
+import { copyPersonal, ModelWeights } from "../model/model-weights.js";
 import type { Provider } from "../model/provider.js";
 import { checkManifest, graphOf } from "../model/requirements.js";
 import type { DeviceOptions } from "../options.js";
 import type { Connection } from "../protocol/connection.js";
 import { type CurrentModel, type FileInfo, filesOf, type Manifest, type Task } from "../protocol/messages.js";
 import { applyDelta } from "../protocol/weights-delta.js";
-import { Mutex } from "../scheduling.js";
+import type { Mutex } from "../scheduling.js";
+import { readJson } from "../storage/entries.js";
 import { FileCache } from "../storage/file-cache.js";
 
-const ENTRY = "model";
+export const ALIAS_ENTRY = "alias-version";
+const JOB_ENTRY = "model";
 // A delta saves about a quarter, but its download cannot resume.
-const MAX_DELTA_BYTES = 4 << 20;
+const MAX_DELTA_BYTES = 1 << 20;
 const MAX_DOWNLOAD_ATTEMPTS = 5;
 
-type ModelVersion = Pick<CurrentModel, "model" | "clusters" | "weights">;
+export interface ModelVersion extends Pick<CurrentModel, "model" | "clusters" | "weights"> {
+    version?: number;
+    isBundled?: boolean;
+}
 
 export interface LoadedModel {
     model: Model;
     weights: ModelWeights;
     clusters: number;
     stateEntry: string;
+    /** Holds the latest personal weights, from which rounds start. */
+    lineageEntry: string;
+    /** Holds the personal weights in `weights`. */
+    personalEntry: string;
 }
 
 /** Keeps the job's latest model in the store. A model replaces its predecessor only when all its files are there. */
 export class ModelCache {
-    private readonly files: FileCache;
-    // Keeps eviction from removing the files of a running prediction.
-    private readonly mutex = new Mutex();
+    protected readonly entry: string = JOB_ENTRY;
+    protected readonly files: FileCache;
     private opened?: { hash: string; model: Model };
-    private parsed?: { hash: string; file: Safetensors };
+    private parsed?: { hash: string; file: Safetensors; lineageEntry: string };
 
+    /** A device's caches share `mutex`, which keeps eviction from removing the files of a running prediction. */
     constructor(
-        private readonly options: DeviceOptions,
+        readonly name: string,
+        protected readonly options: DeviceOptions,
         private readonly provider: Provider,
+        private readonly mutex: Mutex,
     ) {
         this.files = new FileCache(options.store);
     }
@@ -90,6 +101,19 @@ export class ModelCache {
         return this.mutex.run(() => this.open());
     }
 
+    held(): Promise<ModelVersion | undefined> {
+        return this.mutex.run(() => this.stored());
+    }
+
+    /** Returns why the last refresh kept an earlier model. For a job, it throws instead. */
+    async reason(): Promise<string | undefined> {
+        return undefined;
+    }
+
+    keepPersonal({ lineageEntry }: LoadedModel, personal: Safetensors): Promise<void> {
+        return this.options.store.write(lineageEntry, personal.toBytes());
+    }
+
     close(): Promise<void> {
         return this.mutex.run(async () => {
             await this.opened?.model.sessions.release();
@@ -99,69 +123,87 @@ export class ModelCache {
     }
 
     private async open(): Promise<LoadedModel> {
-        const { job, store } = this.options;
+        const { store } = this.options;
         const version = await this.stored();
         if (!version) {
-            throw new DeclinedError(`The device has no model of job '${job}' yet. Call refresh() while it is online.`);
+            const advice = (await this.reason()) ?? "Call refresh() while it is online.";
+            throw new DeclinedError(`The device has no model of '${this.name}' yet. ${advice}`);
         }
 
         const hash = graphOf(version.model).manifest.sha256;
         if (this.opened?.hash !== hash) {
             await this.opened?.model.sessions.release();
+            this.parsed = undefined;
             this.opened = {
                 hash,
                 model: await Model.open(await this.manifestOf(version), this.files, this.options, this.provider),
             };
         }
-        if (this.parsed?.hash !== version.weights.sha256) {
-            this.parsed = {
-                hash: version.weights.sha256,
-                file: Safetensors.parse(await this.files.read(version.weights)),
-            };
-        }
 
         const { model } = this.opened;
-        const stateEntry = `state-${await hashOf(toJson([job, hash]))}`;
-        const state = await store.read(stateEntry);
-        const weights = new ModelWeights(
-            model.manifest,
-            version.model,
-            this.parsed.file,
-            state ? Safetensors.parse(state) : new Safetensors(),
-        );
-        return { model, weights, clusters: version.clusters, stateEntry };
+        if (this.parsed?.hash !== version.weights.sha256) {
+            const file = Safetensors.parse(await this.files.read(version.weights));
+            const initial = new ModelWeights(model.manifest, version.model, file, new Safetensors());
+            this.parsed = { hash: version.weights.sha256, file, lineageEntry: await initial.lineageEntry() };
+        }
+
+        const { file, lineageEntry } = this.parsed;
+        const stateEntry = `state-${await hashOf(toJson([this.name, hash]))}`;
+        const personalEntry = this.personalEntry(version, lineageEntry);
+        const read = async (entry: string) => {
+            const stored = await store.read(entry);
+            return stored ? Safetensors.parse(stored) : new Safetensors();
+        };
+
+        // Earlier releases kept the personal weights only in the job's state.
+        const state = copyPersonal(await read(personalEntry), await read(stateEntry));
+        const weights = new ModelWeights(model.manifest, version.model, file, state);
+        return { model, weights, clusters: version.clusters, stateEntry, lineageEntry, personalEntry };
     }
 
-    private async stored(): Promise<ModelVersion | undefined> {
-        const bytes = await this.options.store.read(ENTRY);
-        const stored = bytes && fromJson<ModelVersion & { job: string }>(bytes);
-        return stored?.job === this.options.job ? stored : undefined;
+    protected personalEntry(_version: ModelVersion, lineageEntry: string): string {
+        return lineageEntry;
     }
 
-    private adopt(version: ModelVersion): Promise<void> {
+    protected async stored(): Promise<ModelVersion | undefined> {
+        const stored = await readJson<ModelVersion & { job: string }>(this.options.store, this.entry);
+        return stored?.job === this.name ? stored : undefined;
+    }
+
+    protected write(version: ModelVersion): Promise<void> {
+        return this.options.store.write(this.entry, toJson({ ...version, job: this.name }));
+    }
+
+    /** Replaces the model, and removes the files that neither the job nor the alias's version needs. */
+    protected adopt(version: ModelVersion): Promise<void> {
         return this.mutex.run(async () => {
-            const files = [
-                graphOf(version.model).manifest,
-                version.weights,
-                ...filesOf(await this.manifestOf(version)),
-            ];
-            await this.options.store.write(ENTRY, toJson({ ...version, job: this.options.job }));
+            const previous = await this.stored();
+            await this.write(version);
+            // Another download may be waiting to resume.
+            if (previous?.weights.sha256 === version.weights.sha256) return;
+
+            const files: FileInfo[] = [];
+            for (const entry of [JOB_ENTRY, ALIAS_ENTRY]) {
+                const kept = await readJson<ModelVersion>(this.options.store, entry);
+                if (!kept || !(await this.files.has(graphOf(kept.model).manifest))) continue;
+                files.push(graphOf(kept.model).manifest, kept.weights, ...filesOf(await this.manifestOf(kept)));
+            }
             await this.files.evictAllExcept(files);
         });
     }
 
-    private async manifestOf(version: ModelVersion): Promise<Manifest> {
+    protected async manifestOf(version: ModelVersion): Promise<Manifest> {
         const manifest = fromJson<Manifest>(await this.files.read(graphOf(version.model).manifest));
         checkManifest(manifest, this.options.runtime);
         return manifest;
     }
 
-    private async downloadGraphs(connection: Connection, version: ModelVersion): Promise<void> {
+    protected async downloadGraphs(connection: Connection, version: ModelVersion): Promise<void> {
         await this.download(connection, graphOf(version.model).manifest);
         for (const file of filesOf(await this.manifestOf(version))) await this.download(connection, file);
     }
 
-    private download(connection: Connection, file: FileInfo): Promise<void> {
+    protected download(connection: Connection, file: FileInfo): Promise<void> {
         return this.files.download(file, (start, end) => connection.readFile(file, start, end));
     }
 

@@ -13,10 +13,7 @@ export class Pacing {
     /** The unfinished round in which the device has had its task. */
     private awaitedRound?: number;
 
-    constructor(
-        private readonly store: Store,
-        private readonly job: string,
-    ) {}
+    constructor(private readonly store: Store) {}
 
     /** Returns the seconds to wait while offline. They start low, because the steps of secure aggregation are short. */
     backOff(requested?: number): number {
@@ -24,21 +21,28 @@ export class Pacing {
         return requested ?? seconds * (0.5 + Math.random() / 2);
     }
 
+    resetBackOff(): void {
+        this.failures = 0;
+    }
+
     /** `before` is the job's state before the check-in. */
     async recordCheckIn(before: CurrentModel, response: Task | NoTask): Promise<void> {
-        this.failures = 0;
-        if (typeof response.task === "string") await this.store.write(ENTRY, toJson([this.job, response.round]));
+        if (typeof response.task === "string") await this.store.write(ENTRY, toJson([before.job, response.round]));
 
         const stored = await this.store.read(ENTRY);
         const [job, round] = stored ? fromJson<[string, number]>(stored) : ["", 0];
-        this.awaitedRound = job === this.job && round > before.round ? round : undefined;
+        this.awaitedRound = job === before.job && round > before.round ? round : undefined;
     }
 
     /**
      * Waits as long as the cluster asked, unless the job or the device's own round ends first: a round often ends long
      * before the cluster's estimate. Only a round's participants poll often, so a large population stays spread out.
      */
-    async wait(seconds: number, peek: () => Promise<CurrentModel>, signal?: AbortSignal): Promise<void> {
+    async wait(
+        seconds: number,
+        peek: () => Promise<Pick<CurrentModel, "ended" | "round"> | undefined>,
+        signal?: AbortSignal,
+    ): Promise<void> {
         const round = this.awaitedRound;
         let remaining = seconds;
         for (let interval = POLL_SECONDS; remaining > interval && this.failures === 0; interval *= round ? 1.1 : 2) {

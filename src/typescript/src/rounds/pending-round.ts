@@ -1,4 +1,5 @@
 import { Safetensors } from "../encoding/safetensors.js";
+import { copyPersonal } from "../model/model-weights.js";
 import type { Task } from "../protocol/messages.js";
 import type { Store } from "../storage/store.js";
 
@@ -11,6 +12,10 @@ export interface RoundInfo {
     steps: number;
     /** The store entry that receives the round's `state` once the update has been accepted. A measurement has none. */
     stateEntry?: string;
+    /** The entry that receives the state's personal weights, which outlive the job. */
+    lineageEntry?: string;
+    skipped?: number;
+    warnings?: string[];
 }
 
 /** A journal of a trained round. It is one store entry, so its update and its secrets always belong together. */
@@ -54,7 +59,11 @@ export class PendingRound {
 
     /** Keeps the personal weights, control variate and residual. Repeating it after a crash changes nothing. */
     async commit(): Promise<void> {
-        if (this.info.stateEntry) await this.store.write(this.info.stateEntry, this.journal.get("state", "U8").bytes);
+        const { stateEntry, lineageEntry } = this.info;
+        const state = this.journal.get("state", "U8").bytes;
+        const personal = copyPersonal(Safetensors.parse(state), new Safetensors());
+        if (lineageEntry && personal.tensors.size > 0) await this.store.write(lineageEntry, personal.toBytes());
+        if (stateEntry) await this.store.write(stateEntry, state);
     }
 
     discard(): Promise<void> {

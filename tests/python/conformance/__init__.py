@@ -1,0 +1,1 @@
+"""The conformance kit for device SDKs: see docs/reference/device-conformance.md."""
