@@ -15,6 +15,7 @@ internal sealed record LocalStepPart(
 )
 {
     private const double MaxRatio = 1.5;
+    private const double MaxKotlinRatio = 1.2;
     private const string BrowserScript =
         "tests/OrleansMl.Engines.Torch.Tests/Graphs/Gradients/run_in_browser.mjs";
 
@@ -27,7 +28,10 @@ internal sealed record LocalStepPart(
             new() { Inputs = [new() { Name = "image", Type = FeatureType.Image }] },
             Batch: 32,
             Steps: 100
-        );
+        )
+        {
+            MeasuresKotlin = true,
+        };
 
     public static LocalStepPart Bert { get; } =
         new(
@@ -40,6 +44,8 @@ internal sealed record LocalStepPart(
             Batch: 16,
             Steps: 4
         );
+
+    private bool MeasuresKotlin { get; init; }
 
     public async Task<IReadOnlyList<BenchRow>> RunAsync(
         BenchOptions options,
@@ -60,7 +66,9 @@ internal sealed record LocalStepPart(
         string[] arguments = [folder, $"{Batch}", $"{options.Scaled(Steps)}"];
         var peer = $"peer: PyTorch {(await RunPeerAsync("export")).GetProperty("version")}";
         var package = BenchPackage.Build(folder, Tuning);
+        var hasKotlin = MeasuresKotlin && await KotlinSdk.TryBuildAsync(cancellationToken);
 
+        List<double> kotlin = [];
         List<JsonElement> ours = [];
         List<JsonElement> theirs = [];
         for (var round = 0; round < options.Rounds; round++)
@@ -72,6 +80,16 @@ internal sealed record LocalStepPart(
                     cancellationToken
                 )
             );
+            if (hasKotlin)
+                kotlin.Add(
+                    await KotlinSdk.MeasureStepAsync(
+                        package,
+                        folder,
+                        Batch,
+                        options.Scaled(Steps),
+                        cancellationToken
+                    )
+                );
             theirs.Add(await RunPeerAsync("train"));
         }
 
@@ -92,6 +110,7 @@ internal sealed record LocalStepPart(
                 limit: 1
             ),
             await MeasureBrowserAsync(options, package, folder, cancellationToken),
+            .. CompareKotlin(kotlin, Read(ours, "milliseconds")),
         ];
 
         // The allocator settings of a worker spare PyTorch its page faults. An app has no such settings, so our side runs without them.
@@ -122,6 +141,28 @@ internal sealed record LocalStepPart(
 
     private static List<double> Read(List<JsonElement> results, string key) =>
         results.ConvertAll(result => result.GetProperty(key).GetDouble());
+
+    private BenchRow[] CompareKotlin(List<double> kotlin, List<double> dotnet)
+    {
+        if (!MeasuresKotlin)
+            return [];
+
+        var name = $"{Title}: a step in Kotlin";
+        return kotlin.Count == 0
+            ? [BenchRow.Skipped(name, KotlinSdk.Advice)]
+            :
+            [
+                BenchRow.Against(
+                    name,
+                    "CPU ms",
+                    kotlin,
+                    dotnet,
+                    largerIsBetter: false,
+                    "peer: the .NET SDK",
+                    MaxKotlinRatio
+                ),
+            ];
+    }
 
     private async Task<BenchRow> MeasureBrowserAsync(
         BenchOptions options,

@@ -42,6 +42,9 @@ internal static class SdkSizesPart
                 "Python SDK: the orleansml package",
                 Directory.GetFiles("src/python/orleansml", "*.py", SearchOption.AllDirectories)
             ),
+            File.Exists(KotlinSdk.Jar)
+                ? Size("Kotlin SDK: the jar without its dependencies", KotlinSdk.Jar)
+                : BenchRow.Skipped("Kotlin SDK", KotlinSdk.Advice),
         ];
         if (!Programs.IsInstalled("node") || !File.Exists($"{NodeModules}/.installed"))
             return [.. rows, BenchRow.Skipped("TypeScript SDK", "run scripts/node-env")];

@@ -1,0 +1,22 @@
+package orleansml.device
+
+import org.json.JSONException
+import org.json.JSONObject
+import orleansml.device.formats.parseJson
+
+/** The HTTP response to a [DeviceRequest]. The names of its headers may have any letter case. */
+public class DeviceResponse(
+    public val status: Int,
+    public val headers: Map<String, String>,
+    public val body: ByteArray,
+) {
+    internal fun header(name: String): String? = headers.entries.find { it.key.equals(name, ignoreCase = true) }?.value
+
+    /** Reads the JSON body. Any other body comes from something in between, such as a captive portal. */
+    internal fun <T> read(parse: (JSONObject) -> T): T =
+        try {
+            parse(parseJson(body))
+        } catch (error: JSONException) {
+            throw OfflineException("The response is not that of an OrleansMl gateway.", cause = error)
+        }
+}

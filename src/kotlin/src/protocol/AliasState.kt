@@ -1,0 +1,17 @@
+package orleansml.device.protocol
+
+import kotlin.time.Duration.Companion.seconds
+import org.json.JSONObject
+import orleansml.device.formats.doubleOrNull
+import orleansml.device.formats.intOrNull
+import orleansml.device.formats.stringOrNull
+
+/** The version that an alias names for this device, and the model's current job. */
+internal class AliasState(json: JSONObject) {
+    val name = "${json.getString("name")}@${json.getString("alias")}"
+    val version = json.intOrNull("version")
+    val model = version?.let { ModelInfo(json) }
+    val job = json.stringOrNull("job")
+    val reason = json.stringOrNull("reason")
+    val retryAfter = json.doubleOrNull("retryAfterSeconds")?.seconds
+}
