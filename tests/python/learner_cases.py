@@ -65,11 +65,11 @@ class Case:
         onnx.save(onnx.parser.parse_model(f'<ir_version: 8, opset_import: ["": 17]> {graph}'), path)
         return self.client.import_model(self.name, path, **options)
 
-    def train(self, rows, **inputs):
+    def train(self, rows, loss=None, **inputs):
         self.client.import_dataset(self.name, rows[[*inputs, "y"]])
         config = {"model": self.name, "dataset": self.name, "model_type": "trees", "trees": {"num_iterations": 80}}
         config["input_features"] = [{"name": name, "type": kind} for name, kind in inputs.items()]
-        config["output_features"] = [{"name": "y", "type": "number"}]
+        config["output_features"] = [{"name": "y", "type": "number"} | ({"loss": {"type": loss}} if loss else {})]
         return self.client.get_model(self.client.train(config, progress=False).model)
 
     def promote(self, version):

@@ -248,3 +248,158 @@ def test_sentinels_and_a_bot_do_not_harm_the_other_events(silo, tmp_path):
     picked = rows.sample(frac=0.01, random_state=0)
     assert error_with(pd.concat([picked[::2].assign(y=-9999), picked[1::2].assign(x=-9999)])) < limit
     assert error_with(pd.concat([rows.assign(k="bot", x=0, y=10)] * 5)) < limit
+
+
+def counts(count, keys, seed):
+    random = np.random.default_rng(seed)
+    rows = events(count, keys, seed)
+    rows["mean"] = np.exp(1 + rows.x + np.linspace(-2, 2, keys)[rows.index % keys])
+    return rows.assign(y=random.poisson(rows["mean"]))
+
+
+def test_a_poisson_models_keys_learn_factors_and_keep_them(case):
+    later = counts(400, 40, seed=2)
+
+    def predict():
+        return pd.concat(case.learner.predict(key, own[["x"]]).value for key, own in later.groupby("k"))
+
+    def deviance():
+        predicted = predict().clip(lower=0.01)
+        return 2 * np.mean(later["mean"] * np.log(later["mean"] / predicted) - later["mean"] + predicted)
+
+    case.client.set_alias(case.train(counts(8000, 400, seed=0), loss="poisson", x="number"))
+    case.save(link="identity")
+    case.learn(counts(400, 40, seed=1))
+    assert predict().min() == 0
+    added = deviance()
+
+    case.silo.http("DELETE", case.group)
+    case.save()
+    assert case.status()["link"] == "log"
+    assert predict().min() > 0
+    multiplied = deviance()
+    assert multiplied < 0.7 * added
+
+    assert case.learn({"k": ["u3", "u39"], "x": 0, "y": [9999, -1]})["limited"] == 2
+    case.expire()
+    assert "link: identity" in case.promote(case.register(1, x=5))["heldBack"]
+    doubled = counts(8000, 400, seed=0).eval("y = 2 * y")
+    assert "heldBack" not in case.promote(case.train(doubled, loss="poisson", x="number"))
+    assert deviance() == pytest.approx(multiplied, rel=0.15)
+
+
+@pytest.mark.parametrize(("change", "backfill"), [(6, 400), (2, 4000)])
+def test_old_events_that_arrive_late_count_little(case, change, backfill):
+    case.start(events().eval(f"y = y + {change}").assign(at="2025-12-01"), half_life=20, time="at").expire()
+    case.save(online={"per_key": "k", "half_life": 20, "time": "at", "max_keys": 1000})
+
+    case.learn(events(backfill, seed=1).assign(at="2025-01-01"))
+
+    assert case.predict().value == pytest.approx(15 + change, abs=0.6)
+    assert case.learner.history("u39").time.str.startswith("2025-01-01").all()
+
+
+@pytest.mark.parametrize("online", [{}, {"time": "at"}])
+def test_events_get_the_features_of_their_time(case, online):
+    view = f"{case.name}-seats"
+    keys = pd.DataFrame({"k": [f"u{i}" for i in range(900)], "seats": np.arange(900) % 9 + 1})
+
+    def publish(rows):
+        body = {"events": [{"data": row} for row in rows.to_dict("records")]}
+        assert case.silo.http("POST", f"/api/v1/topics/{view}/events", body)[0] < 300
+
+    case.silo.http("PUT", f"/api/v1/topics/{view}", {})
+    publish(keys.assign(since="2025-01-01T00:00:00Z"))
+    definition = {"topic": view, "keys": ["k"], "time": "since", "available_at": "since", "features": ["seats"]}
+    case.client.save_feature_view(view, definition)
+    case.client.import_dataset(case.name, keys[["k"]].assign(day=pd.Timestamp("2025-02-01"), y=10.0 * keys.seats))
+    config = {"model": case.name, "dataset": case.name, "model_type": "trees", "features": [view], "time": "day"}
+    config["input_features"] = [{"name": "seats", "type": "number"}]
+    config["output_features"] = [{"name": "y", "type": "number"}]
+    config["trees"] = {"num_iterations": 150}
+    case.client.train(config, progress=False)
+    case.save(online={"per_key": "k", **online})
+    case.learn({"k": "u0", "at": "2025-03-01", "y": np.random.default_rng(0).normal(10, 0.1, 50)})
+
+    publish(keys[:1].assign(seats=9, since="2025-06-01T00:00:00Z" if online else pd.Timestamp.now("UTC").isoformat()))
+    eventually(lambda: case.predict("u0").shared > 80)
+    case.promote(case.client.get_model(case.client.train(config, progress=False).model))
+    replayed = case.client.save_learner(case.name, "replayed", case.definition(online={"per_key": "k", **online}))
+
+    assert replayed.wait()["events"] == 50
+    for learner in (case.learner, replayed):
+        assert learner.predict("u0", pd.DataFrame(index=[0])).value[0] == pytest.approx(90, abs=2)
+
+
+def test_a_key_of_several_fields_is_learned_reset_and_erased(silo, tmp_path):
+    case = Case(silo, tmp_path, partitions=3)
+    rows = pd.concat([events().assign(store=71), events().eval("y = y - 3").assign(store="a|b")])
+    case.start(rows.sort_index(), per_key=["store", "k"])
+
+    assert case.status()["keys"] == 80
+    assert case.predict((71, "u39")).value == case.predict("71|u39").value == TRUTH
+    assert case.predict(("a|b", "u39")).value + 3 == TRUTH
+    assert case.learner.learn(("a|b", "u39"), {"x": 0, "y": 12})["events"] == 51
+    assert case.learner.history(("a|b", "u39")).actual.iloc[-1] == 12
+    assert "'store|k'" in str(silo.http("POST", f"{case.path}/reset", {"key": "u39"}))
+
+    case.learner.reset(("a|b", "u39"))
+    case.expire()
+    assert case.client.erase("store", [71]).complete
+    eventually(lambda: case.status()["keys"] == 39)
+
+
+def test_a_subscription_and_a_feature_view_skip_a_reset(case):
+    case.start(events(40))
+    case.silo.http("PUT", f"/api/v1/topics/{case.name}-out", {})
+    subscription = {"model": case.name, "output": f"{case.name}-out", "onExhausted": "pause", "start": "earliest"}
+    subscription["input"] = {"fields": {"x": "x"}}
+    code, saved = case.silo.http("PUT", f"/api/v1/topics/{case.name}/subscriptions/score", subscription)
+    assert code < 300, saved
+
+    case.learner.reset("u39")
+    case.client.save_feature_view(case.name, {"topic": case.name, "keys": ["k"], "features": ["x"]})
+
+    path = f"/api/v1/topics/{case.name}/groups/score"
+    group = eventually(lambda: ((now := case.silo.http("GET", path)[1])["paused"] or now["lag"] == 0) and now)
+    assert (group["paused"], group["dead"]) == (False, 0)
+    assert case.client.get_dataset(case.name).rows == 40
+
+
+def test_a_detectors_settings_reach_its_alerts(case):
+    anomalies = {"value": "total", "output": f"{case.name}-alerts"}
+    definition = {"model": None, "online": {"per_key": ["site", "k"], "time": "at"}}
+    case.save(**definition, anomalies=anomalies)
+    steps = np.random.default_rng(0).normal(10, 1, 700)
+    steps[[650, 680]] = [50, 0]
+    times = pd.date_range("2025-01-01", periods=700, freq="h").astype(str)
+    status = case.learn({"site": "north", "k": 1, "at": times, "total": steps.cumsum(), "on": True})
+    assert "anomalies.counter" in str(status["warnings"])
+
+    anomalies = {"value": "total", "output": f"{case.name}-stops", "counter": True, "time_zone": "Asia/Tokyo"}
+    assert "sets aside" in str(case.save(**definition, anomalies=anomalies | {"direction": "down", "min_deviation": 6}))
+    (alert,) = eventually(lambda: case.silo.http("GET", f"/api/v1/topics/{case.name}-stops/events")[1]["events"])
+    assert alert["data"]["entity"] == {"site": "north", "k": "1"}
+    assert (alert["data"]["reason"], alert["data"]["time"]) == ("low", "2025-01-29T08:00:00+09:00")
+
+    case.save(**definition, anomalies={"value": "on"})
+    assert case.predict("north|1").value == 1
+
+    for name, value in {"time_zone": "Tokyo", "direction": "left", "stuck_after": 1, "min_deviation": -1}.items():
+        code, error = case.silo.http("PUT", case.path, definition | {"anomalies": anomalies | {name: value}})
+        assert (code, f"anomalies.{name}: expected" in str(error)) == (400, True)
+    for fields in (7, [], ["k", "K"], ["k", 1]):
+        code, error = case.silo.http("PUT", case.path, {"online": {"per_key": fields}, "anomalies": anomalies})
+        assert (code, "online.per_key: expected" in str(error)) == (400, True)
+
+
+def test_the_console_leads_to_the_keys_that_lose_most(case):
+    case.start(events()).learn({"k": "erratic", "x": 0, "y": [12, 8] * 5})
+    case.expire()
+
+    assert case.learner.status()["worstKeys"][0]["key"] == "erratic"
+    assert f"topics/{case.name}/groups/own" in case.silo.http("GET", "/console/learners")[1].decode()
+    page = case.silo.http("GET", f"/console/topics/{case.name}/groups/own?key=u39")[1].decode()
+    assert "key=erratic" in page.partition("Keys that lose most")[2]
+    assert 'href="learners"' in page
+    assert "Key u39: the last" in page

@@ -191,7 +191,10 @@ internal static class LearnerCommand
     }
 
     private static Argument<string> KeyOf(Command command) =>
-        command.Argument<string>("KEY", "The key, such as a user's ID.");
+        command.Argument<string>(
+            "KEY",
+            "The key, such as a user's ID, or '7|cola' for several fields."
+        );
 
     private static (Command, Func<CliSession, LearnerClient>) Named(
         string verb,

@@ -29,9 +29,9 @@ internal static class LearnerText
                 ($"shared {learner.Metric}", score => TextFormat.Number(score.Shared)),
                 ($"per-key {learner.Metric}", score => TextFormat.Number(score.PerKey))
             );
-        if (learner.TopKeys.Count > 0)
+        if (learner.TopKeys.Count + learner.WorstKeys.Count > 0)
             session.Table(
-                learner.TopKeys,
+                learner.TopKeys.Concat(learner.WorstKeys.Reverse()).ToList(),
                 (learner.Spec.Online.PerKey, key => key.Key),
                 ("events", key => TextFormat.Count(key.Events)),
                 (
@@ -96,7 +96,7 @@ internal static class LearnerText
     private static string Describe(AnomalyScore score) =>
         score.IsWarmingUp
             ? "warming up"
-            : $"{TextFormat.Number(score.Lower)} to {TextFormat.Number(score.Upper)}{(score.IsAnomaly ? ", anomaly" : "")}";
+            : $"{TextFormat.Number(score.Lower)} to {TextFormat.Number(score.Upper)}{(score.IsStuck ? ", stuck" : score.IsAnomaly ? ", anomaly" : "")}";
 
     private static string Counted(long count, string noun) =>
         $"{TextFormat.Count(count)} {noun}{(count == 1 ? "" : "s")}";

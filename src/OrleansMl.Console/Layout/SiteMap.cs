@@ -30,6 +30,7 @@ internal sealed class SiteMap(EndpointDataSource routes, AccessPolicy policy, IP
             "M6 2h4v4H6zM2 10h4v4H2zM10 10h4v4h-4zM7 6l-3 4M9 6l3 4"
         ),
         new(Serving, "models", "Models", "M8 1.5l6 3v7l-6 3-6-3v-7zM2 4.5l6 3 6-3M8 7.5v7"),
+        new(Serving, "learners", "Learners", "M1.5 9h3L6.5 3l3 10 2-4h3"),
         new(Serving, "pipelines", "Pipelines", "M1.5 5.5h4v5h-4zM10.5 5.5h4v5h-4zM5.5 8h5"),
         new(Automation, "work", "Tasks", "M2 4.5L3.5 6 6 3M2 11.5L3.5 13 6 10M9 4.5h5M9 11.5h5"),
         new(Automation, "flows", "Flows", "M2 2h5v4H2zM9 10h5v4H9zM4.5 6v6H9"),

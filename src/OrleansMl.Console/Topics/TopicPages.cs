@@ -15,6 +15,13 @@ internal static class TopicPages
 {
     public static void Map(RouteGroupBuilder pages)
     {
+        pages
+            .MapGroup("/learners")
+            .Needs(OperationAccess.ReadTopics)
+            .On(ResourceKind.Topic, "topic")
+            .MapGet("/", context => Page.WriteAsync<LearnerList>(context))
+            .FiltersByProject();
+
         var topics = pages
             .MapGroup("/topics")
             .Needs(OperationAccess.ReadTopics)

@@ -9,6 +9,12 @@ namespace OrleansMl.Core.Events;
 /// <summary>Reads the key of an entity from an event's payload.</summary>
 public static class EventKeys
 {
+    /// <summary>The type of the event that makes a learner's key forget.</summary>
+    public const string ResetType = "oml.reset";
+
+    /// <summary>Whether an event holds data, unlike a reset, which only names a key.</summary>
+    public static bool IsData(LoggedEvent logged) => logged is not { Message.Type: ResetType };
+
     /// <summary>Returns the form in which field names are compared, so that <c>user_id</c> matches a class's <c>UserId</c>.</summary>
     public static string Fold(string field) =>
         string.Concat(field.Where(letter => letter is not ('_' or '-' or ' '))).ToUpperInvariant();
@@ -46,8 +52,17 @@ public static class EventKeys
             : message;
     }
 
-    /// <summary>Returns the key in a field of a JSON object; null if there is none.</summary>
-    public static string? Find(ReadOnlySpan<byte> json, string field)
+    /// <summary>Returns the key in the <see cref="KeyFields"/> of a JSON object; null if there is none.</summary>
+    public static string? Find(ReadOnlySpan<byte> json, string fields)
+    {
+        var names = KeyFields.Parse(fields);
+        var values = new string?[names.Length];
+        for (var i = 0; i < names.Length; i++)
+            values[i] = FindValue(json, names[i]);
+        return KeyFields.Join(values);
+    }
+
+    private static string? FindValue(ReadOnlySpan<byte> json, string field)
     {
         var reader = new Utf8JsonReader(json);
         var folded = Fold(field);

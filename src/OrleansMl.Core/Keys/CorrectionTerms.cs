@@ -30,7 +30,7 @@ internal sealed class CorrectionTerms
             .Inputs.Where(input =>
                 !input.Optional && input.Feature is null && input.Kind is not ColumnKind.Date
             )
-            .Where(input => EventKeys.Fold(input.Column ?? input.Name) != EventKeys.Fold(keyField))
+            .Where(input => !KeyFields.Include(keyField, input.Column ?? input.Name))
             .DistinctBy(input => input.Column ?? input.Name)
             .OrderBy(input => input.Values.Count);
         foreach (var input in inputs)

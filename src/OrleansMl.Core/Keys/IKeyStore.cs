@@ -74,9 +74,10 @@ public interface IKeyStore
         CancellationToken cancellationToken
     );
 
-    /// <summary>Lists the partition's keys with the largest gain.</summary>
+    /// <summary>Lists the partition's keys with the largest gain or loss.</summary>
     Task<IReadOnlyList<StoredKey>> ListTopAsync(
         PartitionLease lease,
+        bool isWorst,
         int max,
         CancellationToken cancellationToken
     );

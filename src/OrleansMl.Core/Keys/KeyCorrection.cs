@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Keys;
 
-/// <summary>A key's correction at one moment: a linear function of standardized terms, added to the shared number or log-odds.</summary>
+/// <summary>A key's correction at one moment: a linear function of standardized terms, added to the shared prediction on the scale of the <see cref="Link"/>.</summary>
 /// <param name="Recent">The part that follows from the key's last errors, whatever the terms.</param>
 internal readonly record struct KeyCorrection(
     double[] Weights,
@@ -10,19 +10,26 @@ internal readonly record struct KeyCorrection(
 )
 {
     private const double MinProbability = 1e-7;
+    private const double MinMean = 1e-12;
+    private const double MaxLogarithm = 50;
 
     /// <summary>Converts a prediction to the scale on which corrections are added.</summary>
-    public static double ToScore(double value, bool isBinary)
+    public static double ToScore(double value, Link link)
     {
-        if (!isBinary)
-            return value;
+        if (link is not Link.Logit)
+            return link is Link.Log ? Math.Log(Math.Max(value, MinMean)) : value;
 
         var probability = Math.Clamp(value, MinProbability, 1 - MinProbability);
         return Math.Log(probability / (1 - probability));
     }
 
-    public static double ToValue(double score, bool isBinary) =>
-        isBinary ? 1 / (1 + Math.Exp(-score)) : score;
+    public static double ToValue(double score, Link link) =>
+        link switch
+        {
+            Link.Logit => 1 / (1 + Math.Exp(-score)),
+            Link.Log => Math.Exp(Math.Clamp(score, -MaxLogarithm, MaxLogarithm)),
+            _ => score,
+        };
 
     /// <summary>Imputes a missing term and limits an extreme one, so that one row cannot dominate a key.</summary>
     public static double Limit(double value, double mean, double deviation)

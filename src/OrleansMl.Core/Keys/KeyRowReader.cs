@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Keys;
 
@@ -28,24 +29,36 @@ internal sealed class KeyRowReader
     // Rows mostly list their fields in one order, which spares the lookup.
     private readonly Field?[] _lastOrder = new Field?[64];
     private readonly string? _time;
+    private readonly TimeZoneInfo _zone;
+    private readonly string[] _keyFields;
+    private readonly string[] _featureTimes;
     private readonly SharedOutput? _output;
     private readonly ModelSignature[] _signatures;
 
     /// <param name="signature">What callers of the shared model send; null for a detector.</param>
+    /// <param name="featureTimes">The inputs that only date the lookup of stored features.</param>
     /// <exception cref="InvalidInputException">One field has two meanings.</exception>
-    public KeyRowReader(LearnerSpec spec, ModelSignature? signature, SharedOutput? output)
+    public KeyRowReader(
+        LearnerSpec spec,
+        ModelSignature? signature,
+        SharedOutput? output,
+        string[] featureTimes
+    )
     {
         _byName = _fields.GetAlternateLookup<ReadOnlySpan<byte>>();
         (KeyField, ActualField) = (
             spec.Online.PerKey,
             spec.Anomalies?.Value ?? spec.Target ?? output!.Column
         );
-        (_time, _output) = (spec.Anomalies?.Time, output);
+        _keyFields = KeyFields.Parse(KeyField);
+        _time = LearnerSettings.TimeField(spec);
+        _zone = LearnerSettings.RulesOf(spec)?.Zone ?? TimeZoneInfo.Utc;
+        _output = output;
+        _featureTimes = featureTimes;
         _signatures = signature is null ? [] : [PackedInputs.Expand(signature), signature];
 
         if (
-            Matches(KeyField, ActualField)
-            || Matches(KeyField, _time)
+            _keyFields.Any(name => Matches(name, ActualField) || Matches(name, _time))
             || Matches(ActualField, _time)
         )
             throw new InvalidInputException(
@@ -61,22 +74,26 @@ internal sealed class KeyRowReader
 
     public string ActualField { get; }
 
+    public bool DatesFeatures => _featureTimes.Length > 0;
+
     /// <summary>The names of the unused fields that rows have had so far.</summary>
     public IEnumerable<string> Ignored =>
         _fields.Values.Where(each => each.IsIgnored).Select(each => each.Name);
 
     /// <summary>Reads a row, and appends its inputs to <paramref name="inputs"/> as a JSON object.</summary>
     /// <param name="ignored">Receives the names of this row's unused fields.</param>
+    /// <param name="published">Dates the features of a row without a time; null for the latest features.</param>
     /// <exception cref="InvalidInputException">The row is not a JSON object, or a value has the wrong type.</exception>
     public KeyRow Read(
         ReadOnlySpan<byte> json,
         ArrayBufferWriter<byte> inputs,
-        ISet<string>? ignored = null
+        ISet<string>? ignored = null,
+        DateTimeOffset? published = null
     )
     {
         try
         {
-            return ReadObject(json, inputs, ignored);
+            return ReadObject(json, inputs, ignored, published);
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
@@ -92,10 +109,10 @@ internal sealed class KeyRowReader
         DateTimeOffset published
     )
     {
-        var row = Read(json, inputs);
+        var row = Read(json, inputs, ignored: null, published);
         var missing = row switch
         {
-            { Key: null } => KeyField,
+            { Key: null } => FindMissingKeyField(json),
             { Actual: null } => ActualField,
             { Time: null } => _time,
             _ => null,
@@ -115,25 +132,47 @@ internal sealed class KeyRowReader
     /// <exception cref="InvalidInputException">The row has another key.</exception>
     public ReadOnlyMemory<byte> WithKey(ReadOnlyMemory<byte> json, string key)
     {
-        if (EventKeys.Find(json.Span, KeyField) is { } own)
+        foreach (var (name, value) in KeyFields.Split(KeyField, key))
+            json = WithValue(json, name, value);
+        return json;
+    }
+
+    private string FindMissingKeyField(ReadOnlySpan<byte> json)
+    {
+        foreach (var name in _keyFields)
+        {
+            if (EventKeys.Find(json, name) is null)
+                return name;
+        }
+        return KeyField;
+    }
+
+    private static ReadOnlyMemory<byte> WithValue(
+        ReadOnlyMemory<byte> json,
+        string name,
+        string key
+    )
+    {
+        if (EventKeys.Find(json.Span, name) is { } own)
             return own == key
                 ? json
                 : throw new InvalidInputException(
-                    $"{KeyField}: expected the key '{key}' or no such field, got '{Shorten(own)}'."
+                    $"{name}: expected the key '{key}' or no such field, got '{Shorten(own)}'."
                 );
         if (json.Span.TrimStart(" \t\r\n"u8) is not [(byte)'{', .. var rest])
             return json;
 
         var isEmpty = rest.TrimStart(" \t\r\n"u8) is [(byte)'}', ..];
         var start =
-            $"{{{JsonSerializer.Serialize(KeyField)}:{JsonSerializer.Serialize(key)}{(isEmpty ? "" : ",")}";
+            $"{{{JsonSerializer.Serialize(name)}:{JsonSerializer.Serialize(key)}{(isEmpty ? "" : ",")}";
         return (byte[])[.. Encoding.UTF8.GetBytes(start), .. rest];
     }
 
     private KeyRow ReadObject(
         ReadOnlySpan<byte> json,
         ArrayBufferWriter<byte> inputs,
-        ISet<string>? ignored
+        ISet<string>? ignored,
+        DateTimeOffset? published
     )
     {
         var reader = new Utf8JsonReader(json);
@@ -141,6 +180,8 @@ internal sealed class KeyRowReader
             throw new InvalidInputException($"Expected a JSON object, got {reader.TokenType}.");
 
         var row = default(KeyRow);
+        var keys = new string?[_keyFields.Length];
+        var isDated = DatesFeatures ? new bool[_featureTimes.Length] : [];
         inputs.Write("{"u8);
         var opened = inputs.WrittenCount;
         for (
@@ -158,8 +199,8 @@ internal sealed class KeyRowReader
                     ? known
                     : Describe(ref reader);
             reader.Read();
-            if (field.IsKey)
-                row = row with { Key = ReadKey(ref reader) };
+            if (field.KeyIndex >= 0)
+                keys[field.KeyIndex] = ReadKey(ref reader, _keyFields[field.KeyIndex]);
             else if (field.IsActual && reader.TokenType != JsonTokenType.Null)
                 row = row with { Actual = ReadActual(ref reader) };
             else if (field.IsTime && reader.TokenType != JsonTokenType.Null)
@@ -169,8 +210,18 @@ internal sealed class KeyRowReader
 
             var start = (int)reader.TokenStartIndex;
             reader.Skip();
-            if (field.Input is null)
+
+            // The time is written last, in one format.
+            if (
+                field.Input is null
+                || (
+                    field.FeatureTime >= 0
+                    && (field.IsTime || reader.TokenType == JsonTokenType.Null)
+                )
+            )
                 continue;
+            if (field.FeatureTime >= 0)
+                isDated[field.FeatureTime] = true;
 
             var name = field.Input.AsSpan(inputs.WrittenCount == opened ? 1 : 0);
             var value = json[start..(int)reader.BytesConsumed];
@@ -180,8 +231,25 @@ internal sealed class KeyRowReader
             inputs.Advance(name.Length + value.Length);
         }
 
+        for (var i = 0; i < isDated.Length; i++)
+        {
+            if (isDated[i] || (row.Time ?? published) is not { } time)
+                continue;
+
+            inputs.Write(inputs.WrittenCount == opened ? [] : ","u8);
+            Encoding.UTF8.GetBytes(
+                FormattableString.Invariant(
+                    $"{JsonSerializer.Serialize(_featureTimes[i])}:\"{time.UtcDateTime:yyyy-MM-ddTHH:mm:ss.ffffff}Z\""
+                ),
+                inputs
+            );
+        }
+
         inputs.Write("}"u8);
-        return row;
+        var key = KeyFields.Join(keys);
+        if (key is not null && keys.Length > 1)
+            EventChecks.Text(key, 1, KeyField);
+        return row with { Key = key };
     }
 
     private Field Describe(ref Utf8JsonReader reader)
@@ -190,7 +258,8 @@ internal sealed class KeyRowReader
         var field = new Field(
             reader.ValueSpan.ToArray(),
             Shorten(name),
-            Matches(name, KeyField),
+            Array.FindIndex(_keyFields, each => Matches(name, each)),
+            Array.FindIndex(_featureTimes, each => Matches(name, each)),
             Matches(name, ActualField),
             Matches(name, _time),
             FindInput(name) is { } input
@@ -218,12 +287,11 @@ internal sealed class KeyRowReader
             .FirstOrDefault(column => Matches(name, column));
     }
 
-    private string ReadKey(ref Utf8JsonReader reader)
+    private static string ReadKey(ref Utf8JsonReader reader, string name)
     {
         var key =
-            EventKeys.Read(ref reader)
-            ?? throw Mismatch(KeyField, "a string or a number", ref reader);
-        EventChecks.Text(key, 1, KeyField);
+            EventKeys.Read(ref reader) ?? throw Mismatch(name, "a string or a number", ref reader);
+        EventChecks.Text(key, 1, name);
         return key;
     }
 
@@ -246,6 +314,8 @@ internal sealed class KeyRowReader
                     CultureInfo.InvariantCulture,
                     out number
                 );
+        if (!isNumber && _output is null && BooleanText.Read(TextOf(ref reader)) is { } isOn)
+            return isOn ? 1 : 0;
         return isNumber && Math.Abs(number) <= MaxMagnitude
             ? number
             : throw Mismatch(ActualField, "a number between -1e18 and 1e18", ref reader);
@@ -270,9 +340,22 @@ internal sealed class KeyRowReader
                 DateTimeStyles.AssumeUniversal,
                 out var time
             )
-            ? time
+            ? InZone(time, text)
             : throw Mismatch(_time!, "an ISO 8601 time or Unix seconds", ref reader);
     }
+
+    private DateTimeOffset InZone(DateTimeOffset time, string text) =>
+        !ReferenceEquals(_zone, TimeZoneInfo.Utc)
+        && time.Year is > 1 and < 9999
+        && DateTime.TryParse(
+            text,
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.AdjustToUniversal,
+            out var local
+        )
+        && local.Kind is DateTimeKind.Unspecified
+            ? new(local, _zone.GetUtcOffset(local))
+            : time;
 
     private static string TextOf(ref Utf8JsonReader reader) =>
         EventKeys.Read(ref reader) ?? Encoding.UTF8.GetString(reader.ValueSpan);
@@ -293,12 +376,13 @@ internal sealed class KeyRowReader
     private sealed record Field(
         byte[] Spelling,
         string Name,
-        bool IsKey,
+        int KeyIndex,
+        int FeatureTime,
         bool IsActual,
         bool IsTime,
         byte[]? Input
     )
     {
-        public bool IsIgnored => !IsKey && !IsActual && !IsTime && Input is null;
+        public bool IsIgnored => KeyIndex < 0 && !IsActual && !IsTime && Input is null;
     }
 }

@@ -16,6 +16,12 @@ internal sealed class KeyState
     private const int MaxSamples = 16;
     private const int MaxSampleBytes = 2_048;
     private const int SampleOverhead = 80;
+    private const int DetectorBytes = 6_200;
+
+    // The flags of a detector's event.
+    private const int Anomaly = 1;
+    private const int WarmingUp = 2;
+    private const int Stuck = 3;
 
     // Per event: position, Unix milliseconds, actual, predicted, and then the shared prediction or lower, upper, score and flags.
     // Numbers instead of objects keep a million keys cheap for the garbage collector.
@@ -63,6 +69,9 @@ internal sealed class KeyState
     /// <summary>A bit for each of the partition's first events that the key learned before they could be checked.</summary>
     public byte FirstEvents { get; set; }
 
+    /// <summary>Null unless the events of a model name their time.</summary>
+    public KeyTimeline? Timeline { get; set; }
+
     public SeriesDetector? Detector { get; set; }
 
     /// <summary>An estimate of the memory in use, including the key's entry in a dictionary.</summary>
@@ -71,7 +80,8 @@ internal sealed class KeyState
         get
         {
             var numbers = _recent.Length + (Sums?.Length ?? 0) + (Backup?.Sums.Length ?? 0);
-            var bytes = 400 + (sizeof(double) * numbers) + (Detector is null ? 0 : 4_200);
+            var bytes = 400 + (sizeof(double) * numbers) + (Detector is null ? 0 : DetectorBytes);
+            bytes += Timeline is null ? 0 : KeyTimeline.Bytes;
             foreach (ref var sample in CollectionsMarshal.AsSpan(Samples))
                 bytes += SampleOverhead + sample.Row.Length;
             return bytes;
@@ -101,6 +111,8 @@ internal sealed class KeyState
         };
         if (reader.BaseStream.Position < bytes.Length)
             key.ReadExtension(reader);
+        if (reader.BaseStream.Position < bytes.Length)
+            key.Timeline = KeyTimeline.Read(reader);
         return key;
     }
 
@@ -118,6 +130,7 @@ internal sealed class KeyState
         Detector?.Write(writer);
         if (Sums is not null)
             WriteExtension(writer);
+        Timeline?.Write(writer);
         return stream.ToArray();
     }
 
@@ -176,6 +189,7 @@ internal sealed class KeyState
     /// <summary>Counts an event that a model's key has learned.</summary>
     public void Record(
         LoggedEvent logged,
+        DateTimeOffset time,
         double actual,
         double predicted,
         double shared,
@@ -183,13 +197,7 @@ internal sealed class KeyState
     )
     {
         Gain += gain;
-        Append([
-            logged.Position,
-            logged.PublishedAt.ToUnixTimeMilliseconds(),
-            actual,
-            predicted,
-            shared,
-        ]);
+        Append([logged.Position, time.ToUnixTimeMilliseconds(), actual, predicted, shared]);
     }
 
     /// <summary>Counts an event that the detector has learned.</summary>
@@ -197,10 +205,13 @@ internal sealed class KeyState
     {
         Gain += verdict.IsAnomaly ? 1 : 0;
         ArrivalTicks = Math.Max(ArrivalTicks, logged.PublishedAt.UtcTicks);
-        var flags =
-            verdict.IsAnomaly ? 1
-            : verdict.IsWarmingUp ? 2
-            : 0;
+        var flags = verdict switch
+        {
+            { IsStuck: true } => Stuck,
+            { IsAnomaly: true } => Anomaly,
+            { IsWarmingUp: true } => WarmingUp,
+            _ => 0,
+        };
         Append([
             logged.Position,
             time.ToUnixTimeMilliseconds(),
@@ -235,8 +246,9 @@ internal sealed class KeyState
                             Lower = values[4],
                             Upper = values[5],
                             Score = values[6],
-                            IsAnomaly = values[7] is 1,
-                            IsWarmingUp = values[7] is 2,
+                            IsAnomaly = values[7] is Anomaly or Stuck,
+                            IsStuck = values[7] is Stuck,
+                            IsWarmingUp = values[7] is WarmingUp,
                         },
                 }
             );

@@ -8,6 +8,7 @@ namespace OrleansMl.Core.Keys;
 public static class LearnerChecks
 {
     private const double MaxSilenceSeconds = 366 * 86_400;
+    private const int MaxKeyFields = 8;
 
     /// <summary>Returns the settings with their topic filled in.</summary>
     /// <exception cref="InvalidInputException">A value is missing, out of range or inconsistent.</exception>
@@ -29,6 +30,18 @@ public static class LearnerChecks
             );
 
         EventChecks.Text(online.PerKey, 1, "online.per_key");
+        var fields = KeyFields.Parse(online.PerKey);
+        if (
+            fields.Length > MaxKeyFields
+            || fields.Contains("")
+            || fields.DistinctBy(EventKeys.Fold).Count() != fields.Length
+        )
+            throw new InvalidInputException(
+                $"online.per_key: expected up to {MaxKeyFields} different fields, got '{online.PerKey}'."
+            );
+        if (online.Time is not null)
+            EventChecks.Text(online.Time, 1, "online.time");
+        _ = LearnerSettings.LinkOf(spec);
         EventChecks.Text(online.From, 1, "online.from");
         EventChecks.Text(spec.Version, 0, "version");
         RequireRange("online.max_keys", online.MaxKeys, 1, 1e9);
@@ -45,14 +58,29 @@ public static class LearnerChecks
 
     private static void CheckDetector(string topic, LearnerSpec spec, AnomalySettings anomalies)
     {
-        if (spec.Target is not null || spec.Version.Length > 0 || spec.Online.HalfLife is not null)
+        if (
+            spec.Target is not null
+            || spec.Link is not null
+            || spec.Version.Length > 0
+            || spec.Online.HalfLife is not null
+        )
             throw new InvalidInputException(
-                "'target', 'version' and 'online.half_life' apply only to a model. Remove them."
+                "'target', 'version', 'link' and 'online.half_life' apply only to a model. Remove them."
             );
 
         EventChecks.Text(anomalies.Value, 1, "anomalies.value");
         if (anomalies.Time is not null)
             EventChecks.Text(anomalies.Time, 1, "anomalies.time");
+        if (anomalies.Time is not null && anomalies.Time != LearnerSettings.TimeField(spec))
+            throw new InvalidInputException(
+                $"anomalies.time: expected '{spec.Online.Time}' as in online.time, or nothing, got '{anomalies.Time}'."
+            );
+        if (anomalies.TimeZone is not null)
+            EventChecks.Text(anomalies.TimeZone, 1, "anomalies.time_zone");
+        _ = LearnerSettings.RulesOf(spec);
+        RequireRange("anomalies.min_deviation", anomalies.MinDeviation, 0, 1e18);
+        if (anomalies.StuckAfter != 0)
+            RequireRange("anomalies.stuck_after", anomalies.StuckAfter, 2, 1e9);
         RequireRange("anomalies.false_alarm_rate", anomalies.FalseAlarmRate, 0.0001, 0.05);
         RequireRange(
             "anomalies.silent_after_seconds",

@@ -20,7 +20,7 @@ internal sealed partial class MixedEffects
     /// <param name="rows">Terms of the new version, which give the scales of its prediction and of its new terms.</param>
     public MixedEffects MapTo(string[] from, string[] to, IReadOnlyList<double[]> rows)
     {
-        var mapped = Create(to.Length, IsBinary);
+        var mapped = Create(to.Length, Link);
         mapped.Events = Events;
         mapped.Discount = Discount;
         mapped.Samples = Samples;
@@ -99,7 +99,7 @@ internal sealed partial class MixedEffects
 
             foreach (var (sample, terms) in key.Samples.Zip(scored))
             {
-                if (IsBinary || terms is null)
+                if (Link is not Link.Identity || terms is null)
                     continue;
 
                 var error = (sample.Moment / sample.Weight) - terms[1] - correction.Of(terms);

@@ -45,6 +45,8 @@ internal sealed partial class MixedEffects
 
     public required bool IsBinary { get; init; }
 
+    public bool IsLog { get; init; }
+
     public long Events { get; set; }
 
     /// <summary>The weight that the busiest keys' events were denied in the shared estimates.</summary>
@@ -72,16 +74,22 @@ internal sealed partial class MixedEffects
 
     public SerialCorrelation Serial { get; init; } = new();
 
+    internal Link Link =>
+        IsBinary ? Link.Logit
+        : IsLog ? Link.Log
+        : Link.Identity;
+
     private int Terms => Means.Length;
 
     private int Triangle => KeySums.Triangle(Terms);
 
     private double Weight => Events - Discount;
 
-    public static MixedEffects Create(int terms, bool isBinary) =>
+    public static MixedEffects Create(int terms, Link link) =>
         new()
         {
-            IsBinary = isBinary,
+            IsBinary = link is Link.Logit,
+            IsLog = link is Link.Log,
             Means = new double[terms],
             Variances = new double[terms],
             SquaredWeights = [.. Enumerable.Range(0, terms).Select(InitialVariance)],
@@ -108,14 +116,13 @@ internal sealed partial class MixedEffects
 
     /// <summary>Predicts an event for its key, and then learns it.</summary>
     /// <param name="terms">The event's terms, which are overwritten.</param>
-    /// <param name="retention">The factor by which the key's earlier events fade; 1 keeps them.</param>
     /// <param name="keys">The number of keys in the partition.</param>
     public LearnedEvent Learn(
         KeyState key,
         Span<double> terms,
         double shared,
         double actual,
-        double retention,
+        Recency recency,
         long keys
     )
     {
@@ -127,57 +134,88 @@ internal sealed partial class MixedEffects
         var sums = key.Sums ??= KeySums.Create(Terms);
         var averages = sums.AsSpan(Triangle + Terms);
 
-        var score = KeyCorrection.ToScore(shared, IsBinary);
+        var score = KeyCorrection.ToScore(shared, Link);
         terms[0] = 1;
         terms[1] = score;
         var inputExcess = InputExcess(terms);
         var (correction, uncertainty) = Eliminate(sums, terms, deviations, equations);
         var recent = Serial.Predict(averages);
         var predicted =
-            key.Events == 0 ? shared : KeyCorrection.ToValue(score + correction + recent, IsBinary);
+            key.Events == 0 ? shared : KeyCorrection.ToValue(score + correction + recent, Link);
 
-        var error = actual - KeyCorrection.ToValue(score + correction, IsBinary);
+        if (IsLog && (actual < 0 || shared <= 0))
+            return new(predicted, IsLimited: true, Weight: 0, Moment: 0);
+
+        var mean = KeyCorrection.ToValue(score + correction, Link);
+        var counts = IsLog ? CountsAt(score) : default;
+        var error = IsLog ? counts.LogRatio(actual, mean) : actual - mean;
         var influence = Math.Min(1, MaxRelativeEvents * (Events + 1) / (keys * (key.Events + 1.0)));
-        var errorExcess = ErrorExcess(error, uncertainty);
+        var errorExcess = IsLog
+            ? ErrorExcess(counts.Residual(actual, mean), uncertainty * counts.Weight(mean))
+            : ErrorExcess(error, uncertainty);
         var isRepeated = errorExcess > 1 && Tail.Values.Contains(actual);
-        var plausibility = key.Tolerance.Check(error, errorExcess, inputExcess, isRepeated);
+        var plausibility = recency.IsLate
+            ? key.Tolerance.CheckLate(Math.Max(errorExcess, inputExcess))
+            : key.Tolerance.Check(error, errorExcess, inputExcess, isRepeated);
         if (plausibility is Plausibility.Limited)
         {
             if (inputExcess > 1)
                 WidenScales(terms, influence);
-            else
+            else if (!recency.IsLate)
             {
                 Tail.AddLimited(actual, errorExcess);
-                var weight = Math.Min(1, LimitedSquaredDeviations * Noise / (error * error));
+                var weight = IsLog
+                    ? 0
+                    : Math.Min(1, LimitedSquaredDeviations * Noise / (error * error));
                 KeySums.Add(sums, terms, weight, weight * (correction + error));
             }
             return new(predicted, IsLimited: true, Weight: 0, Moment: 0);
         }
 
         Tail.AddPlausible();
-        if (plausibility is Plausibility.NewLevel)
+        var isNewLevel = plausibility is Plausibility.NewLevel;
+        var (curvature, gradient) = Link switch
+        {
+            Link.Logit => MatchMoments(score + correction, uncertainty, actual),
+            Link.Log when !isNewLevel => counts.Match(actual, mean, uncertainty),
+            _ => (1, error),
+        };
+        if (isNewLevel)
             key.ForgetLevel(Terms);
-        else if (IsBinary)
-            LearnSerial(averages, error, recent, predicted, actual, influence);
-        else
-            LearnSerial(
-                averages,
-                UpdateNoise(error, uncertainty, influence),
-                key.Events < MinSerialEvents ? 0 : influence
+        else if (!IsBinary)
+        {
+            var residual = UpdateNoise(
+                gradient / Math.Sqrt(curvature),
+                uncertainty * curvature,
+                influence * recency.Weight
             );
+
+            // As a factor, the echo of one peak would overshoot.
+            if (!recency.IsLate && !IsLog)
+                LearnSerial(averages, residual, key.Events < MinSerialEvents ? 0 : influence);
+        }
+        else if (!recency.IsLate)
+            LearnSerial(averages, error, recent, predicted, actual, influence);
 
         // Sampling a key whenever its age doubles keeps the busiest keys from deciding alone, and makes the cost small.
         if (long.IsPow2(key.Events) && Noise > 0 && influence >= 1)
             UpdateVariances(sums, equations, deviations);
 
-        var (curvature, gradient) = IsBinary
-            ? MatchMoments(score + correction, uncertainty, actual)
-            : (1, error);
         var response = (curvature * correction) + gradient;
-        KeySums.Add(sums, terms, curvature, response, retention);
+        KeySums.Add(
+            sums,
+            terms,
+            recency.Weight * curvature,
+            recency.Weight * response,
+            recency.Retention
+        );
         UpdateScales(terms, influence);
         return new(predicted, IsLimited: false, curvature, response + (curvature * score));
     }
+
+    /// <param name="score">Stands in for the typical shared score before the first event.</param>
+    public CountLikelihood CountsAt(double score) =>
+        new(Math.Exp(ScaleWeight(1) > 0 ? Means[1] : score));
 
     private static double InitialVariance(int term) =>
         term == 0 ? InitialOffsetVariance : InitialSlopeVariance;

@@ -13,7 +13,7 @@ namespace OrleansMl.Core.Keys;
 internal static partial class RangeFingerprint
 {
     public static string FieldsOf(LearnerSpec spec, string? actualField) =>
-        EventKeys.Fold($"{spec.Online.PerKey}|{actualField}|{spec.Anomalies?.Time}|");
+        EventKeys.Fold($"{spec.Online.PerKey}|{actualField}|{ReadingOf(spec)}|");
 
     public static string Of(string fields, Baseline? baseline, IEnumerable<string> terms) =>
         $"{fields}{baseline?.Version}|{baseline?.File}|{string.Join(',', terms)}";
@@ -45,6 +45,16 @@ internal static partial class RangeFingerprint
         );
         return history;
     }
+
+    // A detector's patterns depend on its clock, and on whether they describe a value or its increase.
+    private static string? ReadingOf(LearnerSpec spec) =>
+        spec.Anomalies switch
+        {
+            null => null,
+            { TimeZone: null or "UTC", Counter: false } => LearnerSettings.TimeField(spec),
+            var settings =>
+                $"{LearnerSettings.TimeField(spec)};{settings.TimeZone ?? "UTC"};{settings.Counter}",
+        };
 
     [GeneratedRegex(
         @"\|(?<version>[^|]+@\d+)\|(?<file>[^|]*)\|(?<terms>offset,.*)",

@@ -51,6 +51,16 @@ internal sealed class RangeState
 
     public long Anomalies { get; set; }
 
+    /// <summary>The value of <see cref="Events"/> when a key last looked like a running total.</summary>
+    public long? CounterAt { get; set; }
+
+    /// <summary>Whether all plausible actual values were integers of at least 0. Earlier releases did not check that.</summary>
+    public bool HasOnlyCounts { get; set; }
+
+    /// <summary>Whether predictions that would be negative are 0.</summary>
+    internal bool IsNonNegative =>
+        (HasOnlyCounts && Events >= FirstEvents) || History?.Current.HasLogLink is true;
+
     /// <summary>Keys whose last event arrived by this time, in UTC ticks, have had their alert for silence.</summary>
     public long SilenceTicks { get; set; }
 
@@ -83,10 +93,12 @@ internal sealed class RangeState
     public string ToJson() => JsonSerializer.Serialize(this, ContractsJson.Options);
 
     /// <summary>Scores an event of a model's key, and then learns it.</summary>
-    /// <returns>The prediction that a caller would have got before the event.</returns>
-    public double Learn(
+    /// <param name="time">The time that the event names, if any.</param>
+    /// <returns>The prediction that a caller would have got before the event; null for a late event.</returns>
+    public double? Learn(
         KeyState key,
         LoggedEvent logged,
+        DateTimeOffset? time,
         Span<double> terms,
         double shared,
         double actual,
@@ -99,36 +111,49 @@ internal sealed class RangeState
         key.Layout = History.Current.Layout;
 
         var isBinary = Effects!.IsBinary;
-        var score = KeyCorrection.ToScore(Orient(shared), isBinary);
+        var score = KeyCorrection.ToScore(Orient(shared), Effects.Link);
         double[]? first = Unchecked is null
             ? null
             : [isBinary ? 0 : actual - shared, score, .. terms[CorrectionTerms.Fixed..]];
-        var learned = Effects.Learn(key, terms, Orient(shared), Orient(actual), retention, keys);
+
+        // A time in the future would make the next events late.
+        var recency = time is { } own
+            ? (key.Timeline ??= new()).Add(
+                Math.Min(own.UtcTicks, logged.PublishedAt.UtcTicks),
+                key.Events,
+                retention
+            )
+            : new(retention);
+        var learned = Effects.Learn(key, terms, Orient(shared), Orient(actual), recency, keys);
         var predicted = Orient(learned.Predicted);
+        if (IsNonNegative && key.Events > 0)
+            predicted = Math.Max(0, predicted);
         var gain = learned.IsLimited
             ? 0
             : Scores.Add(key.Events, actual, shared, predicted, LearnerMetric.Of(isBinary));
-        key.Record(logged, actual, predicted, shared, gain);
+        key.Record(logged, time ?? logged.PublishedAt, actual, predicted, shared, gain);
         Events++;
         if (learned.IsLimited)
         {
             CountLimited();
-            return predicted;
+            return recency.IsLate ? null : predicted;
         }
 
-        key.AddSample(
-            new(
-                KeepsSamples ? logged.Message.Data : default,
-                logged.Position,
-                learned.Weight,
-                learned.Moment,
-                score
-            ),
-            retention
-        );
+        HasOnlyCounts &= actual >= 0 && double.IsInteger(actual);
+        if (!recency.IsLate)
+            key.AddSample(
+                new(
+                    KeepsSamples ? logged.Message.Data : default,
+                    logged.Position,
+                    learned.Weight,
+                    learned.Moment,
+                    score
+                ),
+                retention
+            );
         if (first is not null)
             CheckFirstEvents(key, first);
-        return predicted;
+        return recency.IsLate ? null : predicted;
     }
 
     /// <summary>Scores an event of a detector's key, and then learns it.</summary>
@@ -137,17 +162,15 @@ internal sealed class RangeState
         LoggedEvent logged,
         DateTimeOffset time,
         double value,
-        double falseAlarmRate
+        DetectorRules rules
     )
     {
-        var verdict = (key.Detector ??= new()).Observe(
-            time.ToUnixTimeMilliseconds(),
-            value,
-            falseAlarmRate
-        );
+        var verdict = (key.Detector ??= new()).Observe(time.ToUnixTimeMilliseconds(), value, rules);
         key.Record(logged, time, value, verdict);
         Events++;
         Anomalies += verdict.IsAnomaly ? 1 : 0;
+        if (key.Detector.LooksLikeCounter)
+            CounterAt = Events;
         return verdict;
     }
 
@@ -172,7 +195,7 @@ internal sealed class RangeState
         if (!isOutlier.Contains(true))
             return;
 
-        Effects = MixedEffects.Create(latest.Length, Effects!.IsBinary);
+        Effects = MixedEffects.Create(latest.Length, Effects!.Link);
         Scores = new();
         foreach (var (i, row) in rows.Index())
         {
@@ -183,8 +206,8 @@ internal sealed class RangeState
                 continue;
             }
 
-            var shared = KeyCorrection.ToValue(row[1], Effects.IsBinary);
-            Effects.Learn(new(), row, shared, shared + row[0], retention: 1, keys: 1);
+            var shared = KeyCorrection.ToValue(row[1], Effects.Link);
+            Effects.Learn(new(), row, shared, shared + row[0], new(Retention: 1), keys: 1);
         }
     }
 }

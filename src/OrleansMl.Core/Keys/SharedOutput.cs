@@ -105,6 +105,12 @@ internal sealed class SharedOutput
     /// <summary>Whether the output has these <see cref="Classes"/> in the other order.</summary>
     public bool Flips(string[]? classes) => classes is not null && ParseClass(classes[0]) is 1;
 
+    /// <param name="isLog">Whether the keys correct the logarithm of a number.</param>
+    public Link LinkOf(bool isLog) =>
+        IsBinary ? Link.Logit
+        : isLog ? Link.Log
+        : Link.Identity;
+
     public string? LabelOf(double probability) =>
         !IsBinary ? null
         : probability > _threshold ? Positive

@@ -120,7 +120,10 @@ public static class DocumentJson
         {
             UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         };
-        options.MakeReadOnly(populateMissingResolver: true);
+        options.TypeInfoResolver = (
+            options.TypeInfoResolver ?? new DefaultJsonTypeInfoResolver()
+        ).WithAddedModifier(FieldListConverter.Apply);
+        options.MakeReadOnly();
         return options;
     }
 }

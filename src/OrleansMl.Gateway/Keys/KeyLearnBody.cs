@@ -5,7 +5,7 @@ namespace OrleansMl.Gateway.Keys;
 /// <summary>An event of one key.</summary>
 internal sealed record KeyLearnBody
 {
-    /// <summary>The key, a string or a number.</summary>
+    /// <summary>The key: a string or a number, or an array of them for several fields.</summary>
     public required JsonElement Key { get; init; }
 
     /// <summary>An object with the model's inputs and the actual value, or with a detector's time and value.</summary>

@@ -5,7 +5,7 @@ namespace OrleansMl.Gateway.Keys;
 /// <summary>Asks for the predictions of one key.</summary>
 internal sealed record KeyPredictBody
 {
-    /// <summary>The key, a string or a number.</summary>
+    /// <summary>The key: a string or a number, or an array of them for several fields.</summary>
     public required JsonElement Key { get; init; }
 
     /// <summary>1 to 1,000 objects with the model's inputs, or with a detector's time and value.</summary>

@@ -215,7 +215,15 @@ internal static class LearnerEndpoints
     private static ReadOnlyMemory<byte> BytesOf(JsonElement value) =>
         JsonMarshal.GetRawUtf8Value(value).ToArray();
 
-    private static string KeyOf(JsonElement key)
+    private static string KeyOf(JsonElement key) =>
+        key.ValueKind == JsonValueKind.Array
+            ? KeyFields.Join([.. key.EnumerateArray().Select(ValueOf)])
+                ?? throw RequestException.Invalid(
+                    "key: expected a value for each field, got an empty string."
+                )
+            : ValueOf(key);
+
+    private static string ValueOf(JsonElement key)
     {
         var reader = new Utf8JsonReader(JsonMarshal.GetRawUtf8Value(key));
         reader.Read();

@@ -45,6 +45,7 @@ public sealed class InferenceEventHandler(
         var spec = Spec(group);
         projects.Require(group.Topic, ResourceUses.Of(spec));
 
+        events = [.. events.Where(EventKeys.IsData)];
         var routes = new InferenceRoute[events.Count];
         for (var i = 0; i < routes.Length; i++)
             routes[i] = await models.RouteAsync(

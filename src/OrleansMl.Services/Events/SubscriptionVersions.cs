@@ -186,6 +186,6 @@ public sealed class SubscriptionVersions(
             .. partitions.Select(each => Math.Max(each.First, each.Next - 1)),
         ]);
         var (events, _) = await log.ReadAsync(topic, last, partitions.Count, cancellationToken);
-        return events.MaxBy(each => each.PublishedAt);
+        return events.Where(EventKeys.IsData).MaxBy(each => each.PublishedAt);
     }
 }

@@ -95,7 +95,7 @@ public sealed class TopicTables(
             var (more, after) = await events.ReadAsync(topic, next, Page, cancellationToken);
             if (more.Count == 0)
                 break;
-            read.AddRange(more);
+            read.AddRange(more.Where(EventKeys.IsData));
             next = after;
         }
         if (read.Count == 0)

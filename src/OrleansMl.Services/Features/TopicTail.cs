@@ -147,6 +147,10 @@ internal sealed partial class TopicTail : IDisposable
     /// </summary>
     private void Add(IReadOnlyList<LoggedEvent> events)
     {
+        events = [.. events.Where(EventKeys.IsData)];
+        if (events.Count == 0)
+            return;
+
         using var parsed = new ParsedEvents(events);
         var table = _view.Table!;
         if (TopicSchema.Widen(table, parsed.Rows, _view.Document).SequenceEqual(table.Schema))

@@ -47,7 +47,8 @@ internal sealed class CorrectionStage(
 
     private KeyPrediction Correct(double shared, Span<double> terms)
     {
-        var score = KeyCorrection.ToScore(shared, model.Output.IsBinary);
+        var link = model.Output.LinkOf(view.IsLog);
+        var score = KeyCorrection.ToScore(shared, link);
         terms[1] = score;
         var contributions = explain
             ? new Dictionary<string, double> { ["shared model"] = score }
@@ -65,7 +66,12 @@ internal sealed class CorrectionStage(
                 contributions?[model.Terms.Names[term]] =
                     part + contributions.GetValueOrDefault(model.Terms.Names[term]);
             }
-            value = KeyCorrection.ToValue(score, model.Output.IsBinary);
+            value = KeyCorrection.ToValue(score, link);
+            if (view.IsNonNegative && value < 0)
+            {
+                contributions?["floor at 0"] = -value;
+                value = 0;
+            }
         }
 
         return new()

@@ -11,9 +11,6 @@ namespace OrleansMl.Services.Keys;
 /// <summary>A partition's next events, parsed and scored by the shared model. Preparing them changes nothing, so it can be repeated.</summary>
 internal sealed class EventBatch
 {
-    /// <summary>The type of the event that makes a key forget.</summary>
-    public const string ResetType = "oml.reset";
-
     // Exceeds any model's number of priority levels, so that online requests go first.
     private static readonly InferenceParameters LowestPriority = new() { Priority = 100 };
 
@@ -166,13 +163,13 @@ internal sealed class EventBatch
     {
         public LoggedEvent Event => logged;
 
-        public bool IsReset => logged.Message.Type == ResetType;
+        public bool IsReset => !EventKeys.IsData(logged);
 
         public KeyRow Row { get; set; }
 
         public double Shared { get; set; }
 
-        /// <summary>The key's prediction before it learned the event; null unless it did.</summary>
+        /// <summary>The key's prediction before it learned the event; null unless it did, and for a late event.</summary>
         public double? Predicted { get; set; }
 
         public Memory<double> Terms { get; set; }

@@ -55,6 +55,12 @@ internal sealed class KeyAlerts(
                 writer.WriteNumber("lower", verdict.Lower);
                 writer.WriteNumber("upper", verdict.Upper);
                 writer.WriteNumber("score", verdict.Score);
+                writer.WriteString(
+                    "reason",
+                    verdict.IsStuck ? "stuck"
+                        : item.Row.Actual > verdict.Expected ? "high"
+                        : "low"
+                );
             }
         );
     }
@@ -125,7 +131,8 @@ internal sealed class KeyAlerts(
 
             // An erasure finds a short identifier only under the name of its column.
             writer.WriteStartObject("entity");
-            writer.WriteString(group.Learner!.Online.PerKey, key);
+            foreach (var (name, value) in KeyFields.Split(group.Learner!.Online.PerKey, key))
+                writer.WriteString(name, value);
             writer.WriteEndObject();
             details(writer);
             writer.WriteEndObject();

@@ -17,4 +17,12 @@ internal sealed record KeyView(int? Version, long Events, byte[]? State, long Be
     /// <summary>The versions that serve rows with other inputs.</summary>
     [Id(1)]
     public int[]? OtherVersions { get; init; }
+
+    /// <summary>Whether the correction is added to the logarithm of the shared prediction.</summary>
+    [Id(2)]
+    public bool IsLog { get; init; }
+
+    /// <summary>Whether a corrected number is at least 0.</summary>
+    [Id(3)]
+    public bool IsNonNegative { get; init; }
 }

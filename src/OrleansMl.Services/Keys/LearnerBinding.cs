@@ -1,8 +1,10 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Keys;
+using OrleansMl.Core.Keys.Detection;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Routing;
 
@@ -12,10 +14,19 @@ namespace OrleansMl.Services.Keys;
 internal sealed class LearnerBinding
 {
     /// <summary>Binds a detector.</summary>
-    public LearnerBinding(LearnerSpec spec) => Reader = new(spec, signature: null, output: null);
+    public LearnerBinding(LearnerSpec spec)
+    {
+        Reader = new(spec, signature: null, output: null, []);
+        Rules = LearnerSettings.RulesOf(spec);
+    }
 
     /// <exception cref="InvalidInputException">The version cannot be corrected per key.</exception>
-    public LearnerBinding(LearnerSpec spec, ModelVersionId version, ModelSignature signature)
+    private LearnerBinding(
+        LearnerSpec spec,
+        ModelVersionId version,
+        ModelSignature signature,
+        string[] featureTimes
+    )
     {
         Model = new(
             version,
@@ -23,10 +34,17 @@ internal sealed class LearnerBinding
             new SharedOutput(version, signature, spec.Target),
             new CorrectionTerms(signature, spec.Online.PerKey)
         );
-        Reader = new(spec, signature, Model.Output);
+        Reader = new(spec, signature, Model.Output, featureTimes);
+        if (spec.Link is not null && Model.Output.IsBinary)
+            throw new InvalidInputException(
+                $"link: applies only to a number, but {version} predicts a class. Remove it."
+            );
     }
 
     public KeyRowReader Reader { get; }
+
+    /// <summary>Null for a model.</summary>
+    public DetectorRules? Rules { get; }
 
     /// <summary>Null for a detector.</summary>
     public SharedModel? Model { get; }
@@ -42,7 +60,17 @@ internal sealed class LearnerBinding
             return new(spec);
 
         var id = new ModelVersionId(spec.Model, version!.Value);
-        return new(spec, id, await signatures.OfCallersAsync(id, cancellationToken));
+        var callers = await signatures.OfCallersAsync(id, cancellationToken);
+        var needed = await signatures.OfCallsAsync(id, cancellationToken);
+        var featureTimes = callers
+            .Inputs.Where(input => input is { Kind: ColumnKind.Date, Feature: null })
+            .ExceptBy(needed.Inputs.Select(input => input.Name), input => input.Name);
+        return new(
+            spec,
+            id,
+            callers,
+            [.. featureTimes.Select(input => input.Column ?? input.Name)]
+        );
     }
 
     /// <summary>Whether rows need a field for this version that they did not need for another.</summary>
@@ -63,7 +91,7 @@ internal sealed class LearnerBinding
             .Select(input =>
                 (Name: input.Column ?? input.Name, Width: input.Shape is [_, var width] ? width : 1)
             )
-            .Where(input => EventKeys.Fold(input.Name) != EventKeys.Fold(Reader.KeyField));
+            .Where(input => !KeyFields.Include(Reader.KeyField, input.Name));
 
     private IEnumerable<string> ListFields() =>
         ListInputs().Select(input => $"{EventKeys.Fold(input.Name)}[{input.Width}]");

@@ -70,7 +70,7 @@ internal sealed class LearnerChanges(
             ? Effect(ChangeOutcomes.Follows, start)
             : Effect(
                 ChangeOutcomes.AtRisk,
-                $"It sets aside its {keys}, learned for other fields, until the earlier definition is saved again. {start}"
+                $"It sets aside its {keys}, learned for other fields or settings, until the earlier definition is saved again. {start}"
             );
 
         ChangeEffect Effect(string outcome, string message) =>

@@ -31,8 +31,8 @@ internal sealed class LearnerKeys(
         CancellationToken cancellationToken
     )
     {
-        key = ToKey(key);
         var entry = await directory.GetAsync(learner, cancellationToken);
+        key = ToKey(key, entry.Spec);
         var (view, _) = await owners.ReadAsync(
             entry,
             new(key, After: -1, WithState: true),
@@ -53,8 +53,8 @@ internal sealed class LearnerKeys(
         CancellationToken cancellationToken
     )
     {
-        key = ToKey(key);
         var entry = await directory.GetAsync(learner, cancellationToken);
+        key = ToKey(key, entry.Spec);
         var wanted = await services.ResolveAsync(entry.Spec, cancellationToken);
         try
         {
@@ -106,10 +106,10 @@ internal sealed class LearnerKeys(
         CancellationToken cancellationToken
     )
     {
-        key = ToKey(key);
         var entry = await directory.GetAsync(learner, cancellationToken);
+        key = ToKey(key, entry.Spec);
         var data = JsonSerializer.SerializeToUtf8Bytes(
-            new Dictionary<string, string> { [entry.Spec.Online.PerKey] = key }
+            KeyFields.Split(entry.Spec.Online.PerKey, key).ToDictionary()
         );
         await PublishAsync(
             entry,
@@ -117,7 +117,7 @@ internal sealed class LearnerKeys(
             {
                 Id = id,
                 Key = key,
-                Type = EventBatch.ResetType,
+                Type = EventKeys.ResetType,
                 Data = data,
             },
             cancellationToken
@@ -138,8 +138,8 @@ internal sealed class LearnerKeys(
                 $"instances: expected 1 to {EventChecks.MaxBatch} rows, got {rows?.Count ?? 0}."
             );
 
-        key = ToKey(key);
         var entry = await directory.GetAsync(learner, cancellationToken);
+        key = ToKey(key, entry.Spec);
         (var view, entry) = await owners.ReadAsync(
             entry,
             new(key, After: -1, WithState: false),
@@ -179,7 +179,7 @@ internal sealed class LearnerKeys(
         if (read.Model is not { } model)
             return new()
             {
-                Predictions = Detect(view, entry.Spec.Anomalies!, read.Parsed, explain, warnings),
+                Predictions = Detect(view, binding.Rules!, read.Parsed, explain, warnings),
             };
 
         services.Projects.Require(learner.Topic, ResourceUses.Of(entry.Spec));
@@ -207,11 +207,13 @@ internal sealed class LearnerKeys(
         return new() { Predictions = predictions, PredictionId = response.PredictionId };
     }
 
-    private static string ToKey(string? text)
+    private static string ToKey(string? text, LearnerSpec spec)
     {
         var key = ValueText.ToKey(text ?? "");
         EventChecks.Text(key, 1, "key");
-        return key;
+        return KeyFields.Join(
+            Array.ConvertAll(KeyFields.Split(spec.Online.PerKey, key), part => part.Value)
+        )!;
     }
 
     // An invalid row is rejected here, instead of becoming a dead letter.
@@ -261,7 +263,7 @@ internal sealed class LearnerKeys(
 
     private KeyPrediction[] Detect(
         KeyView view,
-        AnomalySettings settings,
+        DetectorRules rules,
         KeyRow[] rows,
         bool explain,
         string[]? warnings
@@ -273,7 +275,7 @@ internal sealed class LearnerKeys(
             row =>
             {
                 var time = (row.Time ?? services.Time.GetUtcNow()).ToUnixTimeMilliseconds();
-                var verdict = detector.Score(time, row.Actual, settings.FalseAlarmRate);
+                var verdict = detector.Score(time, row.Actual, rules);
                 return new KeyPrediction
                 {
                     Value = verdict.Expected,
@@ -284,10 +286,11 @@ internal sealed class LearnerKeys(
                         Upper = verdict.Upper,
                         Score = verdict.Score,
                         IsAnomaly = verdict.IsAnomaly,
+                        IsStuck = verdict.IsStuck,
                         IsWarmingUp = verdict.IsWarmingUp,
                     },
                     Contributions =
-                        explain && detector.Explain(time) is var parts
+                        explain && detector.Explain(time, rules) is var parts
                             ? new Dictionary<string, double>
                             {
                                 ["level"] = parts.Level,

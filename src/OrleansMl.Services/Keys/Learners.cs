@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Learners;
@@ -125,9 +126,10 @@ internal sealed partial class Learners(
             .Select(RangeState.Parse)
             .ToList();
         var version = reports.Max(report => report.Version);
-        var model = version is null
+        var binding = version is null
             ? null
-            : (await entry.BindAsync(version, services.Signatures, cancellationToken)).Model;
+            : await entry.BindAsync(version, services.Signatures, cancellationToken);
+        var model = binding?.Model;
         var scores = model is null
             ? []
             : ProgressiveScores.Combine(
@@ -164,12 +166,19 @@ internal sealed partial class Learners(
                 .OrderByDescending(key => key.Gain ?? key.Anomalies)
                 .Take(top)
                 .ToArray(),
+            WorstKeys = reports
+                .SelectMany(report => report.Worst ?? [])
+                .OrderBy(key => key.Gain)
+                .Take(top)
+                .ToArray(),
+            Link = states.Max(state => state.Effects?.Link)?.ToString().ToLowerInvariant(),
             IsStalled = group.Paused || Array.Exists(reports, report => report.Problem is not null),
         };
         return snapshot with
         {
             Warnings = WarnOfKeys(snapshot, group.Paused, states)
                 .Concat(Warn(entry.Spec, reports, scores))
+                .Concat(WarnOfSettings(entry.Spec, binding, states))
                 .Concat(policyWarnings)
                 .ToArray(),
         };
@@ -193,6 +202,30 @@ internal sealed partial class Learners(
             )
         )
             yield return $"The learner has limited {Plurals.Count(learner.Limited, "event")} with an implausible value or input, most recently within a partition's last {RecentEvents} events. The scores leave such events out.";
+    }
+
+    private static IEnumerable<string> WarnOfSettings(
+        LearnerSpec spec,
+        LearnerBinding? binding,
+        List<RangeState> states
+    )
+    {
+        if (states.Exists(state => state.Events - state.CounterAt < RecentEvents))
+            yield return $"'{spec.Anomalies?.Value}' looks like a counter, because it only rises for some keys. To watch its increase, set anomalies.counter: true.";
+        if (
+            spec.Link is null
+            && states.Exists(state => state.History is { IsLog: false, Current.HasLogLink: true })
+        )
+            yield return "The model has a Poisson or Tweedie loss, but the keys have learned to add their corrections, which stop at 0. Set link: log to learn factors from the retained events, or link: identity to keep the keys.";
+        if (
+            spec.Online.Time is not null
+            && binding is { Reader.DatesFeatures: false, Model: { } model }
+            && model.Signature.Inputs.Any(input => input.Feature is not null)
+            && !model.Signature.Inputs.Any(input =>
+                input is { Kind: ColumnKind.Date, Feature: null }
+            )
+        )
+            yield return $"Events get the latest stored features, because {model.Version} was trained without a time column.";
     }
 
     private static IEnumerable<string> WarnOfPolicy(

@@ -277,28 +277,21 @@ internal sealed partial class RangeKeys
 
     public async Task<RangeReport> ReportAsync(int top, CancellationToken cancellationToken)
     {
-        // Some of the best stored keys may have fallen behind since the checkpoint.
-        var stored =
-            top == 0
-                ? []
-                : await _services.Store.ListTopAsync(_session.Lease, 4 * top, cancellationToken);
+        var best = await ListTopAsync(top, isWorst: false, cancellationToken);
+        var worst = await ListTopAsync(Version is null ? 0 : top, isWorst: true, cancellationToken);
         lock (_cache.Gate)
         {
-            var best = stored
-                .Where(key => !_cache.IsChanged(key.Key))
-                .Concat(_cache.Changed)
-                .Where(key => key.Gain > 0)
-                .OrderByDescending(key => key.Gain);
             return new(
                 Version,
                 Position,
                 _keys,
                 _dead.Count(dead => dead.Event.Position >= _stored),
                 _state.ToJson(),
-                [.. best.Take(top).Select(key => Describe(key.Key, key.Events, key.Gain, Version))],
+                best,
                 [.. Binding.Reader.Ignored]
             )
             {
+                Worst = worst,
                 HeldBack =
                     _obstacle?.Reason
                     ?? (
@@ -320,6 +313,35 @@ internal sealed partial class RangeKeys
             Anomalies = version is null ? (long)gain : null,
         };
 
+    private async Task<KeySnapshot[]> ListTopAsync(
+        int top,
+        bool isWorst,
+        CancellationToken cancellationToken
+    )
+    {
+        if (top == 0)
+            return [];
+
+        // Some of the top stored keys may have fallen behind since the checkpoint.
+        var stored = await _services.Store.ListTopAsync(
+            _session.Lease,
+            isWorst,
+            4 * top,
+            cancellationToken
+        );
+        lock (_cache.Gate)
+            return
+            [
+                .. stored
+                    .Where(key => !_cache.IsChanged(key.Key))
+                    .Concat(_cache.Changed)
+                    .Where(key => isWorst ? key.Gain < 0 : key.Gain > 0)
+                    .OrderByDescending(key => Math.Abs(key.Gain))
+                    .Take(top)
+                    .Select(key => Describe(key.Key, key.Events, key.Gain, Version)),
+            ];
+    }
+
     private KeyView View(KeyState key, KeyQuery query)
     {
         if (query.Version is { } other && other == _state.History?.Fallback?.Version.Version)
@@ -336,6 +358,8 @@ internal sealed partial class RangeKeys
         )
         {
             OtherVersions = ListOtherVersions(),
+            IsLog = _state.History?.IsLog is true,
+            IsNonNegative = _state.IsNonNegative,
         };
     }
 
@@ -373,21 +397,13 @@ internal sealed partial class RangeKeys
             return $"Partition {item.Event.Partition} has {_keys} keys, its share of online.max_keys ({_spec.Online.MaxKeys}). Raise that limit, and retry the dead letters.";
 
         _keys += 1 - Math.Sign(key.Events);
-        if (_spec.Anomalies is { } anomalies)
-            Alerts.Add(
-                item,
-                _state.Observe(
-                    key,
-                    item.Event,
-                    time!.Value,
-                    actual!.Value,
-                    anomalies.FalseAlarmRate
-                )
-            );
+        if (Binding.Rules is { } rules)
+            Alerts.Add(item, _state.Observe(key, item.Event, time!.Value, actual!.Value, rules));
         else
             item.Predicted = _state.Learn(
                 key,
                 item.Event,
+                _spec.Online.Time is null ? null : time,
                 item.Terms.Span,
                 item.Shared,
                 actual!.Value,

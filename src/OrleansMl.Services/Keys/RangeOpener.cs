@@ -28,6 +28,7 @@ internal sealed class RangeOpener(
                 StringComparison.Ordinal
             )
         )
+        && (spec.Link is null || LearnerSettings.LinkOf(spec) == state.Effects?.Link)
         && state.Effects?.IsBinary == binding.Model?.Output.IsBinary
         && (state.History?.Classes is not { } classes || binding.Model!.Output.Predicts(classes));
 
@@ -187,9 +188,15 @@ internal sealed class RangeOpener(
         var state = new RangeState { Fingerprint = "", Start = start };
         if (binding.Model is { } model)
         {
-            state.Effects = MixedEffects.Create(model.Terms.Count, model.Output.IsBinary);
+            // The previous release would add the corrections of a log link.
+            var isLog = LearnerSettings.LinkOf(_spec) is { } link
+                ? link is Link.Log
+                : await services.HasLogLinkAsync(model, cancellationToken)
+                    && !await services.Upgrade.IsOpenAsync(cancellationToken);
+            state.Effects = MixedEffects.Create(model.Terms.Count, model.Output.LinkOf(isLog));
             state.Unchecked = [];
-            state.History = new();
+            state.HasOnlyCounts = true;
+            state.History = new() { IsLog = isLog };
             state.History.Baselines.Add(
                 await services.DescribeAsync(model, state.History, cancellationToken)
             );

@@ -34,7 +34,7 @@ internal sealed record RangeProbe(
             2 * count,
             cancellationToken
         );
-        var events = retained.Where(logged => logged.Message.Type != EventBatch.ResetType).ToList();
+        var events = retained.Where(EventKeys.IsData).ToList();
         var named = events
             .Select(logged =>
                 EventKeys.Find(logged.Message.Data.Span, Group.Learner!.Online.PerKey)
@@ -82,13 +82,14 @@ internal sealed record RangeProbe(
         var random = new Random(count);
         var keyField = held.Reader.KeyField;
         var inputs = held.Model!.Signature.Inputs.Where(input =>
-                input.Feature is null
-                && EventKeys.Fold(input.Column ?? input.Name) != EventKeys.Fold(keyField)
+                input.Feature is null && !KeyFields.Include(keyField, input.Column ?? input.Name)
             )
             .ToList();
         for (var i = 0; i < count; i++)
         {
-            var row = new Dictionary<string, object> { [keyField] = keys[i % keys.Length] };
+            var row = KeyFields
+                .Split(keyField, keys[i % keys.Length])
+                .ToDictionary(part => part.Field, object (part) => part.Value);
             foreach (var input in inputs)
             {
                 var name = input.Column ?? input.Name;

@@ -25,4 +25,8 @@ internal sealed record RangeReport(
     /// <summary>Why the partition, or some of its callers, stay on an earlier version.</summary>
     [Id(1)]
     public string? HeldBack { get; init; }
+
+    /// <summary>The keys that lose most; null from a silo of an earlier release.</summary>
+    [Id(2)]
+    public KeySnapshot[]? Worst { get; init; }
 }

@@ -80,6 +80,15 @@ internal sealed record RangeServices(
         }
     }
 
+    public async Task<bool> HasLogLinkAsync(
+        SharedModel model,
+        CancellationToken cancellationToken
+    ) =>
+        LearnerSettings.HasLogLink(
+            await Versions.FindVersionAsync(model.Version, cancellationToken),
+            model.Output.Column
+        );
+
     /// <summary>Returns a new baseline for a version.</summary>
     public async Task<Baseline> DescribeAsync(
         SharedModel model,
@@ -92,6 +101,7 @@ internal sealed record RangeServices(
             Version = model.Version,
             File = $"{(await Versions.FindVersionAsync(model.Version, cancellationToken))?.Onnx}",
             Layout = history.AddLayout(model.Terms.Names),
+            HasLogLink = await HasLogLinkAsync(model, cancellationToken),
             UsesFeatures = model.Signature.Inputs.Any(input => input.Feature is not null),
         };
 }

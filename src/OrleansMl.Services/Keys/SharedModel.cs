@@ -69,7 +69,7 @@ internal sealed record SharedModel(
         )
             return null;
 
-        var score = KeyCorrection.ToScore(item.Shared, Output.IsBinary);
+        var score = KeyCorrection.ToScore(item.Shared, Output.LinkOf(history.IsLog));
         return
         [
             1,

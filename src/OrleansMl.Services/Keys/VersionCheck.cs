@@ -94,6 +94,11 @@ internal sealed class VersionCheck(
             compared++;
             if (error is not null)
                 obstacle = $"Its recent events do not fit that version. {error}";
+            else if (state.History!.IsLog && now.Shared <= 0 && old.Shared > 0)
+                return Stay(
+                    version,
+                    $"The keys multiply a positive prediction, but that version predicts {now.Shared:G3}. Train it with a Poisson or Tweedie loss, or set link: identity."
+                );
             else if (isOtherField && old.Row.Actual != now.Row.Actual)
                 return Stay(
                     version,

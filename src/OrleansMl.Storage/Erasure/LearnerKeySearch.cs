@@ -2,6 +2,7 @@ using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Events;
 using OrleansMl.Core.Keys;
 using OrleansMl.Storage.Operations;
 
@@ -121,8 +122,15 @@ internal sealed class LearnerKeySearch(Database database, string topic, ErasedVa
         await ReloadAsync(cancellationToken);
     }
 
+    private bool Concerns(string key, string fields) =>
+        KeyFields.Parse(fields) is [_, _, ..] names
+            ? names
+                .Zip(KeyFields.ListValues(key))
+                .Any(part => ConcernsValue(part.Second, part.First))
+            : ConcernsValue(key, fields);
+
     // A key does not show whether its events held it as a string or as a number.
-    private bool Concerns(string key, string field) =>
+    private bool ConcernsValue(string key, string field) =>
         values.Identifies(key, field, [])
         || (
             long.TryParse(key, CultureInfo.InvariantCulture, out _)

@@ -187,11 +187,12 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
 
     public Task<IReadOnlyList<StoredKey>> ListTopAsync(
         PartitionLease lease,
+        bool isWorst,
         int max,
         CancellationToken cancellationToken
     ) =>
         ListAsync(
-            "gain > 0 ORDER BY gain DESC",
+            isWorst ? "gain < 0 ORDER BY gain" : "gain > 0 ORDER BY gain DESC",
             [.. RangeOf(lease), ("max", max)],
             cancellationToken
         );

@@ -17,9 +17,11 @@ _MAX_ROWS = 1_000
 _MAX_BYTES = 500_000
 _POLL_SECONDS = 0.2
 
+_Key = str | int | tuple[str | int, ...]
+
 
 class Learner:
-    """A topic's learner. Keys are strings or integers."""
+    """A topic's learner. Keys are strings or integers, or tuples of them for several fields."""
 
     def __init__(self, transport: Transport, topic: str, name: str) -> None:
         self._transport = transport
@@ -50,7 +52,7 @@ class Learner:
         return self.status()
 
     def status(self, *, top: int = 10) -> Json:
-        """Returns the counts, the progressive `scores` by the age of the key, and the `topKeys`."""
+        """Returns the counts, the progressive `scores` by the age of the key, the `topKeys` and the `worstKeys`."""
         status: Json = self._transport.get(self._path(), top=top)
         for warning in status["warnings"]:
             warn(warning, DataWarning)
@@ -59,13 +61,13 @@ class Learner:
             warn(f"{status['dead']} events could not be learned. List them: {command}", DataWarning)
         return status
 
-    def learn(self, key: str | int, event: Mapping[str, Any], *, event_id: str | None = None) -> Json:
+    def learn(self, key: _Key, event: Mapping[str, Any], *, event_id: str | None = None) -> Json:
         """Stores one event, and returns its evaluation once predictions for the key reflect it."""
         body = json_body({"key": key, "id": event_id or new_id(), "data": _rows(pd.DataFrame([event]))[0]})
         result: Json = self._transport.send("POST", self._path("learn"), body)
         return result
 
-    def predict(self, key: str | int, rows: pd.DataFrame, *, explain: bool = False, ids: bool = False) -> pd.DataFrame:
+    def predict(self, key: _Key, rows: pd.DataFrame, *, explain: bool = False, ids: bool = False) -> pd.DataFrame:
         """Returns a key's predictions with the index of `rows`. `explain` adds a column for each contribution.
 
         `ids` adds the columns that `report_outcomes` needs, as for `Client.predict`.
@@ -84,16 +86,23 @@ class Learner:
                 each.update(prediction_id=require_id(prediction_id), prediction_row=row)
         return pd.json_normalize(predictions).set_axis(rows.index)
 
-    def history(self, key: str | int) -> pd.DataFrame:
+    def history(self, key: _Key) -> pd.DataFrame:
         """Returns a key's most recent events, each with the prediction that was made before it was learned."""
-        return pd.json_normalize(self._transport.get(self._path("keys"), key=key)["recent"])
+        return pd.json_normalize(self._transport.get(self._path("keys"), key=_text(key))["recent"])
 
-    def reset(self, key: str | int) -> None:
+    def reset(self, key: _Key) -> None:
         """Makes a key forget its events, in all learners of the topic."""
         self._transport.send("POST", self._path("reset"), json_body({"key": key, "id": new_id()}))
 
     def _path(self, *segments: str) -> str:
         return api("topics", self.topic, "learners", self.name, *segments)
+
+
+def _text(key: _Key) -> str:
+    values = key if isinstance(key, tuple) else (key,)
+    if len(values) == 1:
+        return str(values[0])
+    return "|".join(str(value).replace("\\", "\\\\").replace("|", "\\|") for value in values)
 
 
 def _rows(frame: pd.DataFrame) -> list[Any]:

@@ -17,6 +17,7 @@ public sealed class TopicSweep(SweepSite site, Browser browser)
     public static SweptPage[] Pages =>
         [
             new("topics"),
+            new("learners"),
             new("topics/{p}.clicks", "id", "key", "type", "payload", "error"),
             new("topics/{p}.clicks/groups/billing", "id", "payload", "dead", "error", "consumer"),
         ];

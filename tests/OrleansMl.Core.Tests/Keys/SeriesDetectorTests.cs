@@ -7,7 +7,7 @@ public sealed class SeriesDetectorTests
     private const long Hour = 3_600_000;
     private const long Day = 24 * Hour;
     private const long Step = Hour / 4;
-    private const double Rate = 0.001;
+    private static readonly DetectorRules Rules = new(0.001);
 
     /// <summary>2024-01-01, at midnight.</summary>
     private const long Monday = 1_704_067_200_000;
@@ -32,7 +32,7 @@ public sealed class SeriesDetectorTests
         {
             _time += isSkewedAndIrregular ? _random.NextInt64(2 * Step) : Step;
             var noise = isSkewedAndIrregular ? Math.Exp(Normal()) : Normal();
-            alarms += _detector.Observe(_time, Pattern(_time) + noise, rate).IsAnomaly ? 1 : 0;
+            alarms += _detector.Observe(_time, Pattern(_time) + noise, new(rate)).IsAnomaly ? 1 : 0;
         }
 
         Assert.InRange(alarms, events * rate / 2, events * rate * 2);
@@ -47,9 +47,9 @@ public sealed class SeriesDetectorTests
         Run(14 * 96, unit: unit);
         var atNoon = unit * Pattern(_time + 12 * Hour);
 
-        Assert.True(_detector.Score(_time, atNoon, Rate).IsAnomaly);
+        Assert.True(_detector.Score(_time, atNoon, Rules).IsAnomaly);
         Run(48, unit: unit);
-        Assert.False(_detector.Score(_time, atNoon, Rate).IsAnomaly);
+        Assert.False(_detector.Score(_time, atNoon, Rules).IsAnomaly);
     }
 
     [Fact]
@@ -58,17 +58,17 @@ public sealed class SeriesDetectorTests
         for (; _time < Monday + 42 * Day; _time += Step)
         {
             var isWeekend = (_time - Monday) / Day % 7 >= 5;
-            _detector.Observe(_time, (isWeekend ? 100 : Pattern(_time)) + Normal(), Rate);
+            _detector.Observe(_time, (isWeekend ? 100 : Pattern(_time)) + Normal(), Rules);
         }
 
         var saturdayNoon = _time + 5 * Day + 12 * Hour;
-        var parts = _detector.Explain(saturdayNoon);
+        var parts = _detector.Explain(saturdayNoon, Rules);
 
         Assert.Equal(100, parts.Level, tolerance: 2);
         Assert.Equal(20.0 * 5 / 7, parts.Daily, tolerance: 2);
         Assert.Equal(-20.0 * 5 / 7, parts.Weekly, tolerance: 2);
         Assert.Equal(
-            _detector.Score(saturdayNoon, null, Rate).Expected,
+            _detector.Score(saturdayNoon, null, Rules).Expected,
             parts.Level + parts.Daily + parts.Weekly,
             tolerance: 1e-9
         );
@@ -86,7 +86,7 @@ public sealed class SeriesDetectorTests
         Assert.True(shifted[0].IsAnomaly);
         Assert.InRange(shifted.Count(verdict => verdict.IsAnomaly), 1, 6);
         Assert.Equal(Pattern(Monday + 20 * Step) + shift, shifted[20].Expected, tolerance: 4);
-        Assert.True(_detector.Score(_time, Pattern(_time) + shift + 15, Rate).IsAnomaly);
+        Assert.True(_detector.Score(_time, Pattern(_time) + shift + 15, Rules).IsAnomaly);
     }
 
     [Theory]
@@ -99,7 +99,7 @@ public sealed class SeriesDetectorTests
         Run(1, shift: 1e9);
         Run(1400 - position);
 
-        var verdict = _detector.Score(_time, Pattern(_time) + 10, Rate);
+        var verdict = _detector.Score(_time, Pattern(_time) + 10, Rules);
 
         Assert.True(verdict.IsAnomaly);
         Assert.Equal(Pattern(_time), verdict.Expected, tolerance: 1.5);
@@ -109,24 +109,24 @@ public sealed class SeriesDetectorTests
     public void A_late_event_is_compared_with_its_own_time_and_does_not_move_the_level()
     {
         Run(14 * 96);
-        var (late, before) = (_time - 12 * Hour, _detector.Score(_time, null, Rate));
+        var (late, before) = (_time - 12 * Hour, _detector.Score(_time, null, Rules));
 
-        Assert.False(_detector.Observe(late, Pattern(late), Rate).IsAnomaly);
-        Assert.True(_detector.Observe(late, Pattern(_time), Rate).IsAnomaly);
-        Assert.Equal(before.Expected, _detector.Score(_time, null, Rate).Expected);
+        Assert.False(_detector.Observe(late, Pattern(late), Rules).IsAnomaly);
+        Assert.True(_detector.Observe(late, Pattern(_time), Rules).IsAnomaly);
+        Assert.Equal(before.Expected, _detector.Score(_time, null, Rules).Expected);
     }
 
     [Fact]
     public void A_timestamp_in_the_far_future_does_not_stop_the_learning()
     {
         Run(14 * 96);
-        _detector.Observe(_time + 3650 * Day, Pattern(_time), Rate);
+        _detector.Observe(_time + 3650 * Day, Pattern(_time), Rules);
 
         Run(96, shift: 50);
 
         Assert.Equal(
             Pattern(_time) + 50,
-            _detector.Score(_time, null, Rate).Expected,
+            _detector.Score(_time, null, Rules).Expected,
             tolerance: 3
         );
     }
@@ -138,9 +138,9 @@ public sealed class SeriesDetectorTests
     public void A_constant_series_raises_an_alarm_only_when_it_changes(double value)
     {
         for (var index = 0; index < 500; index++)
-            Assert.False(_detector.Observe(_time += Step, value, Rate).IsAnomaly);
+            Assert.False(_detector.Observe(_time += Step, value, Rules).IsAnomaly);
 
-        Assert.True(_detector.Observe(_time += Step, value + 1, Rate).IsAnomaly);
+        Assert.True(_detector.Observe(_time += Step, value + 1, Rules).IsAnomaly);
     }
 
     [Fact]
@@ -149,13 +149,13 @@ public sealed class SeriesDetectorTests
         var alarms = 0;
         for (var index = 0; index < 3000; index++)
             alarms += _detector
-                .Observe(_time += Step, _random.Next(30) == 0 ? 1 : 0, Rate)
+                .Observe(_time += Step, _random.Next(30) == 0 ? 1 : 0, Rules)
                 .IsAnomaly
                 ? 1
                 : 0;
 
         Assert.InRange(alarms, 0, 8);
-        Assert.True(_detector.Score(_time + Step, 6, Rate).IsAnomaly);
+        Assert.True(_detector.Score(_time + Step, 6, Rules).IsAnomaly);
     }
 
     [Fact]
@@ -163,14 +163,14 @@ public sealed class SeriesDetectorTests
     {
         foreach (var (time, value) in Disorderly(20_000))
         {
-            var verdict = _detector.Observe(time, value, Rate);
+            var verdict = _detector.Observe(time, value, Rules);
 
             Assert.True(double.IsFinite(verdict.Upper - verdict.Lower));
             Assert.InRange(verdict.Expected, verdict.Lower, verdict.Upper);
             Assert.InRange(verdict.Score, 0, 1);
             Assert.Equal(verdict.Score > 0.5, verdict.IsAnomaly);
             Assert.Equal(_detector.Events <= SeriesDetector.WarmUpEvents, verdict.IsWarmingUp);
-            if (verdict.IsAnomaly)
+            if (verdict.IsAnomaly && !verdict.IsStuck)
                 Assert.True(
                     !verdict.IsWarmingUp && (value < verdict.Lower || value > verdict.Upper)
                 );
@@ -186,7 +186,10 @@ public sealed class SeriesDetectorTests
             using var reader = new BinaryReader(new MemoryStream(State(restored)));
             restored = SeriesDetector.Read(reader);
 
-            Assert.Equal(_detector.Observe(time, value, Rate), restored.Observe(time, value, Rate));
+            Assert.Equal(
+                _detector.Observe(time, value, Rules),
+                restored.Observe(time, value, Rules)
+            );
         }
 
         Assert.Equal(State(_detector), State(restored));
@@ -198,12 +201,12 @@ public sealed class SeriesDetectorTests
         var unscored = new SeriesDetector();
         foreach (var (time, value) in Disorderly(1000))
         {
-            var scored = _detector.Score(time, value, Rate);
-            _detector.Score(time + Day, 1e9, 0.05);
-            _detector.Explain(time);
+            var scored = _detector.Score(time, value, Rules);
+            _detector.Score(time + Day, 1e9, new(0.05));
+            _detector.Explain(time, Rules);
 
-            Assert.Equal(scored, _detector.Observe(time, value, Rate));
-            Assert.Equal(scored, unscored.Observe(time, value, Rate));
+            Assert.Equal(scored, _detector.Observe(time, value, Rules));
+            Assert.Equal(scored, unscored.Observe(time, value, Rules));
         }
 
         Assert.Equal(State(unscored), State(_detector));
@@ -216,7 +219,7 @@ public sealed class SeriesDetectorTests
         Assert.InRange(State(_detector).Length, 1, 100);
         Run(10_000);
         var state = State(_detector);
-        Assert.InRange(state.Length, 1, 3000);
+        Assert.InRange(state.Length, 1, 4500);
 
         state[0] = 99;
         using var reader = new BinaryReader(new MemoryStream(state));
@@ -245,7 +248,7 @@ public sealed class SeriesDetectorTests
             verdicts[index] = _detector.Observe(
                 _time,
                 unit * (Pattern(_time) + shift + Normal()),
-                Rate
+                Rules
             );
         return verdicts;
     }

@@ -24,4 +24,8 @@ public sealed record AnomalyScore
     /// <summary>Whether the key has too few events for alerts and for a reliable range.</summary>
     [Id(4)]
     public bool IsWarmingUp { get; init; }
+
+    /// <summary>Whether the anomaly is a value that has not changed for too long. It can be inside the range.</summary>
+    [Id(5)]
+    public bool IsStuck { get; init; }
 }

@@ -28,4 +28,28 @@ public sealed record AnomalySettings
     [Id(4)]
     [JsonPropertyName("silent_after_seconds")]
     public double? SilentAfterSeconds { get; init; }
+
+    /// <summary>The IANA time zone of the daily and weekly patterns, and of times without an offset. Default: UTC.</summary>
+    [Id(5)]
+    [JsonPropertyName("time_zone")]
+    public string? TimeZone { get; init; }
+
+    /// <summary>Which deviations raise an alert: <c>up</c>, <c>down</c> or <c>both</c> (default).</summary>
+    [Id(6)]
+    public string? Direction { get; init; }
+
+    /// <summary>The smallest distance from the expected value that raises an alert, in the unit of the values. Default 0.</summary>
+    [Id(7)]
+    [JsonPropertyName("min_deviation")]
+    public double? MinDeviation { get; init; }
+
+    /// <summary>Whether the value is a running total, whose increase is watched. A decrease is a restart.</summary>
+    [Id(8)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Counter { get; init; }
+
+    /// <summary>The number of equal values in a row that raises an alert, at least 2; 0 for never. Default: learned for each key.</summary>
+    [Id(9)]
+    [JsonPropertyName("stuck_after")]
+    public int? StuckAfter { get; init; }
 }

@@ -29,7 +29,7 @@ public sealed record KeyPrediction
     [Id(5)]
     public AnomalyScore? Anomaly { get; init; }
 
-    /// <summary>If an explanation was requested, the parts that add up to <see cref="Value"/>, or for a classifier to its log-odds.</summary>
+    /// <summary>If an explanation was requested, the parts that add up to <see cref="Value"/>, to a classifier's log-odds, or under the log link to its logarithm.</summary>
     [Id(6)]
     public IReadOnlyDictionary<string, double>? Contributions { get; init; }
 

@@ -76,4 +76,12 @@ public sealed record LearnerSnapshot
     /// <summary>The number of keys that are kept for earlier definitions with other fields.</summary>
     [Id(17)]
     public long KeysSetAside { get; init; }
+
+    /// <summary>The keys whose corrections have increased the loss most, if keys were requested.</summary>
+    [Id(18)]
+    public IReadOnlyList<KeySnapshot> WorstKeys { get; init; } = Array.Empty<KeySnapshot>();
+
+    /// <summary>The scale of the corrections: <c>identity</c>, <c>log</c> or <c>logit</c>; null for a detector.</summary>
+    [Id(19)]
+    public string? Link { get; init; }
 }

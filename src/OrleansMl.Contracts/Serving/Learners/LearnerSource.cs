@@ -11,7 +11,7 @@ public sealed record LearnerSource
     [Id(0)]
     public string? Topic { get; init; }
 
-    /// <summary>The field of an event that holds its key, such as <c>user</c>.</summary>
+    /// <summary>The field of an event that holds its key, such as <c>user</c>, or up to 8 fields, such as <c>[store, brand]</c>, whose keys are written <c>7|cola</c>.</summary>
     [Id(1)]
     [JsonPropertyName("per_key")]
     public required string PerKey { get; init; }
@@ -29,4 +29,8 @@ public sealed record LearnerSource
     [Id(4)]
     [JsonPropertyName("max_keys")]
     public long MaxKeys { get; init; } = 10_000_000;
+
+    /// <summary>The field that holds an event's time, as ISO 8601 or Unix seconds. Default: the time of publication.</summary>
+    [Id(5)]
+    public string? Time { get; init; }
 }

@@ -24,4 +24,8 @@ public sealed record LearnerSpec
     /// <summary>Detects anomalies instead of correcting a model.</summary>
     [Id(4)]
     public AnomalySettings? Anomalies { get; init; }
+
+    /// <summary>For a number, <c>identity</c> adds corrections and <c>log</c> multiplies by them. Default: <c>log</c> if the learner starts on a Poisson or Tweedie loss.</summary>
+    [Id(5)]
+    public string? Link { get; init; }
 }

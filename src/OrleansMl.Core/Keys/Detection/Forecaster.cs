@@ -90,9 +90,8 @@ internal sealed class Forecaster
         );
     }
 
-    public DetectorParts Explain(long time, double distance)
+    public DetectorParts Explain(long time, in Forecast forecast)
     {
-        var forecast = Predict(time, distance);
         Span<double> weights = stackalloc double[Members];
         Weigh(weights);
         var (dailyWeight, weeklyWeight, sameTimeOfDay) = (0.0, 0.0, 0.0);
@@ -116,6 +115,13 @@ internal sealed class Forecaster
         );
     }
 
+    /// <summary>Makes the patterns predict a value at its time.</summary>
+    public void Adopt(long time, double value, double interval)
+    {
+        _daily.Move(time, value - _levels[Speeds + 1] - _daily.At(time), interval);
+        _weekly.Move(time, value - _levels[2 * Speeds + 1] - _weekly.At(time), interval);
+    }
+
     /// <summary>Learns a late event, which is evidence of the patterns but not of the current level.</summary>
     public void LearnLate(long time, double value, in Forecast forecast, double interval)
     {
@@ -135,7 +141,8 @@ internal sealed class Forecaster
         double value,
         in Forecast forecast,
         double elapsed,
-        double interval
+        double interval,
+        bool isOutlier = false
     )
     {
         var error = value - forecast.Expected;
@@ -177,7 +184,12 @@ internal sealed class Forecaster
         _previous = value;
 
         // Consecutive outliers may be an edge of a pattern that is not known yet.
-        LearnPatterns(time, isShift || Math.Abs(_run) > 1 ? value : clipped, elapsed, interval);
+        LearnPatterns(
+            time,
+            isShift || (Math.Abs(_run) > 1 && !isOutlier) ? value : clipped,
+            elapsed,
+            interval
+        );
     }
 
     public void Write(BinaryWriter writer)

@@ -65,6 +65,20 @@ internal sealed class SeasonalProfile(long period, int knots)
         _deviation += rate / 8 * (Math.Min(Math.Abs(error), limit) - _deviation);
     }
 
+    /// <summary>Moves the pattern at a time at once, unless events are so dense that one does not represent a knot.</summary>
+    public void Move(long time, double change, double interval)
+    {
+        if (interval * knots < 0.9 * period)
+            return;
+
+        var (left, right, fraction) = Locate(time);
+        var norm = fraction * fraction + (1 - fraction) * (1 - fraction);
+        if (_weights[left] > 0)
+            _offsets[left] += (float)((1 - fraction) / norm * change);
+        if (_weights[right] > 0)
+            _offsets[right] += (float)(fraction / norm * change);
+    }
+
     public void Write(BinaryWriter writer)
     {
         writer.WriteAll<double>([_base, _deviation, _age]);

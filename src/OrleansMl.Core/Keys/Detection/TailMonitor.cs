@@ -23,6 +23,8 @@ internal struct TailMonitor
 
     public readonly bool IsEmpty => _tail.IsEmpty;
 
+    public readonly float Blocks => _tail.Total;
+
     public readonly double Largest => _tail.Largest;
 
     /// <summary>In a trend, new maxima are frequent, and no value up to the largest is rarer than they are.</summary>

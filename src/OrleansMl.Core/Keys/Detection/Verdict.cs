@@ -17,4 +17,8 @@ public readonly record struct Verdict(
     double Upper,
     bool IsAnomaly,
     bool IsWarmingUp
-);
+)
+{
+    /// <summary>Whether the anomaly is a value that has not changed for too long. It can be inside the range.</summary>
+    public bool IsStuck { get; init; }
+}

@@ -65,6 +65,10 @@ internal struct KeyTolerance
         return Plausibility.Limited;
     }
 
+    /// <summary>Checks an event from the past, which cannot confirm or interrupt a change.</summary>
+    public readonly Plausibility CheckLate(double excess) =>
+        excess <= Math.Max(1, _width) ? Plausibility.Plausible : Plausibility.Limited;
+
     private static bool IsSimilar(double error, double other) =>
         Math.Abs(error - other) <= SimilarFraction * Math.Abs(error);
 }

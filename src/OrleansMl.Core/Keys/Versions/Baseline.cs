@@ -17,6 +17,9 @@ internal sealed record Baseline
     /// <summary>Whether the version reads stored features, so that its score for a row changes over time.</summary>
     public bool UsesFeatures { get; init; }
 
+    /// <summary>Whether the version has a Poisson or Tweedie loss.</summary>
+    public bool HasLogLink { get; init; }
+
     /// <summary>Whether its keys mix an input's old and new unit.</summary>
     public bool MixesUnits { get; set; }
 

@@ -46,13 +46,19 @@ internal sealed class ShiftEstimator(
         }
 
         // A shift's slope for the shared prediction refers to the old one, which may be unknown.
-        var predicted = KeyCorrection.ToValue(after[1] + correction, effects.IsBinary);
-        var weight = effects.IsBinary ? Math.Max(predicted * (1 - predicted), MinCurvature) : 1;
+        var predicted = KeyCorrection.ToValue(after[1] + correction, effects.Link);
+        var slope = effects.Link switch
+        {
+            Link.Logit => Math.Max(predicted * (1 - predicted), MinCurvature),
+            Link.Log => predicted,
+            _ => 1,
+        };
+        var weight = effects.IsLog ? effects.CountsAt(after[1]).Weight(predicted) : slope;
         _rows.Add(
             new(
                 [1, 0, .. after.Skip(CorrectionTerms.Fixed)],
                 correction,
-                (predicted - actual!.Value) / weight,
+                (predicted - actual!.Value) / slope,
                 weight
             )
         );

@@ -21,6 +21,9 @@ internal sealed class VersionHistory
     /// <summary>The negative and the positive class of the keys' log-odds, whichever class a version calls positive.</summary>
     public string[]? Classes { get; set; }
 
+    /// <summary>Whether the keys correct the logarithm of a number, whichever loss a version has.</summary>
+    public bool IsLog { get; init; }
+
     /// <summary>The last version that needed other inputs, for callers that still send those.</summary>
     public Baseline? Fallback { get; set; }
 

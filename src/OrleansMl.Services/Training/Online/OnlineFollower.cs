@@ -52,7 +52,7 @@ internal sealed class OnlineFollower(
         if (await ReviewAsync(from, cancellationToken) is not { } state)
             return null;
 
-        var (filtered, complete) = EventColumns.Filter(state, events);
+        var (filtered, complete) = EventColumns.Filter(state, [.. events.Where(EventKeys.IsData)]);
         if (complete.Count > 0 || obstacle is not null)
             filtered = filtered with { EventProblem = obstacle };
         if (events.Count > 0 && complete.Count == 0 && !HasLearned)
