@@ -87,12 +87,13 @@ def test_periods_survive_a_mistyped_append_and_retraining(client, name):
     with pytest.raises(orleansml.InvalidInputError, match="2025-13"):
         model.predict(pd.DataFrame({"month": ["2025-13"]}))
 
-    client.append_dataset(f"{name}-data", pd.DataFrame({"month": ["Jan-25", "2025-31"], "units": 60}))
+    respelled = [*MONTHS[60:65].strftime("%b-%y"), "2025-31"]
+    client.append_dataset(f"{name}-data", rows[60:].assign(month=respelled))
     with pytest.warns(orleansml.DataWarning, match="2025-31"):
-        assert model.forecast().index[0] == "2025-02"
+        assert model.forecast().index[0] == "2025-06"
 
     retrained = train(client, name, f"{name}-data", time="month", horizon=3, gaps="zero")
-    assert retrained.forecast().index[0] == "2025-02"
+    assert retrained.forecast().index[0] == "2025-06"
     assert not client.evaluate(retrained, against=model, progress=False).metrics.empty
 
 

@@ -93,9 +93,7 @@ public sealed class SeriesReader(ForecastPlan plan)
     /// <exception cref="InvalidInputException">The rows have no times, or no regular step.</exception>
     public TimeGrid DetectGrid()
     {
-        var notation = _times.Detect(
-            _series.Values.SelectMany(rows => rows).Select(row => row.Time)
-        );
+        var notation = _times.Detect(_series.Values.SelectMany(rows => rows), _firstImport);
         Decode(notation);
         Sort();
         var grid = new GridDetection(plan, _series.Values, notation).Find();

@@ -70,18 +70,16 @@ internal sealed class TimeCells(ForecastPlan plan)
             : null;
     }
 
-    /// <summary>Returns the notation of some codes; null if they are dates, or integers that count steps.</summary>
+    /// <summary>Returns the notation of some rows; null if they are dates, or integers that count steps.</summary>
     /// <exception cref="InvalidInputException">They are no times.</exception>
-    public TimeNotation? Detect(IEnumerable<long> codes)
+    public TimeNotation? Detect(IEnumerable<Observation> rows, int firstImport)
     {
         if (_kinds is [ColumnKind.Date])
             return null;
 
-        var notation = NotationDetection.Find(
-            codes.Distinct().Select(TextOf),
-            Names,
-            _kinds is [{ } kind] ? kind : ColumnKind.Text
-        );
+        // Appended files may write their periods in another way, which serving has already accepted.
+        var notation =
+            Find(rows) ?? (IsNumeric ? null : Find(rows.Where(row => row.Import == firstImport)));
         if (notation is not null || IsNumeric || _texts.Count == 0)
             return notation;
 
@@ -101,6 +99,13 @@ internal sealed class TimeCells(ForecastPlan plan)
     /// <summary>Describes a code that <see cref="Decode"/> cannot read.</summary>
     public string DescribeUnread(long code, TimeGrid grid) =>
         $"expected {grid.Notation!.Resolution.Name} such as {grid.Format(grid.Anchor)} in {Names}, got {Quote(code)}";
+
+    private TimeNotation? Find(IEnumerable<Observation> rows) =>
+        NotationDetection.Find(
+            rows.Select(row => row.Time).Distinct().Select(TextOf),
+            Names,
+            _kinds is [{ } kind] ? kind : ColumnKind.Text
+        );
 
     private string Quote(long code) =>
         $"'{string.Concat(TextOf(code).Replace(TimeNotation.ColumnSeparator, '-').Take(MaxQuoted))}'";
