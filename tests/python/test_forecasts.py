@@ -1,6 +1,7 @@
 """Forecasts of many series: their calendar, their history, and that they never see the future."""
 
 import json
+import time
 
 import numpy as np
 import pandas as pd
@@ -69,7 +70,9 @@ def test_auto_forecasts_from_appended_rows_without_retraining(silo, client, tmp_
     history = rows[:621].query("store == 'Rome'").set_index("day").units
     assert list(steps.index) == list(rome.day)
     assert list(steps.value) == pytest.approx(list(forecast.predicted_units[rome.index]))
-    assert version.forecast(known=rome[["promotion"]], history=history).equals(steps)
+    # A sent history does not say which days had a promotion.
+    sent = version.forecast(known=rome[["promotion"]], history=history)
+    assert list(sent.value) == pytest.approx(list(steps.value), rel=0.1)
     assert "no earlier value" in version.predict(rome.assign(store="Lima")).units_note.iloc[0]
 
     status, page = silo.http("GET", "/console/models/weekly-sales/versions/1?series=Rome")
@@ -107,6 +110,29 @@ def test_the_baseline_is_the_seasonal_naive_forecast(client):
     errors = rows.pivot(index="day", columns="store", values="units").diff(7).abs()
     assert scores["baseline"]["mase"] == pytest.approx((errors[-7:].mean() / errors[:-7].mean()).mean())
     assert len(scores["steps"]) == 7
+
+
+def test_a_shadow_with_other_methods_computes_its_own_history(silo, client):
+    rows = sales(60).query("store == 'Oslo'")
+    client.import_dataset("shadowed", rows)
+    for method in ("theta", "arma"):
+        train(client, "shadowed", methods=[method])
+    route = "/api/v1/models/shadowed"
+    traffic = {"split": [{"version": "1", "weight": 1}], "shadow": {"version": "2", "share": 1}}
+    assert silo.http("PUT", f"{route}/serving", {"policy": {"traffic": traffic}})[0] == 200
+
+    history = [{"time": f"{day:%Y-%m-%d}", "value": 1000} for day in rows.day]
+    for body in ({}, {"history": history}):
+        assert silo.http("POST", f"{route}/forecast", body)[0] == 200
+
+    deadline = time.monotonic() + 60
+    shadows = []
+    while sum(each["compared"] + each["failed"] for each in shadows) < 2:
+        assert time.monotonic() < deadline
+        time.sleep(0.2)
+        shadows = silo.http("GET", f"{route}/traffic")[1]["shadows"]
+    assert shadows[0]["failed"] == 0
+    assert 0 < shadows[0]["largestDistance"] < 100
 
 
 LOCAL_HOURS = pd.date_range("2025-10-20", "2025-11-02 23:00", freq="h", tz="Europe/Berlin").tz_localize(None)

@@ -30,6 +30,9 @@ public static class TrainingWarningCodes
     /// <summary>A quantile or a forecast's interval covers a fraction of the held-out values that is far from its nominal one.</summary>
     public const string Coverage = "coverage";
 
+    /// <summary>A forecast's backtest windows lack something that its horizon may hold, such as a promotion or last year's peak.</summary>
+    public const string UnrepresentativeBacktest = "unrepresentative_backtest";
+
     /// <summary>All warning codes. A promotion rule can refer only to the codes in this list.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
@@ -41,5 +44,6 @@ public static class TrainingWarningCodes
         DecisionThreshold,
         BlockedData,
         Coverage,
+        UnrepresentativeBacktest,
     ];
 }

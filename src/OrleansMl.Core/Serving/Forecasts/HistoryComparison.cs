@@ -70,7 +70,7 @@ internal sealed class HistoryComparison
             : null;
     }
 
-    /// <summary>Returns the replacement, with the history's values for series that it lacks or that are shorter than the model's lags.</summary>
+    /// <summary>Returns the replacement, with the history's values for series that it lacks or that are shorter than the model needs.</summary>
     public SeriesTable Complete()
     {
         var series = _replacement.Series.ToDictionary();
@@ -85,7 +85,7 @@ internal sealed class HistoryComparison
                     )
                 );
             else if (
-                later.Values.Length < _plan.Lags.Max()
+                later.Values.Length < _plan.CountNeededValues()
                 && earlier.First < later.First
                 && later.First - earlier.Last <= _plan.Lags.Max()
             )
@@ -93,7 +93,10 @@ internal sealed class HistoryComparison
                     later.Key,
                     earlier.First,
                     [.. earlier.Until(later.First - 1).Span, .. later.Values]
-                );
+                )
+                {
+                    Known = later.Known,
+                };
         }
 
         foreach (var absent in Active.Where(each => !_replacement.Series.ContainsKey(each.Key)))

@@ -11,8 +11,11 @@ public static class DefaultsRevisions
     /// <summary>Keeps constant numbers among the inputs of an anomaly model, which flags a change in them.</summary>
     public const int ConstantAnomalyInputs = 2;
 
+    /// <summary>Gives forecasts more methods, a yearly season, and effects of the known columns.</summary>
+    public const int AdjustedForecasts = 2;
+
     /// <summary>The revision of this release.</summary>
-    public const int Current = ConstantAnomalyInputs;
+    public const int Current = AdjustedForecasts;
 
     private const int OfPreviousRelease = 0;
 

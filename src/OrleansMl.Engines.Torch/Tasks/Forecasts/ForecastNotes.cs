@@ -1,5 +1,6 @@
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Core.Training.Tasks.Forecasts.Methods;
 
 namespace OrleansMl.Engines.Torch.Tasks.Forecasts;
 
@@ -10,7 +11,9 @@ internal static class ForecastNotes
         ForecastRows rows,
         BacktestWindows windows,
         BacktestScores scores,
-        Combination combination
+        Combination combination,
+        int intermittent,
+        IEnumerable<string> known
     )
     {
         var (plan, table) = (rows.Plan, rows.Table);
@@ -25,8 +28,10 @@ internal static class ForecastNotes
             yield return note;
         if (rows.IgnoresSplits)
             yield return "The dataset is not split by this time column alone, so the forecast ignores its splits and is trained on all rows.";
-        if (rows.IsIntermittent)
-            yield return "Most values are 0, so the forecast is their expected value, and methods were chosen by squared error. MASE would favor a forecast of 0; compare rmse instead.";
+        if (plan.HasYearlySeason)
+            yield return "Found a yearly season. Each series gets it as far as its own years agree.";
+        if (!plan.AdjustsSeries)
+            yield return "The run began during an upgrade, so it uses the methods of the previous release. Train again afterward for yearly seasons, rare promotions and slow items.";
 
         var tested = windows.Origins.DistinctBy(origin => origin.Series.Key).Count();
         var compared = plan
@@ -46,11 +51,25 @@ internal static class ForecastNotes
         if (compared.Count > 0 && compared.Count < plan.Methods.Count)
             yield return "The series are too short to train trees.";
 
-        var chosen = ForecastMethods
-            .All.Where(method => combination.Weights[(int)method] > 0)
-            .ToList();
-        yield return $"The forecast is {string.Join(" + ", chosen.Select(method => $"{combination.Weights[(int)method]:0.##} × {ForecastMethods.KeyOf(method)}"))}.";
-        if (rows.Covariates is not null && !chosen.Intersect(ForecastMethods.Global).Any())
-            yield return "Only trees read the known columns, so these have no effect on this forecast.";
+        if (intermittent < tested)
+            yield return $"The forecast is {Describe(combination.Regular)}.";
+        if (intermittent > 0)
+            yield return $"In {intermittent:N0} of {tested:N0} series, over a third of the values are 0. Their forecast is the expected value, chosen by squared error: {Describe(combination.Intermittent)}. MASE would favor a forecast of 0; compare rmse instead.";
+
+        var regressed =
+            plan.Regressors?.Select(term => plan.Known![term.Column].Input.Column) ?? [];
+        var others = string.Join(", ", known.Except(regressed).Select(column => $"'{column}'"));
+        if (others.Length > 0)
+            yield return $"Only trees read {others}, so any effect is limited to their weight in the forecast.";
     }
+
+    private static string Describe(Blend blend) =>
+        string.Join(
+            " + ",
+            ForecastMethods
+                .All.Where(method => blend.Weights[(int)method] > 0)
+                .Select(method =>
+                    $"{blend.Weights[(int)method]:0.##} × {ForecastMethods.KeyOf(method)}"
+                )
+        );
 }

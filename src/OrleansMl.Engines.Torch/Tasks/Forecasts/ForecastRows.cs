@@ -2,6 +2,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Core.Training.Tasks.Forecasts.Effects;
+using OrleansMl.Core.Training.Tasks.Forecasts.Methods;
 using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Tasks.Forecasts;
@@ -18,13 +20,7 @@ internal sealed record ForecastRows(
     TrainingTables? Covariates
 )
 {
-    /// <summary>Whether most values are 0.</summary>
-    public bool IsIntermittent { get; } =
-        2L * ValuesOf(Fitted).Count(value => value == 0) > ValuesOf(Fitted).Count();
-
-    /// <summary>See <see cref="Combination.Floor"/>.</summary>
-    public double Floor { get; } =
-        ValuesOf(Fitted).Any(value => value < 0) ? double.NegativeInfinity : 0;
+    public TableTraits Traits { get; } = TableTraits.Of(Plan, Fitted);
 
     /// <summary>Whether the dataset has splits that are not periods, and that training therefore ignores.</summary>
     public bool IgnoresSplits { get; private init; }
@@ -39,11 +35,14 @@ internal sealed record ForecastRows(
     )
     {
         var forecast = (ForecastPlan)plan.Model.Heads[0].Task!;
+        if (forecast.AdjustsSeries)
+            forecast = forecast with { Known = KnownColumn.Choose(plan.Model) };
+
         var reader = new SeriesReader(forecast);
-        foreach (var (batch, import) in tables.Read(reader.Columns))
+        foreach (var (batch, import) in tables.Read([.. reader.Columns, .. reader.Known.Columns]))
         {
             pulse();
-            reader.Add(batch, import);
+            reader.Add(reader.Known.Take(batch), import);
         }
 
         var grid = reader.DetectGrid();
@@ -89,7 +88,7 @@ internal sealed record ForecastRows(
             .Where(each => each.Length > 0)
             .Select(each => (ReadOnlyMemory<double>)each.Series.Values.AsMemory(0, each.Length));
         return new(
-            forecast.Complete(grid, [.. values]),
+            forecast.Complete(grid, [.. values]).FitEffects(fitted, pulse),
             table,
             fitted,
             hasCovariates ? tables.LoadAll(plan.Model) : null
@@ -100,11 +99,4 @@ internal sealed record ForecastRows(
                 && dataset.Statistics.Any(split => split is { Split: not "train", Rows: > 0 }),
         };
     }
-
-    private static IEnumerable<double> ValuesOf(
-        IReadOnlyList<(TimeSeries Series, int Length)> fitted
-    ) =>
-        fitted
-            .SelectMany(each => each.Series.Values.Take(each.Length))
-            .Where(value => !double.IsNaN(value));
 }

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Core.Training.Tasks.Forecasts.Effects;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Estimators;
 using OrleansMl.Engines.Torch.Estimators.Trees;
@@ -58,8 +59,7 @@ internal sealed class ForecastTrainer : ITrainingAttempt
 
     public double Seconds => _clock.Seconds;
 
-    public IReadOnlyList<string> Notes =>
-        [.. ForecastNotes.Of(_rows, _windows, _scores, _combination)];
+    public IReadOnlyList<string> Notes { get; private set; } = [];
 
     public IReadOnlyList<TrainingWarning> Warnings => _warnings;
 
@@ -69,32 +69,41 @@ internal sealed class ForecastTrainer : ITrainingAttempt
 
     public bool Run()
     {
-        var backtest = new Backtest(Forecast, _windows.Origins, Pulse);
+        var backtest = new Backtest(Forecast.ForBacktest(), _rows.Traits, _windows.Origins, Pulse);
         if (!BacktestTrees(backtest))
             return false;
 
-        Combination[] ofOtherFold = [Fit(fold: 1), Fit(fold: 0)];
+        Combination[] ofOtherFold = [backtest.Fit(fold: 1), backtest.Fit(fold: 0)];
         _scores = new BacktestScores(backtest, _rows.Table, fold => ofOtherFold[fold]);
-        _combination = Fit(fold: null);
-        _backtestModel = new ForecastExporter(Model, ofOtherFold, _trees).ToOnnx();
+        _combination = backtest.Fit(fold: null);
+        Notes =
+        [
+            .. ForecastNotes.Of(
+                _rows,
+                _windows,
+                _scores,
+                _combination,
+                backtest.CountIntermittent(),
+                Model.Inputs.Select(input => input.Column)
+            ),
+        ];
+        _warnings.AddRange(
+            new BacktestBlindSpots(Forecast, _rows.Fitted, _windows.Origins).Find(Pulse)
+        );
+        _backtestModel = new ForecastExporter(Model, _rows.Traits, ofOtherFold, _trees).ToOnnx();
         ReleaseTrees();
 
-        var needed = _methods.FindAll(method => _combination.Weights[(int)method.Method] > 0);
+        var needed = _methods.FindAll(method => _combination.Uses(method.Method));
         _total = _iterations + ((long)needed.Count * _plan.Model.Trees!.NumIterations);
         foreach (var method in needed)
         {
-            if (
-                Train(method, method.Sample(_rows.Fitted, _windows.MinHistory, Pulse))
-                is not { } trees
-            )
+            if (Train(method, method.Sample(_rows.Fitted, Forecast, Pulse)) is not { } trees)
                 return false;
             _trees[method] = trees;
         }
 
         _total = _iterations;
         return true;
-
-        Combination Fit(int? fold) => backtest.Fit(_rows.Floor, _rows.IsIntermittent, fold);
     }
 
     public IReadOnlyList<Evaluation> Evaluate()
@@ -105,9 +114,9 @@ internal sealed class ForecastTrainer : ITrainingAttempt
         ];
         if (_windows.TestOrigins() is [_, ..] origins)
         {
-            var test = new Backtest(Forecast, origins, Pulse);
+            var test = new Backtest(Forecast, _rows.Traits, origins, Pulse);
             foreach (var (method, trees) in _trees)
-                test.Add(method.Method, method.Predict(trees, origins, Pulse));
+                test.Add(method.Method, method.Predict(trees, Forecast, origins, Pulse));
             splits.Add((new BacktestScores(test, _rows.Table, _ => _combination), "test"));
         }
 
@@ -138,7 +147,7 @@ internal sealed class ForecastTrainer : ITrainingAttempt
 
     public void Write(ModelFiles files)
     {
-        var exporter = new ForecastExporter(Model, [_combination], _trees);
+        var exporter = new ForecastExporter(Model, _rows.Traits, [_combination], _trees);
         files.Write(
             [exporter.ToParameters()],
             exporter.ToGolden(_rows),
@@ -167,7 +176,7 @@ internal sealed class ForecastTrainer : ITrainingAttempt
     {
         foreach (var method in _methods)
         {
-            var rows = method.Sample(_windows.Before(), _windows.MinHistory, Pulse);
+            var rows = method.Sample(_windows.Before(), Forecast.ForBacktest(), Pulse);
             if (
                 rows.Rows < ForecastTrees.MinRows
                 && Forecast.Methods.Intersect(ForecastMethods.Local).Any()
@@ -182,14 +191,17 @@ internal sealed class ForecastTrainer : ITrainingAttempt
             if (trees is null)
                 return false;
             _trees[method] = trees;
-            backtest.Add(method.Method, method.Predict(trees, backtest.Origins, Pulse));
+            backtest.Add(
+                method.Method,
+                method.Predict(trees, Forecast.ForBacktest(), backtest.Origins, Pulse)
+            );
         }
         return true;
     }
 
     private FittedTrees? Train(ForecastTrees method, SplitTable rows) =>
         new TreeTrainer(
-            method.ToPlan(_rows.IsIntermittent),
+            method.ToPlan(_rows.Traits.IsIntermittent),
             rows.Rows < MinParallelRows ? 1 : _context.Job.Cores,
             new TreesState()
         ).Fit(

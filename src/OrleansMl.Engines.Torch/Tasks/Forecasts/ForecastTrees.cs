@@ -2,6 +2,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Core.Training.Tasks.Forecasts.Effects;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Estimators.Trees;
 using OrleansMl.Updates.Numbers;
@@ -46,16 +47,20 @@ internal sealed class ForecastTrees(
     private readonly int _covariates = plan.Model.Inputs.Sum(input => input.Width);
     private readonly int _features = SeriesWindow.CountFeatures(forecast);
 
+    /// <summary>The effect of the known columns is the last feature, so that the trees can correct it.</summary>
+    private bool ReadsEffect => forecast.Regressors is not null;
+
     public ForecastMethod Method => method;
 
     /// <summary>Returns the plan of the trees, which read the covariates and then the history's features.</summary>
     /// <param name="seeksMean">Whether to predict the mean, instead of a value near the median.</param>
     public TrainingPlan ToPlan(bool seeksMean)
     {
+        var width = _features + (ReadsEffect ? 1 : 0);
         var history = new VectorTransform(
-            _features,
-            new float[_features],
-            [.. Enumerable.Repeat(1f, _features)]
+            width,
+            new float[width],
+            [.. Enumerable.Repeat(1f, width)]
         );
         var name = forecast.HistoryInput();
         var head = plan.Model.Heads[0] with
@@ -68,21 +73,22 @@ internal sealed class ForecastTrees(
         {
             Model = plan.Model with
             {
-                Inputs = [.. plan.Model.Inputs, new InputPlan(name, name, history, [], _features)],
+                Inputs = [.. plan.Model.Inputs, new InputPlan(name, name, history, [], width)],
                 Heads = [head],
             },
         };
     }
 
     /// <summary>Draws training rows from the first values of each series.</summary>
-    /// <param name="minHistory">The values that an origin needs.</param>
+    /// <param name="fitted">The plan whose priors were estimated on those values.</param>
     /// <param name="pulse">Called for each series.</param>
     public SplitTable Sample(
         IReadOnlyList<(TimeSeries Series, int Length)> series,
-        int minHistory,
+        ForecastPlan fitted,
         Action pulse
     )
     {
+        var minHistory = forecast.MinHistory();
         var values = series.Sum(each => (long)Math.Max(0, each.Length - minHistory));
         var wanted = Math.Min(
             Math.Clamp(values / ValuesPerRow, UsualRows, MaxRows),
@@ -97,6 +103,7 @@ internal sealed class ForecastTrees(
         foreach (var (each, length) in series)
         {
             pulse();
+            AdjustedSeries? adjusted = null;
             for (
                 var position = minHistory - 1;
                 position < length - 1 && rows + steps <= table.Rows;
@@ -107,13 +114,21 @@ internal sealed class ForecastTrees(
                     continue;
 
                 var origin = new ForecastOrigin(each, position, length, Fold: 0);
-                var window = origin.ToWindow(forecast);
+                adjusted ??= new(fitted, each, each.First + length - 1);
+                var window = adjusted.WindowAt(position);
                 var shift = random.NextDouble();
                 for (var i = 0; i < steps && window.ScaleOf(method) > 0; i++)
                 {
                     var step = 1 + (int)((i + shift) * forecast.Horizon / steps);
-                    if (position + step < length && !double.IsNaN(each.Values[position + step]))
-                        Write(origin, window, step, table, rows++);
+                    if (position + step >= length || double.IsNaN(each.Values[position + step]))
+                        continue;
+
+                    var target =
+                        (adjusted.Values.Span[position + step] - window.AnchorOf(method, step))
+                        / window.ScaleOf(method);
+                    ((TargetColumn.Number)table.Targets[0]).Values[rows][0] = (float)
+                        Math.Clamp(target, -MaxTarget, MaxTarget);
+                    Write(origin, adjusted, window, step, FeaturesOf(table, rows++));
                 }
             }
         }
@@ -121,7 +136,12 @@ internal sealed class ForecastTrees(
     }
 
     /// <summary>Forecasts the steps of some origins, in order.</summary>
-    public double[] Predict(FittedTrees trees, IReadOnlyList<ForecastOrigin> origins, Action pulse)
+    public double[] Predict(
+        FittedTrees trees,
+        ForecastPlan fitted,
+        IReadOnlyList<ForecastOrigin> origins,
+        Action pulse
+    )
     {
         List<double> forecasts = [];
         var table = Allocate(ChunkRows);
@@ -132,11 +152,18 @@ internal sealed class ForecastTrees(
             units.Clear();
             foreach (var origin in chunk)
             {
-                var window = origin.ToWindow(forecast);
+                var adjusted = origin.Adjust(fitted);
+                var window = adjusted.Window;
                 foreach (var step in origin.Steps())
                 {
-                    Write(origin, window, step, table, units.Count);
-                    units.Add((window.AnchorOf(method, step), window.ScaleOf(method)));
+                    Write(origin, adjusted, window, step, FeaturesOf(table, units.Count));
+                    var effects = adjusted.At(origin.Position + step);
+                    units.Add(
+                        (
+                            effects.Apply(window.AnchorOf(method, step)),
+                            effects.Factor * window.ScaleOf(method)
+                        )
+                    );
                 }
             }
             forecasts.AddRange(
@@ -148,21 +175,27 @@ internal sealed class ForecastTrees(
         return [.. forecasts];
     }
 
-    /// <summary>Forecasts one row of <see cref="HistoryFeatures"/>, with the covariates of a row of the golden sample.</summary>
-    public double Predict(FittedTrees trees, ReadOnlySpan<double> history, int goldenRow)
+    /// <summary>Forecasts one row of <see cref="HistoryFeatures"/>, before the effect of the known columns is restored.</summary>
+    public double Predict(
+        FittedTrees trees,
+        ReadOnlySpan<double> history,
+        ReadOnlySpan<float> known,
+        double effect
+    )
     {
         var table = Allocate(1);
         var row = FeaturesOf(table, 0);
         var block = history[HistoryFeatures.PositionOf(method, forecast)..];
-        if (covariates is not null)
-            FeaturesOf(covariates.RawSplit, goldenRow).CopyTo(row);
+        known.CopyTo(row);
+        if (ReadsEffect)
+            row[^1] = (float)effect;
         for (var i = 0; i < _features; i++)
             row[_covariates + i] = (float)block[2 + i];
 
         return block[0] + (block[1] * trees.Predict(table, 0, 1)[0].Values[0]);
     }
 
-    private static Span<float> FeaturesOf(SplitTable table, int row) =>
+    public static Span<float> FeaturesOf(SplitTable table, int row) =>
         ((FeatureColumn.Dense)table.Features[0]).Values[row];
 
     private SplitTable Allocate(int rows) =>
@@ -170,13 +203,12 @@ internal sealed class ForecastTrees(
 
     private void Write(
         ForecastOrigin origin,
+        AdjustedSeries adjusted,
         SeriesWindow window,
         int step,
-        SplitTable table,
-        int row
+        Span<float> features
     )
     {
-        var features = FeaturesOf(table, row);
         var position = origin.Position + step;
         if (covariates is not null)
         {
@@ -190,11 +222,7 @@ internal sealed class ForecastTrees(
                 .CopyTo(features);
         }
         window.WriteFeatures(method, step, features[_covariates..]);
-
-        var target =
-            (origin.Series.Values[position] - window.AnchorOf(method, step))
-            / window.ScaleOf(method);
-        ((TargetColumn.Number)table.Targets[0]).Values[row][0] = (float)
-            Math.Clamp(target, -MaxTarget, MaxTarget);
+        if (ReadsEffect)
+            features[^1] = (float)adjusted.EffectAt(position);
     }
 }

@@ -37,9 +37,14 @@ internal sealed class SeriesFiles(
             );
 
         var reader = new SeriesReader(plan) { TrainedOn = trainedOn };
+        var hasKnown = reader.Known.Columns.All(name =>
+            dataset.Schema.Any(column => column.Name == name)
+        );
         List<DatasetColumn> columns =
         [
-            .. reader.Columns.Select(name => dataset.Schema.First(column => column.Name == name)),
+            .. reader
+                .Columns.Concat(hasKnown ? reader.Known.Columns : [])
+                .Select(name => dataset.Schema.First(column => column.Name == name)),
         ];
         foreach (var shard in dataset.Shards)
         {
@@ -57,7 +62,7 @@ internal sealed class SeriesFiles(
         SeriesReader Add(string path, int import)
         {
             foreach (var batch in shards.ReadRows(path, columns, 0, long.MaxValue))
-                reader.Add(batch, import);
+                reader.Add(hasKnown ? reader.Known.Take(batch) : batch, import);
             return reader;
         }
     }

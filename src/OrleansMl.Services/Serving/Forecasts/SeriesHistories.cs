@@ -58,6 +58,37 @@ public sealed class SeriesHistories(
         return request with { Inputs = [.. request.Inputs, history] };
     }
 
+    /// <summary>Replaces the history input that was computed for another version with a shadow's own.</summary>
+    internal async ValueTask<InferenceRequest> ReplaceAsync(
+        ModelVersionId version,
+        ModelSignature signature,
+        InferenceRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        var context = ForecastContext.Of(request);
+        if (context is not null)
+            request = request with { Inputs = [.. request.Inputs.SkipLast(1)] };
+        if (context?.SentHistory is not { } sent)
+            return await CompleteAsync(version, signature, request, cancellationToken);
+
+        // The shadow's grid may start at another time.
+        var plan = await GetPlanAsync(version, cancellationToken);
+        var reader = new SeriesReader(plan);
+        var series = sent.Series.Values.Single();
+        foreach (var (step, value) in series.Values.Index().Where(each => !double.IsNaN(each.Item)))
+            reader.Add(series.Key, sent.Grid.TimeOf(series.First + step), value);
+
+        var rows = SeriesKeys.Read(version, plan, signature, request);
+        var history = ForecastContext.CreateInput(
+            plan,
+            reader.ToTable(plan.Grid!),
+            rows,
+            isSent: true
+        );
+        return request with { Inputs = [.. request.Inputs, history] };
+    }
+
     /// <summary>Returns a version's plan.</summary>
     /// <exception cref="InvalidInputException">The version is not a forecast.</exception>
     public async ValueTask<ForecastPlan> GetPlanAsync(

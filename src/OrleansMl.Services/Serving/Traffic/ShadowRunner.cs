@@ -4,6 +4,8 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Tasks;
+using OrleansMl.Services.Serving.Forecasts;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Traffic;
@@ -16,7 +18,8 @@ public sealed partial class ShadowRunner(
     IOptions<TrafficOptions> options,
     TimeProvider time,
     ILogger<ShadowRunner> logger,
-    ModelSignatures? signatures = null
+    ModelSignatures? signatures = null,
+    Lazy<SeriesHistories>? histories = null
 )
 {
     private long _failures;
@@ -80,6 +83,14 @@ public sealed partial class ShadowRunner(
             cancellationToken
         );
         var shadow = await signatures.GetAsync(call.Shadow, cancellationToken);
+        if (histories is not null && TaskRegistry.Of(shadow).ReadsHistory)
+            return await histories.Value.ReplaceAsync(
+                call.Shadow,
+                shadow,
+                call.Request,
+                cancellationToken
+            );
+
         return call.Request with
         {
             Inputs = PackedInputs.Repack(call.Request.Inputs, served.Inputs, shadow),

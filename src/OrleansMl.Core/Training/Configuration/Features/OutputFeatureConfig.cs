@@ -249,11 +249,11 @@ public sealed record OutputFeatureConfig
 
     /// <summary>Forecast: the methods to compare; empty for all.</summary>
     [Key(
-        "The methods to compare and combine: seasonal_naive, exponential_smoothing, theta, trees and trees_on_differences.",
+        "The methods to compare and combine: seasonal_naive, exponential_smoothing, theta, holt_winters, arima, arma, trees and trees_on_differences.",
         For = "forecast",
         Unset = "all"
     )]
-    [Count(1, 5)]
+    [Count(1, 8)]
     [Text("a method", 50)]
     public IReadOnlyList<string> Methods { get; init; } = [];
 

@@ -29,16 +29,23 @@ public sealed class BacktestScores
         _intervals = new (double, double)[_points.Length];
         foreach (var (i, point) in _points.Index())
         {
-            var combination = combinationOf(backtest.Origins[point.Origin].Fold);
-            _forecasts[i] = combination.Combine(backtest.Forecasts, i);
-            _intervals[i] = combination.IntervalOf(_forecasts[i], point.Spread, point.Step);
+            var blend = combinationOf(backtest.Origins[point.Origin].Fold)
+                .For(point.IsIntermittent);
+            _forecasts[i] = backtest.Combine(blend, i);
+            _intervals[i] = (
+                Math.Max(point.Floor, _forecasts[i] + (point.Spread * blend.Lower[point.Step - 1])),
+                _forecasts[i] + (point.Spread * blend.Upper[point.Step - 1])
+            );
         }
     }
 
     /// <summary>Returns the MASE of one method alone; null if it has no forecasts.</summary>
     public double? MaseOf(ForecastMethod method) =>
         _evaluator
-            .Estimate(new UnitScores(_evaluator, Score(method)).Sums, ForecastTask.Mase.Name)
+            .Estimate(
+                new UnitScores(_evaluator, Score(_backtest.Forecasts[(int)method])).Sums,
+                ForecastTask.Mase.Name
+            )
             ?.Value;
 
     /// <summary>Returns the metrics beside the baseline's, overall and per step.</summary>
@@ -60,7 +67,7 @@ public sealed class BacktestScores
         return new ForecastEvaluator(output).ToEvaluation(
             split,
             combined,
-            Score(ForecastMethod.SeasonalNaive)
+            Score(_backtest.Baseline)
         );
     }
 
@@ -103,10 +110,8 @@ public sealed class BacktestScores
             )),
         ];
 
-    private IEnumerable<ScoredRow> Score(ForecastMethod method) =>
-        _backtest
-            .Forecasts[(int)method]
-            .Select((forecast, i) => Score(i, new() { Number = forecast }));
+    private IEnumerable<ScoredRow> Score(double[] forecasts) =>
+        forecasts.Select((forecast, i) => Score(i, new() { Number = forecast }));
 
     private ScoredRow Score(int position, PredictedValue forecast)
     {

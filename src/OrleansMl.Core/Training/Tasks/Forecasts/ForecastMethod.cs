@@ -17,4 +17,13 @@ public enum ForecastMethod
 
     /// <summary>Trees that predict the change since one season earlier.</summary>
     TreesOnDifferences,
+
+    /// <summary>Exponential smoothing of the level, a damped trend and the season.</summary>
+    HoltWinters,
+
+    /// <summary>Seasonal ARIMA models, which continue a trend.</summary>
+    Arima,
+
+    /// <summary>A stationary model, which returns to the series' seasonal mean.</summary>
+    Arma,
 }

@@ -10,10 +10,18 @@ public static class ForecastMethods
 
     /// <summary>The methods that are fitted to each series' history when a forecast is requested.</summary>
     public static IReadOnlyList<ForecastMethod> Local { get; } =
-    [.. All.Where(method => method < ForecastMethod.Trees)];
+    [
+        .. All.Where(method =>
+            method is not (ForecastMethod.Trees or ForecastMethod.TreesOnDifferences)
+        ),
+    ];
 
     /// <summary>The methods that train one model on all series.</summary>
     public static IReadOnlyList<ForecastMethod> Global { get; } = [.. All.Except(Local)];
+
+    /// <summary>Returns whether the history input has a place for a method without <see cref="ForecastPlan.AdjustsSeries"/>.</summary>
+    internal static bool IsOriginal(ForecastMethod method) =>
+        method <= ForecastMethod.TreesOnDifferences;
 
     /// <summary>Returns a method's name in configurations and notes.</summary>
     public static string KeyOf(ForecastMethod method) =>

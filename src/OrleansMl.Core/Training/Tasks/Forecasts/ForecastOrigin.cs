@@ -1,3 +1,5 @@
+using OrleansMl.Core.Training.Tasks.Forecasts.Effects;
+
 namespace OrleansMl.Core.Training.Tasks.Forecasts;
 
 /// <summary>A point of a series from which a backtest forecasts.</summary>
@@ -13,6 +15,5 @@ public sealed record ForecastOrigin(TimeSeries Series, int Position, int End, in
             .Where(step => !double.IsNaN(Series.Values[Position + step]));
 
     /// <summary>Returns the series as it is known at the origin.</summary>
-    public SeriesWindow ToWindow(ForecastPlan plan) =>
-        new(plan, Series.Values.AsMemory(0, Position + 1), Series.First + Position);
+    public AdjustedSeries Adjust(ForecastPlan plan) => new(plan, Series, Series.First + Position);
 }

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Tasks.Forecasts.Effects;
 
 namespace OrleansMl.Core.Training.Tasks.Forecasts;
 
@@ -46,6 +47,26 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
     /// <summary>Whether the training rows span two years, so that the trees read the date within the year.</summary>
     public bool HasYears { get; init; }
 
+    /// <summary>
+    /// Whether the history input has each series' floor, intermittency and effects, and the methods after the trees. It is false for
+    /// models that earlier releases must be able to serve.
+    /// </summary>
+    public bool AdjustsSeries { get; init; }
+
+    /// <summary>Whether each daily or weekly series is searched for a <see cref="YearlySeason"/>.</summary>
+    public bool HasYearlySeason { get; init; }
+
+    /// <summary>The known columns that are read with the history; null in the plans of earlier releases.</summary>
+    public IReadOnlyList<KnownColumn>? Known { get; init; }
+
+    /// <summary>The terms of the regression on those columns; null if there are none.</summary>
+    public IReadOnlyList<Regressor>? Regressors { get; init; }
+
+    public EffectPriors? Priors { get; init; }
+
+    /// <summary>The priors of the values before the backtest windows.</summary>
+    public EffectPriors? BacktestPriors { get; init; }
+
     internal override TableTask Descriptor => (TableTask)TaskRegistry.Get(FeatureType.Forecast);
 
     /// <summary>Returns the names of the interval's ends and of the note, which follow the forecast.</summary>
@@ -69,6 +90,20 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
             string.Join(',', Seasons),
             string.Join(',', Lags)
         );
+        if (AdjustsSeries)
+            meaning += string.Join(
+                '/',
+                HasYearlySeason,
+                string.Join(',', Methods),
+                string.Join(',', Known?.Select(column => column.Input.Column) ?? []),
+                string.Join(
+                    ',',
+                    Priors
+                        ?.Additive.Means.Select(BitConverter.DoubleToInt64Bits)
+                        .Select(bits => $"{bits:x}")
+                        ?? []
+                )
+            );
         return $"history_{XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(meaning)):x8}";
     }
 
@@ -111,10 +146,65 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
                 Lags.Count > 0
                     ? Lags
                     : [.. first.Union(Enumerable.Range(1, 7).Select(cycle => cycle * seasons[0]))],
+            HasYearlySeason =
+                AdjustsSeries
+                && YearlySeason.AppliesTo(grid)
+                && (Seasons.Count == 0 || Seasons[^1] >= YearlySeason.CountSteps(grid) - 2),
             HasYears =
                 series.Max(values => values.Length) * grid.Length() >= 2 * 365 * TimeGrid.Day,
         };
     }
+
+    /// <summary>Adds the effects of the known columns to a completed plan, and drops a yearly season that no series shows.</summary>
+    /// <param name="series">Each series, with the number of its values before the test rows.</param>
+    /// <param name="pulse">Called for each series; may throw to stop.</param>
+    /// <exception cref="Contracts.InvalidInputException">No series is long enough for a backtest.</exception>
+    public ForecastPlan FitEffects(
+        IReadOnlyList<(TimeSeries Series, int Length)> series,
+        Action pulse
+    )
+    {
+        // Alone, this method is asked for as a baseline.
+        if (Methods is [ForecastMethod.SeasonalNaive])
+            return this with { HasYearlySeason = false };
+
+        var plan = this;
+        if (Known is not null && Regressor.Choose(this, series) is [_, ..] terms)
+        {
+            plan = plan with { Regressors = terms };
+            plan = plan with
+            {
+                Priors = EffectPriors.Fit(plan, series, pulse),
+                BacktestPriors = EffectPriors.Fit(
+                    plan,
+                    new BacktestWindows(plan, series).Before(),
+                    pulse
+                ),
+            };
+        }
+        return plan with { HasYearlySeason = HasYearlySeason && series.Any(ShowsYear) };
+
+        bool ShowsYear((TimeSeries Series, int Length) each)
+        {
+            pulse();
+            return each.Length > 0
+                && new AdjustedSeries(
+                    plan,
+                    each.Series,
+                    each.Series.First + each.Length - 1
+                ).HasYearlySeason;
+        }
+    }
+
+    /// <summary>Returns the plan without the effects that were estimated on the backtest windows.</summary>
+    public ForecastPlan ForBacktest() => this with { Priors = BacktestPriors };
+
+    /// <summary>Returns the number of values that the lags and the yearly season read.</summary>
+    internal int CountNeededValues() =>
+        Math.Max(
+            Lags.Max(),
+            HasYearlySeason ? (int)(YearlySeason.MaxYears * YearlySeason.CountSteps(Grid!)) : 0
+        );
 
     internal override ModelSignature Describe(HeadPlan head, IReadOnlyList<TensorSignature> inputs)
     {

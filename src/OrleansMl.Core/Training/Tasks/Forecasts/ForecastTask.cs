@@ -247,6 +247,14 @@ internal sealed class ForecastTask : TableTask
             output.Name,
             .. config.Inputs.Select(input => input.Name),
         ]).Of(keys);
+
+        // During an upgrade, the previous release must be able to serve the model, unless it names a method that only this one has.
+        var named = ForecastMethods
+            .All.Where(method => output.Methods.Contains(ForecastMethods.KeyOf(method)))
+            .ToList();
+        var adjusts =
+            config.DefaultsRevision >= DefaultsRevisions.AdjustedForecasts
+            || !named.TrueForAll(ForecastMethods.IsOriginal);
         return new HeadPlan
         {
             Name = output.Name,
@@ -258,13 +266,16 @@ internal sealed class ForecastTask : TableTask
             Task = new ForecastPlan([.. keys.Select(KeyInput)], target.Name, output.Horizon!.Value)
             {
                 Interval = output.Interval,
+                AdjustsSeries = adjusts,
                 Methods =
-                [
-                    .. ForecastMethods.All.Where(method =>
-                        output.Methods.Count == 0
-                        || output.Methods.Contains(ForecastMethods.KeyOf(method))
-                    ),
-                ],
+                    named.Count > 0
+                        ? named
+                        :
+                        [
+                            .. ForecastMethods.All.Where(method =>
+                                adjusts || ForecastMethods.IsOriginal(method)
+                            ),
+                        ],
                 Seasons = output.Seasons,
                 Lags = output.Lags,
                 Backtests = output.Backtests,

@@ -1,12 +1,14 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Training.Tasks.Forecasts.Effects;
 
 namespace OrleansMl.Core.Training.Tasks.Forecasts;
 
 /// <summary>
 /// Computes the input that a forecast's graph takes in place of a row's history. A row has the step, the note and the spread, then the
-/// forecasts of the local methods, and then each tree method's anchor, scale and features. Not thread-safe.
+/// forecast of each local method or the anchor, scale and features of each tree method. With <see cref="ForecastPlan.AdjustsSeries"/>, the
+/// floor, the intermittency and the <see cref="KnownEffects"/> follow. Not thread-safe.
 /// </summary>
 /// <param name="plan">The trained plan.</param>
 /// <param name="table">The series.</param>
@@ -27,7 +29,11 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
     private const int FirstForecast = 3;
 
     private readonly TimeGrid _grid = plan.Grid!;
-    private readonly Dictionary<(string Key, long Origin), SeriesWindow> _windows = [];
+
+    // The name of the original input does not cover the methods, so another version may read any of them.
+    private readonly IReadOnlyList<ForecastMethod> _methods = plan.AdjustsSeries
+        ? plan.Methods
+        : [.. ForecastMethods.All.Where(ForecastMethods.IsOriginal)];
 
     private enum Remark
     {
@@ -36,6 +42,8 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
         Short,
         Stale,
         Past,
+        WithoutKnown,
+        WithoutYears,
     }
 
     /// <summary>The notes that a forecast can have.</summary>
@@ -46,17 +54,33 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
         "The series has few values, so the forecast and its interval are uncertain.",
         "The series has no recent value, so the interval may be too narrow.",
         "The series has later values already. This forecast does not read them, but the model may have been trained on them.",
+        "The history has no values of the known columns, so their effects are those of the average series. A column whose level differs between series, such as a price, loses most of its effect.",
+        "The series is too short to show the yearly season that the model found in its training data.",
     ];
 
     /// <summary>Returns the number of values per row.</summary>
     public static int WidthOf(ForecastPlan plan) =>
-        PositionOf(ForecastMethod.TreesOnDifferences + 1, plan);
+        plan.AdjustsSeries
+            ? EffectsOf(plan) + KnownEffects.WidthOf(plan)
+            : PositionOf(ForecastMethod.TreesOnDifferences + 1, plan);
+
+    /// <summary>Returns the position of the lowest forecast.</summary>
+    public static int FloorOf(ForecastPlan plan) => PositionOf(ForecastMethod.Arma, plan) + 1;
+
+    /// <summary>Returns the position of the value that is 1 for an intermittent series.</summary>
+    public static int IntermittencyOf(ForecastPlan plan) => FloorOf(plan) + 1;
+
+    /// <summary>Returns the position of the block of <see cref="KnownEffects"/>.</summary>
+    public static int EffectsOf(ForecastPlan plan) => IntermittencyOf(plan) + 1;
 
     /// <summary>Returns the position of a local method's forecast, or of a tree method's anchor.</summary>
     public static int PositionOf(ForecastMethod method, ForecastPlan plan) =>
         FirstForecast
         + (int)method
-        + (Math.Max(0, method - ForecastMethod.Trees) * (1 + SeriesWindow.CountFeatures(plan)));
+        + (
+            Math.Clamp(method - ForecastMethod.Trees, 0, ForecastMethods.Global.Count)
+            * (1 + SeriesWindow.CountFeatures(plan))
+        );
 
     /// <summary>Finds the origin from which a series' value at a time is forecast.</summary>
     /// <exception cref="InvalidInputException">The time lies between two steps or beyond the horizon, or the series' rows are invalid.</exception>
@@ -87,12 +111,23 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
         var width = WidthOf(plan);
         var data = new byte[checked(rows.Count * width * sizeof(double))];
         var features = new float[SeriesWindow.CountFeatures(plan)];
-        foreach (var (i, row) in rows.Index())
+        var fitted = folds is null ? plan : plan.ForBacktest();
+        var windows = Enumerable
+            .Range(0, rows.Count)
+            .GroupBy(i => (Own: FindBefore(rows[i].Key, rows[i].Index), rows[i].Origin));
+        foreach (var window in windows)
         {
-            var values = MemoryMarshal.Cast<byte, double>(data.AsSpan()).Slice(i * width, width);
-            Write(row, values, features);
-            if (folds is not null)
-                values[Fold] = folds[i];
+            var (own, origin) = window.Key;
+            var series = new AdjustedSeries(fitted, own ?? table.Average, origin);
+            foreach (var i in window)
+            {
+                var values = MemoryMarshal
+                    .Cast<byte, double>(data.AsSpan())
+                    .Slice(i * width, width);
+                Write(rows[i], series, RemarkOn(own, origin, rows[i].Index), values, features);
+                if (folds is not null)
+                    values[Fold] = folds[i];
+            }
         }
 
         return new InferenceTensor
@@ -116,20 +151,20 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
     private TimeSeries? FindBefore(string key, long index) =>
         Find(key) is { } found && found.First < index ? found : null;
 
-    private void Write(ForecastRow target, Span<double> row, float[] features)
+    private void Write(
+        ForecastRow target,
+        AdjustedSeries series,
+        Remark remark,
+        Span<double> row,
+        float[] features
+    )
     {
-        var (key, origin, step) = target;
-        var own = FindBefore(key, target.Index);
-        var series = own ?? table.Average;
-        ref var window = ref CollectionsMarshal.GetValueRefOrAddDefault(
-            _windows,
-            (own is null ? "\0" : key, origin),
-            out _
-        );
-        window ??= new SeriesWindow(plan, series.Until(origin), origin);
-
-        var remark = RemarkOn(own, origin, target.Index);
-        (row[Step], row[Note], row[Spread]) = (step - 1, (int)remark, window.Spread(step));
+        var (_, origin, step) = target;
+        var window = series.Window;
+        var year = series.YearAt(target.Index);
+        row[Step] = step - 1;
+        row[Note] = (int)remark;
+        row[Spread] = year.Factor * window.Spread(step);
         if (remark is Remark.New || (remark is Remark.Short && row[Spread] == 0))
             row[Spread] += SeriesMath.Mean(table.Deviation.Until(origin).Span)
                 is > 0
@@ -137,12 +172,24 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
                 ? between
                 : 0;
 
-        foreach (var method in ForecastMethods.Local)
-            row[PositionOf(method, plan)] = window.Forecast(method, step);
-        foreach (var method in ForecastMethods.Global)
+        if (plan.AdjustsSeries)
+        {
+            row[FloorOf(plan)] = Math.Max(double.MinValue, series.Floor);
+            row[IntermittencyOf(plan)] = series.IsIntermittent ? 1 : 0;
+            series.Known?.Write(row[EffectsOf(plan)..]);
+        }
+
+        foreach (var method in _methods)
         {
             var block = row[PositionOf(method, plan)..];
-            (block[0], block[1]) = (window.AnchorOf(method, step), window.ScaleOf(method));
+            if (!ForecastMethods.Global.Contains(method))
+            {
+                block[0] = year.Apply(window.Forecast(method, step));
+                continue;
+            }
+
+            block[0] = year.Apply(window.AnchorOf(method, step));
+            block[1] = year.Factor * window.ScaleOf(method);
             window.WriteFeatures(method, step, features);
             for (var i = 0; i < features.Length; i++)
                 block[2 + i] = features[i];
@@ -173,5 +220,9 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
         : origin - own.First + 1 < Math.Max(2 * plan.Seasons[0], 8) ? Remark.Short
         : origin > own.Last ? Remark.Stale
         : index <= own.Last ? Remark.Past
+        : plan.HasYearlySeason
+        && own.Values.Length < YearlySeason.MinYears * YearlySeason.CountSteps(_grid)
+            ? Remark.WithoutYears
+        : plan.Regressors is not null && own.Known.Length == 0 ? Remark.WithoutKnown
         : Remark.None;
 }

@@ -6,6 +6,8 @@ internal static class SeriesMath
     /// <summary>The fraction by which rounding or a routine restatement may change a value.</summary>
     private const double Tolerance = 0.1;
 
+    private const int MinLaunchedValues = 8;
+
     /// <summary>Returns whether two values of the same series and time clearly differ.</summary>
     public static bool Contradict(double one, double other) =>
         Math.Abs(one - other) > Tolerance * Math.Max(Math.Abs(one), Math.Abs(other));
@@ -27,6 +29,28 @@ internal static class SeriesMath
                 (sum, count) = (sum + change, count + 1);
         }
         return sum / count;
+    }
+
+    /// <summary>Returns the smallest and the largest value.</summary>
+    public static (double Min, double Max) Range(ReadOnlySpan<double> values)
+    {
+        var min = double.NaN;
+        var max = double.NaN;
+        foreach (var value in values)
+        {
+            min = double.MinNumber(min, value);
+            max = double.MaxNumber(max, value);
+        }
+        return (min, max);
+    }
+
+    /// <summary>Returns whether over a third of the values are 0. Zeros before the first other value precede a launch, and do not count.</summary>
+    public static bool IsIntermittent(ReadOnlySpan<double> values)
+    {
+        var launched = values.TrimStart(0.0);
+        if (launched.Length >= MinLaunchedValues)
+            values = launched;
+        return 3L * values.Count(0.0) > values.Length - values.Count(double.NaN);
     }
 
     /// <summary>Returns the position of the last value that is not a gap; -1 if there is none.</summary>

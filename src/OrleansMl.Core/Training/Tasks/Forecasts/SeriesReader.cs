@@ -4,6 +4,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Calendars;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Tasks.Forecasts.Calendars;
+using OrleansMl.Core.Training.Tasks.Forecasts.Effects;
 
 namespace OrleansMl.Core.Training.Tasks.Forecasts;
 
@@ -33,6 +34,9 @@ public sealed class SeriesReader(ForecastPlan plan)
 
     /// <summary>For a served history, the dataset version that the model was trained on. Later rows then cause notes instead of errors.</summary>
     public int? TrainedOn { get; init; }
+
+    /// <summary>Takes the known columns from each batch before it is added, if the table has them.</summary>
+    public KnownReader Known { get; } = new(plan);
 
     /// <summary>Adds the rows of <see cref="Columns"/>. A row without a target is no observation.</summary>
     /// <param name="import">The dataset version that added the rows. They correct those of earlier versions.</param>
@@ -312,7 +316,7 @@ public sealed class SeriesReader(ForecastPlan plan)
     {
         var first = grid.IndexOf(rows[0].Time)!.Value;
         var values = new double[last - first + 1];
-        var places = new RowPlace[keepsRows ? values.Length : 0];
+        var places = new RowPlace[keepsRows || Known.HasRows ? values.Length : 0];
         Array.Fill(values, plan.Gaps is GapValue.Zero ? 0 : double.NaN);
         _steps += values.Length;
         _gaps += values.Length;
@@ -324,10 +328,14 @@ public sealed class SeriesReader(ForecastPlan plan)
             (previous, count) = (step, step == previous ? count + 1 : 1);
             values[step] = count == 1 ? value : Merge(values[step], value, count);
             _gaps -= count == 1 ? 1 : 0;
-            if (keepsRows)
+            if (places.Length > 0)
                 places[step] = place;
         }
-        return new TimeSeries(key, first, values) { Rows = places };
+        return new TimeSeries(key, first, values)
+        {
+            Rows = keepsRows ? places : [],
+            Known = Known.Gather(places),
+        };
     }
 
     private double Merge(double earlier, double value, int count)

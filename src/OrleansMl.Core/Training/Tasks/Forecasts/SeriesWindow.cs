@@ -1,3 +1,5 @@
+using OrleansMl.Core.Training.Tasks.Forecasts.Methods;
+
 namespace OrleansMl.Core.Training.Tasks.Forecasts;
 
 /// <summary>
@@ -13,6 +15,9 @@ public sealed class SeriesWindow
     private const int LongCycles = 4;
 
     private const int SpreadCycles = 8;
+
+    /// <summary>In so large a unit, intermittent demand stays where the trees' Huber loss is quadratic, so that they learn its mean.</summary>
+    private const int DemandSizesPerScale = 6;
 
     private readonly ForecastPlan _plan;
     private readonly ReadOnlyMemory<double> _history;
@@ -61,7 +66,10 @@ public sealed class SeriesWindow
                     / ((blocks - 1) * block);
     }
 
-    private Smoothing Smoothing => field ??= new Smoothing(_history.Span, _plan.Seasons);
+    /// <summary>For an intermittent series, the mean size of the values that are not 0; otherwise null.</summary>
+    internal double? DemandSize { get; init; }
+
+    private LocalMethods Local => field ??= new(_history.Span, _plan.Seasons, _plan.Horizon);
 
     /// <summary>Returns the number of features that a tree method reads.</summary>
     public static int CountFeatures(ForecastPlan plan) =>
@@ -73,7 +81,8 @@ public sealed class SeriesWindow
 
     /// <summary>Returns the unit of a tree method's features and target; 0 if the series never varied.</summary>
     public double ScaleOf(ForecastMethod method) =>
-        method is ForecastMethod.Trees ? _deviation : _change;
+        (DemandSizesPerScale * DemandSize)
+        ?? (method is ForecastMethod.Trees ? _deviation : _change);
 
     /// <summary>Returns the value to which a tree method's prediction is added.</summary>
     public double AnchorOf(ForecastMethod method, int step) =>
@@ -122,17 +131,7 @@ public sealed class SeriesWindow
 
     /// <summary>Returns the forecast of a method that needs no training.</summary>
     internal double Forecast(ForecastMethod method, int step) =>
-        method switch
-        {
-            ForecastMethod.SeasonalNaive => SeasonalNaive(step),
-            ForecastMethod.ExponentialSmoothing => Smoothing.Smoothed(step),
-            ForecastMethod.Theta => Smoothing.Theta(step),
-            _ => throw new ArgumentOutOfRangeException(
-                nameof(method),
-                method,
-                "This method needs training."
-            ),
-        };
+        method is ForecastMethod.SeasonalNaive ? SeasonalNaive(step) : Local.Forecast(method, step);
 
     /// <summary>Returns the unit of a forecast's error: the series' usual seasonal change, averaged with that in the forecast's phase.</summary>
     internal double Spread(int step)

@@ -12,6 +12,15 @@ public sealed record TimeSeries(string Key, long First, double[] Values)
     /// <summary>For training and evaluation, the dataset row of each step; empty when serving.</summary>
     public RowPlace[] Rows { get; init; } = [];
 
+    /// <summary>The values of <see cref="ForecastPlan.Known"/> for the last steps, step by step; empty if the history has none.</summary>
+    public float[] Known { get; init; } = [];
+
+    /// <summary>Returns a known column's value at a position; NaN if the history lacks it.</summary>
+    internal float KnownAt(ForecastPlan plan, int position, int column) =>
+        Known.Length - ((Values.Length - position) * plan.Known!.Count) is >= 0 and var row
+            ? Known[row + column]
+            : float.NaN;
+
     /// <summary>Returns the values up to a grid index, which may lie after the last one.</summary>
     public ReadOnlyMemory<double> Until(long origin)
     {

@@ -1,4 +1,4 @@
-namespace OrleansMl.Core.Training.Tasks.Forecasts;
+namespace OrleansMl.Core.Training.Tasks.Forecasts.Methods;
 
 /// <summary>The seasonal factors or offsets of a classical decomposition, shrunk by the share of their variance that noise explains.</summary>
 internal sealed class SeasonalIndices

@@ -1,12 +1,10 @@
 using System.Runtime.InteropServices;
 
-namespace OrleansMl.Core.Training.Tasks.Forecasts;
+namespace OrleansMl.Core.Training.Tasks.Forecasts.Methods;
 
 /// <summary>Fits exponential smoothing and the Theta method to one series' history.</summary>
 internal sealed class Smoothing
 {
-    private const int MaxValues = 2_000;
-
     /// <summary>Exponential smoothing follows a changing season by using only these last cycles.</summary>
     private const int RecentCycles = 6;
 
@@ -30,28 +28,15 @@ internal sealed class Smoothing
     private static readonly double[] TrendRates = [0.03, 0.15];
 
     private readonly int _length;
-    private readonly int _gap;
     private readonly SeasonalIndices _recent;
     private readonly SeasonalIndices _all;
     private readonly State _smoothed;
     private readonly State _theta;
 
-    /// <param name="history">The values up to the origin, of which at least one is not a gap.</param>
-    /// <param name="seasons">The periods, the shorter first.</param>
-    public Smoothing(ReadOnlySpan<double> history, IReadOnlyList<int> seasons)
+    /// <param name="values">Values without gaps; at least two periods, unless the period is 1.</param>
+    public Smoothing(double[] values, int period)
     {
-        var end = SeriesMath.LastObserved(history) + 1;
-        _gap = history.Length - end;
-        var values = FillGaps(
-            history[Math.Max(0, end - Math.Max(MaxValues, 4 * seasons[^1]))..end],
-            seasons[0]
-        );
         _length = values.Length;
-
-        var period = seasons.LastOrDefault(
-            season => 3 * season <= _length,
-            2 * seasons[0] <= _length ? seasons[0] : 1
-        );
         _recent = new SeasonalIndices(values, period, RecentCycles);
         _all = new SeasonalIndices(values, period, int.MaxValue);
 
@@ -74,7 +59,6 @@ internal sealed class Smoothing
     /// <summary>Forecasts the value some steps after the origin by exponential smoothing.</summary>
     public double Smoothed(int step)
     {
-        step += _gap;
         var trend = _smoothed.Trend * Damping * (1 - Math.Pow(Damping, step)) / (1 - Damping);
         return _recent.Apply(_smoothed.Level + trend, _length - 1 + step);
     }
@@ -82,25 +66,8 @@ internal sealed class Smoothing
     /// <summary>Forecasts by the Theta method, which is simple exponential smoothing with a drift (Hyndman and Billah 2003).</summary>
     public double Theta(int step)
     {
-        step += _gap;
         var lag = (1 - Math.Pow(1 - _theta.Rate, _length)) / _theta.Rate;
         return _all.Apply(_theta.Level + (_theta.Trend * (step - 1 + lag)), _length - 1 + step);
-    }
-
-    /// <summary>Copies the values from the first observation on. A gap gets the value of one season earlier, or else the previous one.</summary>
-    private static double[] FillGaps(ReadOnlySpan<double> history, int season)
-    {
-        var first = 0;
-        while (double.IsNaN(history[first]))
-            first++;
-
-        var values = history[first..].ToArray();
-        for (var i = 1; i < values.Length; i++)
-        {
-            if (double.IsNaN(values[i]))
-                values[i] = values[i >= season ? i - season : i - 1];
-        }
-        return values;
     }
 
     private static State FitLevel(double[] values) =>
@@ -124,7 +91,8 @@ internal sealed class Smoothing
         return new State(rate, level, trend, squares);
     }
 
-    private static double Slope(double[] values)
+    /// <summary>Returns the slope of the least-squares line.</summary>
+    public static double Slope(double[] values)
     {
         var (middle, length) = ((values.Length - 1) / 2.0, (double)values.Length);
         return length < 4
