@@ -15,7 +15,7 @@ import pytest
 import torch
 from conformance.drivers import Driver, command_of
 from federated_jobs import TARGET, Convolutional, as_examples, enrolment_token, signals, snapshot, submit
-from kotlin_devices import QUICK_JIT, build, driver_command
+from kotlin_devices import QUICK_JIT, build
 from PIL import Image
 from script_tasks import until
 from silos import ROOT
@@ -37,8 +37,7 @@ class Fleet:
         self.key = silo.project_key("kt", "operator")
         self.token = enrolment_token(silo, "kt")
         self.client = orleansml.Client(silo.url, self.key)
-        commands = {"kotlin": driver_command(), "python": command_of("python")}
-        self.drivers = {sdk: [Driver(command) for _ in range(DEVICES)] for sdk, command in commands.items()}
+        self.drivers = {sdk: [Driver(command_of(sdk)) for _ in range(DEVICES)] for sdk in ("kotlin", "python")}
 
     def start(self, sdk, job, parts, rounds=2, **sections):
         for index, (driver, examples) in enumerate(zip(self.drivers[sdk], parts, strict=True)):

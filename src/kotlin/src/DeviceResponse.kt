@@ -4,6 +4,9 @@ import org.json.JSONException
 import org.json.JSONObject
 import orleansml.device.formats.parseJson
 
+// The parser's message can quote the whole body.
+private const val MAX_DETAIL = 80
+
 /** The HTTP response to a [DeviceRequest]. The names of its headers may have any letter case. */
 public class DeviceResponse(
     public val status: Int,
@@ -17,6 +20,7 @@ public class DeviceResponse(
         try {
             parse(parseJson(body))
         } catch (error: JSONException) {
-            throw OfflineException("The response is not that of an OrleansMl gateway.", cause = error)
+            val detail = error.message?.take(MAX_DETAIL)
+            throw OfflineException("The response is not that of an OrleansMl gateway: $detail", cause = error)
         }
 }

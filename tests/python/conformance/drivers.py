@@ -9,6 +9,7 @@ import sys
 from pathlib import Path
 
 import javascript_devices
+import kotlin_devices
 from silos import ROOT
 
 DOTNET_DRIVER = ROOT / "tests/OrleansMl.DeviceDriver/bin/Release/net10.0/OrleansMl.DeviceDriver.dll"
@@ -17,6 +18,7 @@ COMMANDS = {
     "python": lambda: [sys.executable, Path(__file__).with_name("python_driver.py")],
     "dotnet": lambda: ["dotnet", DOTNET_DRIVER],
     "typescript": lambda: ["node", javascript_devices.build() / "test/driver.mjs"],
+    "kotlin": kotlin_devices.driver_command,
 }
 if own := os.environ.get("OML_DEVICE_DRIVER"):
     COMMANDS = {"own": lambda: shlex.split(own)}

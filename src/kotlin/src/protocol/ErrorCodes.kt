@@ -7,7 +7,7 @@ internal object ErrorCodes {
     const val CONFLICT = "conflict"
     const val ROUND_CLOSED = "round_closed"
 
-    /** The round went on without the device, which may get another task at once. */
+    /** The round continued without the device, which may get another task at once. */
     val outdated = setOf(CONFLICT, ROUND_CLOSED, "plan_outdated")
 
     /** The only errors that discard a task. */

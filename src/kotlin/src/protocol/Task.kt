@@ -22,7 +22,6 @@ internal class Task(val json: JSONObject) {
     val device = json.longOrNull("device")
 
     val model = ModelInfo(plan.getJSONObject("model"), FileRef(json.getJSONObject("base")))
-    val work = Work(plan.getJSONObject("work"))
     val codec = UpdateCodec(plan.getJSONObject("update"))
     val privacy = plan.objectOrNull("privacy")?.let(::Privacy)
     val ring = plan.objectOrNull("secure")?.let(::Ring)
@@ -30,4 +29,7 @@ internal class Task(val json: JSONObject) {
     val clusters = plan.intOrNull("clusters") ?: 1
     val usesControl = plan.optBoolean("control")
     val needsScores = clusters > 1 || plan.optBoolean("evaluate") || plan.stringOrNull("strategy") == "qfedavg"
+
+    /** The plan of a measurement may have none. */
+    val work by lazy { Work(plan.getJSONObject("work")) }
 }
