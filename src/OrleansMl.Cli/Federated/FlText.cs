@@ -1,12 +1,16 @@
 using OrleansMl.Cli.Training;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Measurements;
+using OrleansMl.Core.Reports.Performance;
 
 namespace OrleansMl.Cli.Federated;
 
 internal static class FlText
 {
+    private const int BarWidth = 30;
+
     public static string Phase(FederatedJobPhase phase) => phase.ToString().ToLowerInvariant();
 
     public static string Phase(FederatedJobSnapshot job) =>
@@ -76,9 +80,44 @@ internal static class FlText
         if (job.LastRound is { } last)
             session.Line(Round(last));
         Results(session, job);
+        Distributions(session, job);
     }
 
-    /// <summary>Prints the job's statistics and its latest scores.</summary>
+    private static IReadOnlyList<Evaluation> Evaluations(FederatedJobSnapshot job) =>
+        job.Evaluation is { } onDevices ? [onDevices] : job.LastRound?.Result?.Evaluations ?? [];
+
+    private static void Distributions(CliSession session, FederatedJobSnapshot job)
+    {
+        if (Evaluations(job) is [var first, ..] && ConfusionChart.Of(first) is { } matrix)
+        {
+            session.Line($"confusion matrix: {matrix.Description}");
+            session.Table(
+                ["true \\ predicted", .. matrix.Categories],
+                matrix.Series.Select(
+                    IReadOnlyList<string> (row) =>
+                        [row.Name, .. row.Y.Select(count => $"{count:N0}")]
+                )
+            );
+        }
+
+        if (job.Statistics is not { } statistics)
+            return;
+
+        foreach (var histogram in StatisticsText.Histograms(statistics))
+        {
+            var counts = histogram.Series[0].Y;
+            var scale = BarWidth / Math.Max(1, counts.Max());
+            session.Line($"histogram of {histogram.XLabel}");
+            session.Table(
+                histogram.Categories.Zip(counts),
+                ("range", bar => bar.First),
+                ("examples", bar => $"{bar.Second:N0}"),
+                ("", bar => new string('#', (int)Math.Round(bar.Second * scale)))
+            );
+        }
+    }
+
+    /// <summary>Prints the job's statistics, its latest scores and the promotion's verdict.</summary>
     public static void Results(CliSession session, FederatedJobSnapshot job)
     {
         if (job.Statistics is { } statistics)
@@ -86,10 +125,8 @@ internal static class FlText
             session.Line($"statistics of {StatisticsText.Summary(statistics)}");
             session.Table(StatisticsText.Headings, statistics.Columns.Select(StatisticsText.Cells));
         }
-        RunText.Evaluations(
-            session,
-            job.Evaluation is { } onDevices ? [onDevices] : job.LastRound?.Result?.Evaluations ?? []
-        );
+        RunText.Evaluations(session, Evaluations(job));
+        RunText.Promotion(session, job.Promotion);
     }
 
     public static void Rounds(CliSession session, IReadOnlyList<RoundRecord> rounds) =>

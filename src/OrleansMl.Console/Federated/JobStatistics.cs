@@ -15,11 +15,11 @@ internal static class JobStatistics
     public static bool MayResume(FederatedJobSnapshot job) =>
         job.Phase is FederatedJobPhase.Failed or FederatedJobPhase.Cancelled;
 
-    /// <summary>The text after "round N". Failed rounds have a number, but do not count towards <c>stop.rounds</c>.</summary>
+    /// <summary>The text after "round N". Failed rounds and measurements have a number, but do not count towards <c>stop.rounds</c>.</summary>
     public static string RoundSuffix(int round, int? succeeded, int rounds) =>
         rounds == 0 ? ""
         : succeeded is { } count && round > Math.Min(count + 1, rounds)
-            ? $"({DisplayFormat.Count(count)} of {DisplayFormat.Count(rounds)} succeeded)"
+            ? $"({DisplayFormat.Count(count)} of {DisplayFormat.Count(rounds)} training rounds done)"
         : $"of {DisplayFormat.Count(rounds)}";
 
     /// <summary>Counts devices that received a round's task but never sent an update.</summary>

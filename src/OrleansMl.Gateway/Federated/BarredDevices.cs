@@ -37,7 +37,12 @@ internal sealed partial class BarredDevices(
             // The device may have rejoined through another silo, and a stale denial would make it erase its state.
             var row = await Task.Run(() => registry.FindAsync(device, CancellationToken.None));
             if (row is { Status: DeviceStatus.Deleted })
+            {
+                // Keeps it in the list, which a backend's grain relies on while it stays active.
+                await registry.KeepForgottenAsync(device, CancellationToken.None);
                 throw DeviceRejection.Forgotten();
+            }
+
             isBarred = row is { Status: not DeviceStatus.Active };
         }
 

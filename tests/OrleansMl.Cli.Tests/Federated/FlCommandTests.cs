@@ -187,6 +187,53 @@ public sealed class FlCommandTests
     }
 
     [Fact]
+    public async Task A_job_is_shown_with_its_verdict_confusion_matrix_and_histograms()
+    {
+        await using var gateway = await FakeGateway.StartAsync();
+        var round = Round(5, 0.5);
+        var age = new FederatedColumn
+        {
+            Column = new()
+            {
+                Name = "age",
+                Min = 0,
+                Max = 90,
+            },
+            Counts = [0, 30, 2],
+            Mean = 45,
+        };
+        gateway.OnJson(
+            "GET",
+            $"{Root}/phones",
+            Job(FederatedJobPhase.Succeeded, 7, round) with
+            {
+                Promotion = new()
+                {
+                    Alias = "champion",
+                    Promoted = false,
+                    Reason = "it is worse",
+                },
+                Evaluation = round.Result!.Evaluations[0] with
+                {
+                    Labels = ["no", "yes"],
+                    ConfusionMatrix =
+                    [
+                        [7, 3],
+                        [2, 5],
+                    ],
+                },
+                Statistics = new() { Examples = 32, Columns = [age] },
+            }
+        );
+
+        var run = await CliRun.Of(gateway, "fl", "show", "phones");
+
+        Assert.Contains("champion not moved: it is worse\n", run.Out);
+        Assert.Matches(@"no +7 +3\s+yes +2 +5", run.Out);
+        Assert.Matches(@"30 to 60 +30 +#{30}\s+60 to 90 +2 +##\s", run.Out);
+    }
+
+    [Fact]
     public async Task A_poisson_job_is_shown_with_its_rate_and_its_successful_rounds()
     {
         await using var gateway = await FakeGateway.StartAsync();

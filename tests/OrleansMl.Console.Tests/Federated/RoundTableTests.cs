@@ -49,8 +49,8 @@ public sealed class RoundTableTests
     [Theory]
     [InlineData(3, 2, "of 10")]
     [InlineData(10, 10, "of 10")]
-    [InlineData(4, 2, "(2 of 10 succeeded)")]
-    [InlineData(11, 10, "(10 of 10 succeeded)")]
+    [InlineData(4, 2, "(2 of 10 training rounds done)")]
+    [InlineData(11, 10, "(10 of 10 training rounds done)")]
     public void Failed_rounds_do_not_count_as_progress(int round, int succeeded, string text) =>
         Assert.Equal(text, JobStatistics.RoundSuffix(round, succeeded, rounds: 10));
 

@@ -25,6 +25,36 @@ public sealed class MeasurementTests(ITestOutputHelper output)
         Max = 8,
     };
 
+    [Theory]
+    [InlineData(0, 0, 0)]
+    [InlineData(2_000, 0, 400)]
+    [InlineData(1, 0, 10)]
+    [InlineData(-30, 100, 10)]
+    public void Synthetic_rows_have_missing_values_unless_the_statistics_rule_them_out(
+        int missing,
+        int margin,
+        int rows
+    )
+    {
+        var column = new FederatedColumn
+        {
+            Column = new() { Name = "plan", Values = ["free"] },
+            Counts = [8_000],
+            Missing = missing,
+        };
+
+        var lines = SyntheticRows.ToJsonLines(
+            new()
+            {
+                Examples = 10_000,
+                CountMargin = margin,
+                Columns = [column],
+            }
+        );
+
+        Assert.Equal(rows, lines.AsSpan().Count("null"));
+    }
+
     // With many devices the noise is small, and the width of the bins matters instead.
     [Theory]
     [InlineData(300)]

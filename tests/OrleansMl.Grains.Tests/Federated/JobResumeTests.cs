@@ -26,7 +26,7 @@ public sealed class JobResumeTests
         var later = (await world.Job("phones").GetAsync(GrainCluster.Cancel))!;
 
         Assert.Equal((FederatedJobPhase.Running, 1), (waiting.Phase, waiting.Round));
-        Assert.StartsWith("The job is waiting and will continue automatically:", waiting.Error);
+        Assert.StartsWith("The job cannot continue with the enrolled devices:", later.Error);
         // It costs nothing: not even a write.
         Assert.Equal(waiting.Revision, later.Revision);
         await world.PlayAsync("phones", rounds: 2);

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Services.Federated.Updates;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Grains.Tests.Federated;
@@ -81,5 +82,26 @@ public sealed class UpdateRejectionTests
         Assert.Equal((true, 1), (repeat.Accepted, repeat.Round));
         Assert.Equal(UpdateRefusals.RoundClosed, (await world.SendAsync(9, update, 1)).Refusal);
         Assert.Single(world.Ledger.Of(RoundsWorld.Job, 1));
+    }
+
+    [Fact]
+    public async Task Skipped_examples_are_summed_by_reason_under_a_bounded_number_of_names()
+    {
+        await using var world = await RoundsWorld.StartAsync(1, Start);
+        await world.OpenAsync();
+        var flood = Enumerable.Range(0, 50).Select(i => ($"skipped.z{i}", "1"));
+        await world.SendAsync(
+            7,
+            RoundsWorld.Write(Start, _ => 1, Examples, ("skipped.missing.age", "2"))
+        );
+        await world.SendAsync(
+            8,
+            RoundsWorld.Write(Start, _ => 1, [Examples, ("skipped.missing.age", "3"), .. flood])
+        );
+
+        var skipped = SkippedExamples.Of(await world.SealAsync())!;
+
+        Assert.Equal((5, 55), (skipped["missing.age"], skipped.Values.Sum()));
+        Assert.InRange(skipped.Count, 2, 33);
     }
 }

@@ -275,15 +275,44 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
     }
 
     [Fact]
-    public async Task A_deleted_device_is_forgotten_and_its_secret_registers_as_new()
+    public async Task A_forgotten_device_stays_out_and_rejoins_with_its_number_budget_and_block()
     {
-        await RegisterAsync(1, 2, Android);
+        await RegisterAsync(1, 1, new(Android) { [DeviceProjects.Label] = "shop" });
+        await CountAsync("before", 1, 1);
+        await Registry.SetStatusAsync(1, DeviceStatus.Blocked, Token);
+
+        await Registry.ForgetAsync(1, Token);
+        await Registry.ForgetAsync(1, Token);
+        await CountAsync("open", 0.5, 1);
+
+        var renewed = await Registry.RegisterAsync(Secret(1), Ios, Token);
+        var sets = await Registry.ListLabelSetsAsync(Token);
+        Assert.Equal((DeviceStatus.Deleted, 0), (renewed.Status, renewed.Rounds));
+        Assert.Equal(["shop"], sets.Single(set => set.Id == renewed.LabelSet).Labels.Values);
+
+        await Registry.RejoinAsync(Secret(1), Token);
+        var back = await Registry.RegisterAsync(Secret(1), Ios, Token);
+        Assert.Equal((1, DeviceStatus.Blocked, 1.5), (back.Number, back.Status, back.PrivacyRho));
+    }
+
+    [Fact]
+    public async Task A_forgotten_device_expires_unless_it_is_barred_or_still_sends_requests()
+    {
+        await RegisterAsync(1, 3, Android);
         await CountAsync("first", 1, 1);
         await Registry.ReportAsync([Report(1) with { Refusals = 1 }], Token);
+        for (var device = 1; device <= 3; device++)
+            await Registry.ForgetAsync(device, Token);
 
-        await Registry.SetStatusAsync(1, DeviceStatus.Deleted, Token);
-        await Registry.SetStatusAsync(1, DeviceStatus.Deleted, Token);
+        await Registry.SetStatusAsync(2, DeviceStatus.Blocked, Token);
+        _time.Advance(TimeSpan.FromDays(1));
+        await Registry.KeepForgottenAsync(3, Token);
+        await Registry.ExpireForgottenAsync(_time.GetUtcNow(), Token);
 
+        Assert.Equal(
+            [2, 3],
+            (await Registry.ListForgottenAsync(_time.GetUtcNow(), 10, Token)).Order()
+        );
         Assert.Equal(
             new DeviceRow
             {
@@ -294,7 +323,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
             },
             await Registry.FindAsync(1, Token)
         );
-        Assert.Equal(3, (await Registry.RegisterAsync(Secret(1), Android, Token)).Number);
+        Assert.Equal(4, (await Registry.RegisterAsync(Secret(1), Android, Token)).Number);
         await Assert.ThrowsAsync<NotFoundException>(() =>
             Registry.SetStatusAsync(1, DeviceStatus.Active, Token)
         );

@@ -182,6 +182,23 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
         }
     }
 
+    /// <summary>Waits until a job's open round admits a device's labels. New label sets join it after a few seconds.</summary>
+    public async Task WaitForLabelsAsync(
+        string job,
+        DeviceRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        while (true)
+        {
+            var applied = Volatile.Read(ref _applied).Task;
+            if (SelectorSnapshot.Newest(Book.Open, job)?.HasLabels(request) is true)
+                return;
+
+            await applied.WaitAsync(cancellationToken);
+        }
+    }
+
     /// <summary>Checks whether a device belongs to the cohort of an open or recently closed round, other than as a reserve.</summary>
     public bool IsEligible(RoundPlan round, in DeviceRequest request) =>
         Book.Find(round.Job, round.Round) is { } known

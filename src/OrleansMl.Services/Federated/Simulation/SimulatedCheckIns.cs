@@ -31,6 +31,10 @@ internal sealed class SimulatedCheckIns(
         CancellationToken cancellationToken
     )
     {
+        // The round may be older than the fleet, whose devices share one label set.
+        if (position is null)
+            await selector.WaitForLabelsAsync(job, fleet.RequestOf(0), cancellationToken);
+
         var last = 0;
         if (position is not null)
         {

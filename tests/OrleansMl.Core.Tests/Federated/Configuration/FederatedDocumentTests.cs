@@ -112,6 +112,18 @@ public sealed class FederatedDocumentTests
     }
 
     [Theory]
+    [InlineData(100, 32)]
+    [InlineData(10_000, 64)]
+    public void The_ring_is_as_wide_as_the_sum_needs(int examples, int bits)
+    {
+        var document = FederatedDocument.Parse(
+            $"name: a\nmodel: {{start: a}}\nstop: {{rounds: 1}}\nsecure: {{enabled: true}}\nwork: {{max_examples: {examples}}}"
+        );
+
+        Assert.Equal(bits, document.Resolve(null, null, "").Secure!.RingBits);
+    }
+
+    [Theory]
     [InlineData("cohort: {size: 5, quorum: 6}", "cohort.quorum: expected at most cohort.size (5)")]
     [InlineData("cohort: {selection: poisson}", "requires a sampling probability per device")]
     [InlineData("cohort: {rate: 0.1}", "only applies to 'selection: poisson'")]

@@ -2,6 +2,8 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Operations;
+using OrleansMl.Core.Federated;
+using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Federated.Jobs;
 using OrleansMl.Services.Federated.Submission;
@@ -186,6 +188,148 @@ public sealed class RoundStateMachineTests
         _host.Restart();
         await _host.Machine.AdvanceAsync(Token);
         Assert.True(_host.State.IsIn(RoundPhase.Open));
+    }
+
+    [Fact]
+    public async Task Label_sets_that_appear_during_a_round_are_stored_and_offered()
+    {
+        await StartAsync("cohort: {size: 3, labels: {app: ['2']}}");
+        var matching = await EnrolAsync(1, "2");
+        await EnrolAsync(2, "1");
+
+        await PassAsync(StepAttempts.RetryInterval);
+        Assert.Equal([matching.LabelSet], _host.Offer!.LabelSets);
+        Assert.Equal([matching.LabelSet], _host.State.LabelSets);
+    }
+
+    [Fact]
+    public async Task A_job_promises_to_continue_only_while_its_devices_are_merely_absent()
+    {
+        await StartAsync("cohort: {size: 2, deadline_seconds: 60}");
+        await EnrolAsync(1);
+        await PassAsync(TimeSpan.FromMinutes(1));
+        Assert.Contains(
+            "a round needs 2, and 1 can take part",
+            _host.Machine.CreateSnapshot().Error
+        );
+
+        await EnrolAsync(2);
+        await PassAsync(TimeSpan.FromMinutes(1));
+        Assert.StartsWith(JobViews.WaitingPrefix, _host.Machine.CreateSnapshot().Error);
+
+        _host.Machine.Progress.DeviceReports.Take(
+            "silo",
+            new() { Declined = new Dictionary<string, int> { ["memory"] = 2 } }
+        );
+        Assert.DoesNotContain("automatically", _host.Machine.CreateSnapshot().Error);
+    }
+
+    [Theory]
+    [InlineData("arrival")]
+    [InlineData("sample")]
+    public async Task A_job_whose_devices_all_sit_out_says_so_and_continues_with_a_shorter_pause(
+        string selection
+    )
+    {
+        _host = new(Parse($"cohort: {{size: 2, selection: {selection}, sit_out_rounds: 2}}"));
+        for (byte device = 1; device <= 4; device++)
+            await EnrolAsync(device);
+        await _host.CommitAsync(
+            _host.State with
+            {
+                Earlier = [DeviceNumbers.Pack([3, 4]), DeviceNumbers.Pack([1, 2])],
+            }
+        );
+        await PrepareAsync();
+
+        var job = _host.Machine.CreateSnapshot();
+        Assert.Contains("lower cohort.sit_out_rounds to 1", job.Error);
+        Assert.Contains("at least 6 eligible devices", job.Notes!.Single());
+
+        await _host.CommitAsync(_host.State with { NextSpec = WithPause(job.Spec, 1) });
+        await PassAsync(job.Spec.Cohort.Deadline);
+        await SealAsync(updates: 0);
+        Assert.True(_host.State.IsIn(RoundPhase.Open));
+        Assert.Equal([3, 4], DeviceNumbers.Unpack(_host.State.Earlier.Single().Span));
+    }
+
+    [Fact]
+    public async Task Under_ftrl_a_shorter_pause_costs_rounds_and_a_longer_one_is_rejected()
+    {
+        var spec = FederatedPlanner.FindNoise(
+            Parse(
+                "cohort: {sit_out_rounds: 3}\nprivacy: {type: central, mechanism: ftrl, epsilon: 8}"
+            )
+        );
+        FederatedJobState After(int rounds) =>
+            new()
+            {
+                Spec = spec,
+                Succeeded = rounds,
+                Privacy = FederatedPlanner.ComputePrivacySpent(spec, null, rounds),
+            };
+        var shorter = WithPause(spec, 2);
+
+        FederatedSpecs.CheckChange(After(3), shorter);
+        Assert.InRange(
+            await RoundAccounting.CountAffordableAsync(After(3) with { Spec = shorter }, 0, Token),
+            4,
+            9
+        );
+        Assert.Throws<InvalidInputException>(() =>
+            FederatedSpecs.CheckChange(After(3), WithPause(spec, 4))
+        );
+        await Assert.ThrowsAsync<InvalidInputException>(() =>
+            RoundAccounting.CheckShorterPauseAsync(After(9), shorter, Token)
+        );
+    }
+
+    [Fact]
+    public async Task A_job_keeps_the_verdict_on_its_version()
+    {
+        _host = new(
+            _host.State.Spec! with
+            {
+                Stop = new() { Rounds = 1 },
+                Promotion = new() { Alias = "champion" },
+            }
+        );
+        await PrepareAsync();
+        await FillAsync();
+        await SealAsync(updates: 3);
+        await CombineAsync();
+
+        Assert.Equal("fashion@2 is worse", _host.Machine.CreateSnapshot().Promotion!.Reason);
+    }
+
+    private static FederatedSpec Parse(string keys) =>
+        FederatedDocument
+            .Parse($"name: job\nmodel: {{start: fashion}}\nstop: {{rounds: 12}}\n{keys}")
+            .Resolve(new("fashion", 1), null, "");
+
+    private static FederatedSpec WithPause(FederatedSpec spec, int rounds) =>
+        spec with
+        {
+            Cohort = spec.Cohort with { SitOutRounds = rounds },
+        };
+
+    private Task StartAsync(string keys)
+    {
+        _host = new(Parse(keys));
+        return PrepareAsync();
+    }
+
+    private Task<DeviceRow> EnrolAsync(byte secret, string app = "1") =>
+        _host.Devices.RegisterAsync(
+            new[] { secret },
+            new Dictionary<string, string> { ["app"] = app },
+            Token
+        );
+
+    private Task PassAsync(TimeSpan time)
+    {
+        _host.Time.Advance(time);
+        return _host.Machine.AdvanceAsync(Token);
     }
 
     private async Task PrepareAsync()
