@@ -85,7 +85,7 @@ def test_trees_are_scored_out_of_sample_after_the_windows_have_moved(silo, clien
 def test_a_training_rule_does_not_blame_the_candidate_for_a_noisy_week(silo, client):
     rows = sales(127)
     rows.loc[360:, "units"] += [80, -80, 80] * 7
-    old = start(silo, client, "noisy", rows[:360], **WITH_TREES, methods=["theta"], backtests=3)
+    old = start(silo, client, "noisy", rows[:360], **WITH_TREES, methods=["seasonal_naive"], backtests=3)
     client.append_dataset("noisy", rows[360:])
 
     better = config("noisy", **WITH_TREES, backtests=3)
@@ -144,10 +144,12 @@ def test_monitoring_and_evaluate_scale_by_the_season_of_the_data(silo, client):
     assert '"day"' not in json.dumps(monitoring())
 
 
-@pytest.mark.parametrize(("method", "windows"), [("trees", 1), ("theta", 4)])
-def test_a_version_without_a_backtest_model_is_not_scored_in_sample(silo, client, tmp_path, method, windows):
+@pytest.mark.parametrize(
+    ("method", "known", "windows"), [("trees", [], 1), ("theta", [], 4), ("arma", ["promotion"], 1)]
+)
+def test_a_version_without_a_backtest_model_is_not_scored_in_sample(silo, client, tmp_path, method, known, windows):
     name = f"bundled-{method}"
-    start(silo, client, name, sales(150), **WITH_TREES, methods=[method], backtests=4)
+    start(silo, client, name, sales(150), **STORES, known=known, methods=[method], backtests=4)
     silo.oml("model", "export", f"{name}@1", tmp_path / "m.omlbundle")
     silo.oml("model", "import", f"{name}-copy", tmp_path / "m.omlbundle")
 
@@ -192,10 +194,10 @@ def test_an_erasure_replaces_a_champion_without_test_rows(silo, client):
 
 
 def test_a_longer_history_is_no_breaking_change_but_a_shorter_horizon_is(silo, client):
-    rows = sales(735).query("store == 'Oslo'")
-    client.import_dataset("grown", rows[:728])
+    rows = sales(462).query("store == 'Oslo'")
+    client.import_dataset("grown", rows[:455])
     train(client, "grown", methods=["theta"])
-    client.append_dataset("grown", rows[728:])
+    client.append_dataset("grown", rows[455:])
     train(client, "grown", methods=["theta"])
     train(client, "grown", methods=["theta"], horizon=3)
 
@@ -206,7 +208,7 @@ def test_a_longer_history_is_no_breaking_change_but_a_shorter_horizon_is(silo, c
     page = silo.http("GET", "/console/models/grown/versions/2")[1].decode()
     assert re.search(r">2026-01-\d\d</text>", page)
     last_year = re.findall(r'<td>last year</td>\s*<td class="num">(.*?)</td>\s*<td class="num">(.*?)<', page)
-    assert last_year[0][0] == "2027-01-11"
+    assert last_year[0][0] == "2026-04-13"
     assert [float(value) for _, value in last_year] == pytest.approx(list(rows.units[-364:-357]), abs=1e-3)
     mase = client.get_model("grown@2").raw["evaluations"][0]["metrics"]["mase"]
     assert float(re.search(r"model <strong>(.*?)<", page)[1]) == pytest.approx(mase, abs=1e-3)

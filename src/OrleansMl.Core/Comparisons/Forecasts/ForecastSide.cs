@@ -92,7 +92,7 @@ internal sealed class ForecastSide(
             && (row.Origin < fit.End || facesBacktest)
         )
             return ForecastSource.Backtest;
-        if (row.Index > fit.End || !stored.HasTrees)
+        if (row.Index > fit.End || !stored.IsFitted)
             return ForecastSource.Served;
         return FindStored(row) is null ? ForecastSource.InSample : ForecastSource.Stored;
     }

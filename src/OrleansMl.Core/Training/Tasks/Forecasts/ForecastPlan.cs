@@ -44,7 +44,7 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
 
     public TimeGrid? Grid { get; init; }
 
-    /// <summary>Whether the training rows span two years, so that the trees read the date within the year.</summary>
+    /// <summary>Whether the training rows span enough years for the trees to read the date within the year.</summary>
     public bool HasYears { get; init; }
 
     /// <summary>
@@ -137,6 +137,7 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
     public ForecastPlan Complete(TimeGrid grid, IReadOnlyList<ReadOnlyMemory<double>> series)
     {
         var seasons = Seasons.Count > 0 ? Seasons : SeasonDetection.Find(series, grid);
+        var longest = series.Max(values => values.Length);
         var first = Enumerable.Range(1, Math.Clamp(2 * seasons[0], 8, 24));
         return this with
         {
@@ -151,7 +152,9 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
                 && YearlySeason.AppliesTo(grid)
                 && (Seasons.Count == 0 || Seasons[^1] >= YearlySeason.CountSteps(grid) - 2),
             HasYears =
-                series.Max(values => values.Length) * grid.Length() >= 2 * 365 * TimeGrid.Day,
+                AdjustsSeries && YearlySeason.AppliesTo(grid)
+                    ? longest >= YearlySeason.MinYears * YearlySeason.CountSteps(grid)
+                    : longest * grid.Length() >= 2 * 365 * TimeGrid.Day,
         };
     }
 

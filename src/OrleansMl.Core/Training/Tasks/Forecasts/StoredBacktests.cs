@@ -24,9 +24,10 @@ public sealed class StoredBacktests
     /// <param name="weights">Null if the version has none.</param>
     public StoredBacktests(ForecastPlan plan, IReadOnlyList<SafetensorsTensor>? weights)
     {
-        HasTrees =
-            weights?.Any(tensor => !tensor.Name.StartsWith(Prefix, StringComparison.Ordinal))
-            ?? true;
+        IsFitted =
+            plan.Priors is not null
+            || weights is null
+            || weights.Any(tensor => !tensor.Name.StartsWith(Prefix, StringComparison.Ordinal));
         Model = weights?.FirstOrDefault(tensor => tensor.Name == Graph)?.Data ?? default;
 
         var keys = Read<ulong>(weights, Keys);
@@ -52,8 +53,8 @@ public sealed class StoredBacktests
         _unlisted = _fits.Values.MaxBy(fit => fit.End) with { Windows = 0 };
     }
 
-    /// <summary>Whether the served model has trees. The other methods read only the values before an origin.</summary>
-    public bool HasTrees { get; }
+    /// <summary>Whether the served model has trees or effects of known columns. Otherwise it reads only the values before an origin.</summary>
+    public bool IsFitted { get; }
 
     /// <summary>The backtest's ONNX model, which has the version's signature and reads <see cref="HistoryFeatures.Fold"/>; may be empty.</summary>
     public ReadOnlyMemory<byte> Model { get; }
