@@ -40,7 +40,8 @@ def outage(monkeypatch):
             self.send_response(int(outage.fault) if outage.has("503", "429") else 409 if "model" in self.path else 200)
             self.send_header("Retry-After", "7")
             self.end_headers()
-            self.wfile.write(json.dumps({"error": "the gateway's message", "code": "code", "token": "t"}).encode())
+            code = "unavailable" if outage.has("503", "429") else "conflict"
+            self.wfile.write(json.dumps({"error": "the gateway's message", "code": code, "token": "t"}).encode())
 
         do_POST = do_GET
 

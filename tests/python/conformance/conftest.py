@@ -1,10 +1,13 @@
 """Each scenario runs once for each SDK."""
 
 import functools
+import json
+import os
+import subprocess
 
 import pytest
 
-from .drivers import COMMANDS, Driver, command_of
+from .drivers import COMMANDS, DOTNET_DRIVER, Driver, command_of
 from .network import Network
 from .phones import Phone
 from .scripted import ScriptedGateway
@@ -35,6 +38,19 @@ def drivers():
     yield get
     for driver in started:
         driver.kill()
+
+
+@pytest.fixture(scope="package")
+def backend(silo):
+    if silo.data is None:
+        pytest.skip("OML_TEST_DATA is not set")
+
+    port = json.loads((silo.data / "silo.json").read_text())["gatewayPort"]
+    options = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "env": os.environ | silo.environment()}
+    with subprocess.Popen(["dotnet", DOTNET_DRIVER, "backend", str(port)], text=True, **options) as process:
+        url = process.stdout.readline().strip()
+        assert url
+        yield url
 
 
 @pytest.fixture

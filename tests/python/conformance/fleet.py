@@ -6,8 +6,11 @@ import time
 from functools import partial
 
 import numpy as np
+import pandas as pd
 from federated_jobs import snapshot
 from script_tasks import until
+
+import orleansml
 
 from .network import Request, forward
 from .phones import Phone
@@ -54,6 +57,21 @@ def contribute(phone):
         assert time.monotonic() < deadline and not outcome["ended"], outcome
         time.sleep(0.2)
     return outcome
+
+
+def version_of(fleet, model, alias):
+    return fleet.api("GET", f"models/{model}")["aliases"][alias]
+
+
+def follow(phone, version):
+    until(lambda: phone.refresh() == version, f"version {version}")
+
+
+def assert_predicts_as_served(fleet, phone, reference, examples=None):
+    examples = without("opened", examples or rows(999, 20))
+    table = pd.DataFrame(examples, columns=["hour", "idle_days", "kind"])
+    served = orleansml.Client(fleet.silo.url, fleet.silo.key).predict(reference, table)
+    np.testing.assert_allclose(probabilities(phone, examples), served.iloc[:, -1], atol=1e-4)
 
 
 class Fleet:

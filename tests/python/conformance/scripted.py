@@ -113,6 +113,8 @@ class ScriptedGateway:
         plan = {"revision": 1, "model": model["model"], "work": WORK | (work or {}), "strategy": "fedavg"}
         plan |= {"control": False, "evaluate": False, "clusters": 1}
         plan |= {"update": {"encoding": "float32", "share": 1, "seed": 0}} | changes
+        if "measure" in plan:
+            del plan["work"]
 
         self.job = model | {"job": job, "round": number - 1, "ended": False, "clusters": plan["clusters"]}
         self.job["collectsStatistics"] = "columns" in plan.get("measure", {})

@@ -1,8 +1,6 @@
 """The life of an app's model on the shared silo, directly and behind a backend."""
 
 import json
-import os
-import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -10,31 +8,15 @@ from functools import partial
 
 import numpy as np
 import onnx
-import pandas as pd
 import pytest
 from script_tasks import until
 
-import orleansml
-
-from .drivers import COMMANDS, DOTNET_DRIVER, SdkError
-from .fleet import COLUMNS, Fleet, accuracy, contribute, probabilities, rows, without
+from .drivers import COMMANDS, SdkError
+from .fleet import COLUMNS, Fleet, accuracy, assert_predicts_as_served, contribute, follow, rows, version_of, without
 from .network import Response, offline
 from .test_interruptions import WAKE_UP
 
 SUSPENSION_SECONDS = 30
-
-
-@pytest.fixture(scope="module")
-def backend(silo):
-    if silo.data is None:
-        pytest.skip("OML_TEST_DATA is not set")
-
-    port = json.loads((silo.data / "silo.json").read_text())["gatewayPort"]
-    options = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "env": os.environ | silo.environment()}
-    with subprocess.Popen(["dotnet", DOTNET_DRIVER, "backend", str(port)], text=True, **options) as process:
-        url = process.stdout.readline().strip()
-        assert url
-        yield url
 
 
 @pytest.fixture(params=["direct", "backend"])
@@ -67,22 +49,8 @@ def alias(fleet, push):
     return f"{push}@{fleet.name}"
 
 
-def version_of(fleet, model, alias):
-    return fleet.api("GET", f"models/{model}")["aliases"][alias]
-
-
 def move_alias(fleet, model, version):
     fleet.api("PUT", f"models/{model}/aliases/{fleet.name}", {"version": version})
-
-
-def follow(phone, version):
-    until(lambda: phone.refresh() == version, f"version {version}")
-
-
-def assert_predicts_as_served(fleet, phone, reference, examples=None):
-    examples = without("opened", examples or rows(999, 20))
-    served = orleansml.Client(fleet.silo.url, fleet.silo.key).predict(reference, pd.DataFrame(examples))
-    np.testing.assert_allclose(probabilities(phone, examples), served.iloc[:, -1], atol=1e-4)
 
 
 def test_phones_ignore_a_rejected_version_and_follow_a_promotion_and_its_rollback(fleet, push, alias):
@@ -183,7 +151,7 @@ def test_old_app_versions_decline_or_skip_rows_and_the_job_counts_them(fleet, st
     fleet.submit(3, model=start)
 
     def is_counted():
-        return "idle_days" in old.take_part()["reason"] and "the column idle_days" in fleet.job()["declined"]
+        return "idle_days" in old.take_part()["reason"] and "the column idle_days" in fleet.job().get("declined", {})
 
     until(is_counted, "the declined check-in")
     for limit, named in [({"memoryBytes": 1000}, "memory"), ({"operators": ["Add"]}, "Mul")]:
@@ -225,15 +193,19 @@ def test_a_secure_round_succeeds_before_the_phones_are_suspended(fleet, start):
 
 
 def test_an_update_outlives_a_short_wake_up_and_a_failed_sign_in(fleet, start):
-    other, phone = (fleet.phone(rows(n)) for n in range(2))
-    fleet.submit(2, model=start, work={"steps": 100, "batch": 20, "learning_rate": 0.1})
-    contribute(other)
+    phone = fleet.phone(rows(0))
+    fleet.submit(1, model=start, work={"steps": 100, "batch": 20, "learning_rate": 0.1})
     phone.refresh()
-    phone.fault = lambda request: request.is_upload and Response(403, {})
+    tasks = []
 
-    for has_finished in (False, True):
-        phone.restart().take_part(allow=WAKE_UP)
-        assert any(request.is_upload for request in phone.requests) == has_finished
+    def rejects_uploads(request):
+        response = Response(403, {}) if request.is_upload else phone.gateway(request)
+        if request.route == "check-in" and (task := json.loads(response.body).get("task")):
+            tasks.append(task)
+        return response
+
+    phone.fault = rejects_uploads
+    until(lambda: phone.restart().take_part(allow=WAKE_UP) and len(tasks) == 2, "two wake-ups with the task")
 
     phone.fault = None
     assert phone.restart(examples=[]).take_part()["accepted"]
