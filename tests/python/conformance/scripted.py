@@ -118,8 +118,6 @@ class ScriptedGateway:
 
         self.job = model | {"job": job, "round": number - 1, "ended": False, "clusters": plan["clusters"]}
         self.job["collectsStatistics"] = "columns" in plan.get("measure", {})
-        if self.job["collectsStatistics"]:
-            del plan["work"]
         self.task = {"task": f"task-{number}", "job": job, "round": number, "plan": plan, "base": model["weights"]}
         self.task |= {"remainingSeconds": 600, "group": self.neighbors and self.neighbors.group}
 
