@@ -4,12 +4,14 @@ import hashlib
 import json
 import secrets
 
+import numpy as np
 import pandas as pd
 import pytest
 from federated_jobs import enrolment_token, snapshot, submit
 from script_tasks import until
 from test_devices import run_together
 
+import orleansml
 from orleansml.device import Device
 
 PROJECT, MODEL = "published", "published.push"
@@ -130,16 +132,13 @@ def test_a_canary_keeps_its_devices_and_ends_when_the_alias_moves(silo, key):
     assert not on_canary()
 
 
-def test_the_exported_file_has_all_files_of_the_version(silo, key, tmp_path):
+def test_an_exported_version_from_central_training_predicts_as_the_cluster_does(silo, key, tmp_path):
     move(silo, CENTRAL)
     silo.http("PUT", SETTING, {})
     silo.oml("model", "devices", "export", CHAMPION, tmp_path / "push.omld", key=key)
 
-    content = (tmp_path / "push.omld").read_bytes()
-    start = 8 + int.from_bytes(content[:8], "little")
-    header = json.loads(content[8:start])
-    model = json.loads(header.pop("__metadata__")["model"])
-    assert model["version"] == CENTRAL
-    assert {model["weights"]["sha256"], model["model"]["graph"]["manifest"]["sha256"]} < set(header)
-    for name, entry in header.items():
-        assert hashlib.sha256(content[start:][slice(*entry["data_offsets"])]).hexdigest() == name
+    hours = [{"hour": hour} for hour in range(24)]
+    device = Device(silo.url, CHAMPION, tmp_path / "phone", bundled_model=tmp_path / "push.omld")
+    predicted = np.ravel([row["opened_probability"] for row in device.predict(hours)])
+    served = orleansml.Client(silo.url, key).predict(f"{MODEL}@{CENTRAL}", pd.DataFrame(hours))
+    assert predicted == pytest.approx(served.iloc[:, -1].tolist(), abs=1e-5)
