@@ -335,6 +335,23 @@ public sealed class DeviceSelectorTests
     }
 
     [Fact]
+    public async Task A_check_in_waits_only_for_quota_that_was_just_requested()
+    {
+        var token = TestContext.Current.CancellationToken;
+        Open(Offer("a", share: 9) with { Share = 1 });
+        _selector.CheckIn(Ask(1));
+
+        var second = _selector.CheckInAsync(Ask(2), token).AsTask();
+        Open(Offer("a", share: 9) with { Share = 2 });
+        Assert.True((await second).IsAccepted);
+
+        var third = _selector.CheckInAsync(Ask(3), token).AsTask();
+        _time.Advance(TimeSpan.FromSeconds(2));
+        Assert.False((await third).IsAccepted);
+        Assert.True(_selector.CheckInAsync(Ask(4), token).AsTask().IsCompleted);
+    }
+
+    [Fact]
     public async Task An_exhausted_quota_is_reported_once()
     {
         Open(Offer("a", share: 1));

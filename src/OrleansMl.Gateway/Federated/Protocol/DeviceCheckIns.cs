@@ -37,7 +37,7 @@ internal sealed class DeviceCheckIns(
         };
         var result =
             request.WaitSeconds == 0
-                ? selector.CheckIn(deviceRequest)
+                ? await selector.CheckInAsync(deviceRequest, call.Aborted)
                 : await selector.WaitAsync(
                     deviceRequest,
                     TimeSpan.FromSeconds(request.WaitSeconds),

@@ -23,6 +23,9 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
         "The device is a reserve for the open round, and may get the place of an absent device.";
     private const string Full = "The open round has enough devices.";
 
+    // The directory grants quota within this time, and says nothing if the round is full.
+    private static readonly TimeSpan QuotaDelay = TimeSpan.FromSeconds(2);
+
     private readonly TimeProvider _time;
     private readonly ITrafficRandom _random;
     private readonly double _idleSeconds;
@@ -30,6 +33,7 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
     private readonly int _maxWaiting;
     private readonly WaitingDevices _waiting;
     private readonly Lock _applyLock = new();
+    private long _quotaDueTicks;
     private SelectorSnapshot _book = SelectorSnapshot.Empty;
     private TaskCompletionSource _shortage = new(
         TaskCreationOptions.RunContinuationsAsynchronously
@@ -147,6 +151,27 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
         if (!isFinished && unmet is not null)
             return RetryAtNextRound(book, request, unmet.Message) with { Unmet = unmet };
         return RetryAtNextRound(book, request, isFinished ? Finished : NotEligible);
+    }
+
+    /// <summary>
+    /// Checks in like <see cref="CheckIn"/>, but waits briefly for quota that this silo has just requested. The device would otherwise sleep
+    /// until the next round, although the open one may need it.
+    /// </summary>
+    public ValueTask<SelectionResult> CheckInAsync(
+        DeviceRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        var response = CheckIn(request);
+        if (response.IsAccepted || response.Unmet is not null)
+            return new(response);
+
+        var wait = TimeSpan.FromTicks(
+            Volatile.Read(ref _quotaDueTicks) - _time.GetUtcNow().UtcTicks
+        );
+        return wait > TimeSpan.Zero && wait <= QuotaDelay && CouldTakePlace(request)
+            ? new(_waiting.WaitAsync(request, wait, cancellationToken))
+            : new(response);
     }
 
     /// <summary>Checks in like <see cref="CheckIn"/>, but waits for a task if none is available, unless too many devices are already waiting.</summary>
@@ -280,6 +305,13 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
     public AcceptedUpdate? FindAcceptedUpdate(in TaskClaims task) =>
         Book.Find(task.Job, task.Round)?.FindAcceptedUpdate(task.Device);
 
+    private bool CouldTakePlace(DeviceRequest request) =>
+        Book.Open.Any(round =>
+            (request.Job is null || request.Job == round.Plan.Job)
+            && round.IsEligible(request)
+            && round.FindAcceptedUpdate(request.Device.Number) is null
+        );
+
     private SelectionResult Admit(SelectorSnapshot book, OpenRound round, in DeviceRequest request)
     {
         var device = request.Device.Number;
@@ -300,6 +332,8 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
 
         if (round.TryAdmit(device, out var isShortage))
             return new SelectionResult(round.Plan, 0, "");
+        if (isShortage && round.Admitted < round.Plan.Target)
+            Volatile.Write(ref _quotaDueTicks, (_time.GetUtcNow() + QuotaDelay).UtcTicks);
         if (isShortage)
             Volatile.Read(ref _shortage).TrySetResult();
         return RetryAtNextRound(book, request, Full);
