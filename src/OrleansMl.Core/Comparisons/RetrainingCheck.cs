@@ -19,6 +19,7 @@ internal sealed record RetrainingCheck(
     private const int MinHeldOutRows = 10;
     private const double ClearFractionOfBaselineLoss = 0.8;
     private const double SimilarLossRatio = 1.1;
+    private const double ChangedDataLossRatio = 3;
 
     // On many rows, or on classes that are easy to separate, differences without any consequence are significant.
     private const double MinRelativeChange = 0.02;
@@ -71,6 +72,31 @@ internal sealed record RetrainingCheck(
             return null;
 
         return $"it is clearly worse than {Comparison.Against} on the new test rows: {Promotions.Describe(worse)}";
+    }
+
+    /// <summary>
+    /// Returns a warning if the served version was good on its own rows and is useless on the new ones; otherwise null. Any candidate wins
+    /// such a comparison, also one whose labels are in another unit.
+    /// </summary>
+    public string? FindDataChange()
+    {
+        if (
+            Comparison is not { Slices: [{ Rows: >= MinHeldOutRows } all, ..] }
+            || TestOf(Served) is not { } served
+            || TestOf(Candidate) is not { } candidate
+        )
+            return null;
+
+        foreach (var loss in Losses)
+        {
+            if (Find(all, loss)?.Served is not { } now)
+                continue;
+            var before = served.Metrics.GetValueOrDefault(loss, double.NaN);
+            var baseline = candidate.Baseline.GetValueOrDefault(loss, double.NaN);
+            if (now > baseline && now > ChangedDataLossRatio * before)
+                return $"The new rows differ greatly from those of {Comparison.Against}: its {MetricCatalog.WordsOf(loss)} rose from {before:G4} to {now:G4}, so the predictions will change. Check whether the label or an input has another unit or meaning.";
+        }
+        return null;
     }
 
     private static List<Evaluation> HeldOut(IReadOnlyList<Evaluation> scores) =>

@@ -102,6 +102,8 @@ internal sealed class RetrainingComparison(IGrainFactory grains, RunTasks tasks)
                 $". {comparison.Against} may have been trained on these rows, so each version's own test score counts too";
         }
 
+        if (check.FindDataChange() is { } dataChange)
+            warnings.Add(dataChange);
         return Decide(check, reason, [.. warnings, .. comparison.Warnings ?? []]);
     }
 

@@ -21,6 +21,23 @@ public sealed class RetrainingCheckTests
         bool isRejected
     )
     {
+        var check = Check(candidate, served, servedOnItsOwnRows) with { UsesOwnScores = isBiased };
+
+        Assert.Equal(isRejected, check.FindObjection() is not null);
+    }
+
+    [Theory]
+    [InlineData(2, 0.2, true)] // Inverted labels.
+    [InlineData(0.5, 0.1, false)] // Drift that leaves the served version useful.
+    [InlineData(0.72, 0.65, false)] // The served version always was weak.
+    public void Rows_on_which_the_served_version_collapses_get_a_warning(
+        double served,
+        double servedOnItsOwnRows,
+        bool warns
+    ) => Assert.Equal(warns, Check(0.2, served, servedOnItsOwnRows).FindDataChange() is not null);
+
+    private static RetrainingCheck Check(double candidate, double served, double servedOnItsOwnRows)
+    {
         var comparison = new ModelComparison
         {
             Model = new("late", 2),
@@ -39,16 +56,7 @@ public sealed class RetrainingCheckTests
                 },
             ],
         };
-        var check = new RetrainingCheck(
-            [Scores(candidate)],
-            [Scores(servedOnItsOwnRows)],
-            comparison
-        )
-        {
-            UsesOwnScores = isBiased,
-        };
-
-        Assert.Equal(isRejected, check.FindObjection() is not null);
+        return new([Scores(candidate)], [Scores(servedOnItsOwnRows)], comparison);
     }
 
     private static Dictionary<string, T> Metric<T>(string name, T value) =>
