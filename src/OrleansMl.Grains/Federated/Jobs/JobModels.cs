@@ -65,8 +65,10 @@ internal static class JobModels
             notes.Add(
                 $"The running statistics of batch normalization may become inaccurate, because {distortion}. To freeze them, submit a job with 'model.freeze_statistics: true'."
             );
+        // A job that has outlasted one whole pause has enough devices, whatever the last count was.
         if (
             state.EndedAt is null
+            && state.Succeeded <= state.Spec!.Cohort.SitOutRounds
             && DeviceShortage.Predict(RoundDecisions.GetNextRoundSpec(state), state.Population)
                 is { } shortage
         )
