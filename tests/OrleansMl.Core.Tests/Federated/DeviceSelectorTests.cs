@@ -341,14 +341,14 @@ public sealed class DeviceSelectorTests
         Open(Offer("a", share: 9) with { Share = 1 });
         _selector.CheckIn(Ask(1));
 
-        var second = _selector.CheckInAsync(Ask(2), token).AsTask();
+        var second = _selector.CheckInOrWaitAsync(Ask(2), token).AsTask();
         Open(Offer("a", share: 9) with { Share = 2 });
         Assert.True((await second).IsAccepted);
 
-        var third = _selector.CheckInAsync(Ask(3), token).AsTask();
+        var third = _selector.CheckInOrWaitAsync(Ask(3), token).AsTask();
         _time.Advance(TimeSpan.FromSeconds(2));
         Assert.False((await third).IsAccepted);
-        Assert.True(_selector.CheckInAsync(Ask(4), token).AsTask().IsCompleted);
+        Assert.True(_selector.CheckInOrWaitAsync(Ask(4), token).AsTask().IsCompleted);
     }
 
     [Fact]

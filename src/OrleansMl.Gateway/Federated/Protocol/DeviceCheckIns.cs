@@ -37,7 +37,7 @@ internal sealed class DeviceCheckIns(
         };
         var result =
             request.WaitSeconds == 0
-                ? await selector.CheckInAsync(deviceRequest, call.Aborted)
+                ? await selector.CheckInOrWaitAsync(deviceRequest, call.Aborted)
                 : await selector.WaitAsync(
                     deviceRequest,
                     TimeSpan.FromSeconds(request.WaitSeconds),

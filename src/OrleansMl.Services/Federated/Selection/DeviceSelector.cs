@@ -157,7 +157,7 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
     /// Checks in like <see cref="CheckIn"/>, but waits briefly for quota that this silo has just requested. The device would otherwise sleep
     /// until the next round, although the open one may need it.
     /// </summary>
-    public ValueTask<SelectionResult> CheckInAsync(
+    public ValueTask<SelectionResult> CheckInOrWaitAsync(
         DeviceRequest request,
         CancellationToken cancellationToken
     )
