@@ -117,7 +117,11 @@ public sealed class ModelRouteTests
         _time.Advance(TimeSpan.FromSeconds(5));
         var unanswered = LatestAsync(routes, "paused");
         while (_source.Asked("paused") < 2)
-            await Task.Delay(1, TestContext.Current.CancellationToken);
+            await Task.Delay(
+                TimeSpan.FromMilliseconds(1),
+                TimeProvider.System,
+                TestContext.Current.CancellationToken
+            );
         _source.Gate = null;
         _source.Add("paused", 2);
         _time.Advance(TimeSpan.FromSeconds(4));
