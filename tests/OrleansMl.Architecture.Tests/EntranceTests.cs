@@ -44,6 +44,7 @@ public sealed partial class EntranceTests
         [
             "PartitionedSource",
             "ProtectedSource",
+            "UnpivotedSource",
             "ExportedCsvSource",
             "POST /datasets/{name}/import/check",
             "POST /datasets/{name}/import-path",

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Models;
@@ -25,6 +26,34 @@ internal static class RoundDecisions
                 || (spec.Stop.When.Count > 0 && (state.IsMeasuring() || IsScored(spec, trained)))
             );
     }
+
+    /// <summary>Records the version that holds the last weights of a failed or cancelled job.</summary>
+    public static FederatedJobState WithFinalVersion(
+        FederatedJobState state,
+        ModelVersionId version
+    ) =>
+        state with
+        {
+            Unversioned = false,
+            Version = version,
+            Promotion = state.Spec!.Promotion is { } promotion
+                ? new PromotionDecision
+                {
+                    Alias = promotion.Alias,
+                    Promoted = false,
+                    Reason = "the job ended before it met its stopping condition",
+                }
+                : null,
+        };
+
+    /// <summary>Records why the last weights of a failed or cancelled job have no version.</summary>
+    public static FederatedJobState WithoutFinalVersion(FederatedJobState state, string error) =>
+        state with
+        {
+            Unversioned = false,
+            Error =
+                $"{state.Error} The job's last weights could not be registered as a model version: {error}".TrimStart(),
+        };
 
     /// <summary>Returns the number of successful training rounds once the current round has succeeded.</summary>
     public static int CountTrained(FederatedJobState state) =>

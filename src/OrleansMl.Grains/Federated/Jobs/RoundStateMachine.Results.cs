@@ -1,7 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Federated;
 using OrleansMl.Services.Federated.Submission;
 
@@ -202,31 +201,9 @@ internal sealed partial class RoundStateMachine
             ],
             CancellationToken.None
         );
-        var decision = state.Spec.Promotion is { } promotion
-            ? new PromotionDecision
-            {
-                Alias = promotion.Alias,
-                Promoted = false,
-                Reason = "the job ended before it met its stopping condition",
-            }
-            : null;
-        await _host.CommitAsync(
-            state with
-            {
-                Unversioned = false,
-                Version = versions[0],
-                Promotion = decision,
-            }
-        );
+        await _host.CommitAsync(RoundDecisions.WithFinalVersion(state, versions[0]));
     }
 
     private Task AbandonFinalWeightsAsync(FederatedJobState state, string error) =>
-        _host.CommitAsync(
-            state with
-            {
-                Unversioned = false,
-                Error =
-                    $"{state.Error} The job's last weights could not be registered as a model version: {error}".TrimStart(),
-            }
-        );
+        _host.CommitAsync(RoundDecisions.WithoutFinalVersion(state, error));
 }

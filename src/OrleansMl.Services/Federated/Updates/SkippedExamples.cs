@@ -51,8 +51,8 @@ internal static class SkippedExamples
         return [$"Devices skipped {kind} examples: {string.Join(", ", reasons)}."];
     }
 
-    private static string Describe(string reason) =>
-        reason.Split('.', 2) switch
+    private static string Describe(string key) =>
+        key.Split('.', 2) switch
         {
             ["missing", var column] => $"without a value in '{column}'",
             ["invalid", var column] => $"with an invalid value in '{column}'",
