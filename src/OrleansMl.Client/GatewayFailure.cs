@@ -62,6 +62,17 @@ internal static class GatewayFailure
             };
     }
 
+    /// <summary>Describes a response that may be retried: its status, and the gateway's reason if the body is already in memory.</summary>
+    public static async Task<string> DescribeAsync(GatewayCall call, HttpResponseMessage response)
+    {
+        var status = $"{(int)response.StatusCode} {response.ReasonPhrase}";
+        if (call.Streamed)
+            return status;
+
+        var body = await response.Content.ReadAsByteArrayAsync(CancellationToken.None);
+        return Parse(body)?.Error is { } cause ? $"{status} ({cause.TrimEnd('.')})" : status;
+    }
+
     /// <summary>Classifies a failed call by its status code.</summary>
     public static CallFailure FailureOf(HttpStatusCode status) =>
         status == HttpStatusCode.TooManyRequests ? CallFailure.Busy

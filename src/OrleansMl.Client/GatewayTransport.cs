@@ -261,7 +261,7 @@ internal sealed class GatewayTransport : IDisposable
                 || response.StatusCode == HttpStatusCode.InsufficientStorage
             )
                 Failed(
-                    $"{(int)response.StatusCode} {response.ReasonPhrase}",
+                    await GatewayFailure.DescribeAsync(call, response),
                     GatewayFailure.FailureOf(response.StatusCode)
                 );
             return response;

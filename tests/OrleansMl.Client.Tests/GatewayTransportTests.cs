@@ -53,7 +53,7 @@ public sealed class GatewayTransportTests
         Assert.Equal(3, (await call).LatestVersion);
         var notice = Assert.Single(notices);
         Assert.Equal(TimeSpan.FromSeconds(17), notice.Delay);
-        Assert.Contains("429", notice.Reason);
+        Assert.Contains("429 Too Many Requests (the queue is full)", notice.Reason);
     }
 
     [Fact]
