@@ -273,7 +273,6 @@ def test_a_poisson_models_keys_learn_factors_and_keep_them(case):
     assert predict().min() == 0
     added = deviance()
 
-    case.silo.http("DELETE", case.group)
     case.save()
     assert case.status()["link"] == "log"
     assert predict().min() > 0
@@ -282,6 +281,11 @@ def test_a_poisson_models_keys_learn_factors_and_keep_them(case):
 
     assert case.learn({"k": ["u3", "u39"], "x": 0, "y": [9999, -1]})["limited"] == 2
     case.expire()
+    before = predict().tolist()
+    assert "sets aside" in str(case.save(link="identity"))
+    assert "gets back" in str(case.save())
+    assert predict().tolist() == before
+
     assert "link: identity" in case.promote(case.register(1, x=5))["heldBack"]
     doubled = counts(8000, 400, seed=0).eval("y = 2 * y")
     assert "heldBack" not in case.promote(case.train(doubled, loss="poisson", x="number"))
@@ -297,6 +301,10 @@ def test_old_events_that_arrive_late_count_little(case, change, backfill):
 
     assert case.predict().value == pytest.approx(15 + change, abs=0.6)
     assert case.learner.history("u39").time.str.startswith("2025-01-01").all()
+
+    code, error = case.silo.http("POST", f"{case.path}/predict", {"key": "u0", "instances": [{"x": 0, "at": 20231202}]})
+    assert (code, "at: expected" in str(error)) == (400, True)
+    assert case.learn({"k": "u0", "x": 0, "y": 5, "at": [20231202, 1701475200, 3600]})["dead"] == 1
 
 
 @pytest.mark.parametrize("online", [{}, {"time": "at"}])

@@ -17,6 +17,8 @@ internal sealed class KeyRowReader
 {
     private const int MaxKnownNames = 2_000;
     private const int MaxShown = 60;
+    private const int FirstCompactDate = 1900_01_01;
+    private const int LastCompactDate = 2099_12_31;
 
     // The squares of larger numbers would lose all other events in a key's sums.
     private const double MaxMagnitude = 1e18;
@@ -328,7 +330,13 @@ internal sealed class KeyRowReader
             && reader.TryGetDouble(out var seconds)
             && seconds is >= 0 and < 1e11
         )
-            return DateTimeOffset.UnixEpoch.AddSeconds(seconds);
+            return LooksLikeDate(seconds)
+                ? throw Mismatch(
+                    _time!,
+                    "a date with hyphens (yyyy-MM-dd), because this number could also be Unix seconds in 1970",
+                    ref reader
+                )
+                : DateTimeOffset.UnixEpoch.AddSeconds(seconds);
 
         // The parser would complete a time of day with today's date, so that a replay would give another state.
         return
@@ -343,6 +351,16 @@ internal sealed class KeyRowReader
             ? InZone(time, text)
             : throw Mismatch(_time!, "an ISO 8601 time or Unix seconds", ref reader);
     }
+
+    private static bool LooksLikeDate(double number) =>
+        number is >= FirstCompactDate and <= LastCompactDate
+        && DateOnly.TryParseExact(
+            number.ToString(CultureInfo.InvariantCulture),
+            "yyyyMMdd",
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.None,
+            out _
+        );
 
     private DateTimeOffset InZone(DateTimeOffset time, string text) =>
         !ReferenceEquals(_zone, TimeZoneInfo.Utc)

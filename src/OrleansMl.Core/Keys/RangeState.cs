@@ -21,6 +21,9 @@ internal sealed class RangeState
 
     public string? KeyField { get; set; }
 
+    /// <summary>Whether the keys have their link only because the definition names it, so that they fit no definition without one.</summary>
+    public bool OverridesLink { get; set; }
+
     /// <summary>Null for a detector.</summary>
     public VersionHistory? History { get; set; }
 

@@ -28,7 +28,11 @@ internal sealed class RangeOpener(
                 StringComparison.Ordinal
             )
         )
-        && (spec.Link is null || LearnerSettings.LinkOf(spec) == state.Effects?.Link)
+        && (
+            spec.Link is null
+                ? !state.OverridesLink
+                : LearnerSettings.LinkOf(spec) == state.Effects?.Link
+        )
         && state.Effects?.IsBinary == binding.Model?.Output.IsBinary
         && (state.History?.Classes is not { } classes || binding.Model!.Output.Predicts(classes));
 
@@ -40,7 +44,10 @@ internal sealed class RangeOpener(
     {
         var topic = await services.Log.GetTopicAsync(group.Topic, cancellationToken);
         var checkpoint = await services.Store.OpenAsync(_session, cancellationToken);
-        if (checkpoint.State is null || !await FitsAsync(checkpoint.State, cancellationToken))
+        if (
+            checkpoint.State is null
+            || !await FitsAsync(checkpoint.State, _spec, cancellationToken)
+        )
             checkpoint = await RestartAsync(checkpoint, cancellationToken);
 
         var state = RangeState.Parse(checkpoint.State!);
@@ -71,13 +78,17 @@ internal sealed class RangeOpener(
     private ValueTask<LearnerBinding> BindAsync(CancellationToken cancellationToken) =>
         LearnerBinding.CreateAsync(_spec, version, services.Signatures, cancellationToken);
 
-    private async Task<bool> FitsAsync(string json, CancellationToken cancellationToken)
+    private async Task<bool> FitsAsync(
+        string json,
+        LearnerSpec spec,
+        CancellationToken cancellationToken
+    )
     {
         var state = RangeState.Parse(json);
         return Fits(
             state,
-            _spec,
-            await services.TryBindAsync(_spec, state.History?.Current, cancellationToken)
+            spec,
+            await services.TryBindAsync(spec, state.History?.Current, cancellationToken)
                 ?? await BindAsync(cancellationToken)
         );
     }
@@ -175,11 +186,25 @@ internal sealed class RangeOpener(
             if (
                 range.Partition == lease.Partition
                 && range.Slot > 0
-                && await FitsAsync(range.State, cancellationToken)
+                && await FitsAsync(range.State, _spec, cancellationToken)
             )
                 return range;
         }
         return null;
+    }
+
+    private async Task<bool> HasKeysForDefaultLinkAsync(CancellationToken cancellationToken)
+    {
+        var withoutLink = _spec with { Link = null };
+        foreach (var range in await services.Store.ListRangesAsync(lease.Group, cancellationToken))
+        {
+            if (
+                range.Partition == lease.Partition
+                && await FitsAsync(range.State, withoutLink, cancellationToken)
+            )
+                return true;
+        }
+        return false;
     }
 
     private async Task<RangeState> CreateAsync(long start, CancellationToken cancellationToken)
@@ -189,10 +214,16 @@ internal sealed class RangeOpener(
         if (binding.Model is { } model)
         {
             // The previous release would add the corrections of a log link.
-            var isLog = LearnerSettings.LinkOf(_spec) is { } link
-                ? link is Link.Log
-                : await services.HasLogLinkAsync(model, cancellationToken)
-                    && !await services.Upgrade.IsOpenAsync(cancellationToken);
+            var isLogByDefault =
+                await services.HasLogLinkAsync(model, cancellationToken)
+                && !await services.Upgrade.IsOpenAsync(cancellationToken);
+            var link = LearnerSettings.LinkOf(_spec);
+            var isLog = link is null ? isLogByDefault : link is Link.Log;
+
+            // Keys of an earlier release or version may have had another default.
+            state.OverridesLink =
+                link is not null
+                && (isLog != isLogByDefault || await HasKeysForDefaultLinkAsync(cancellationToken));
             state.Effects = MixedEffects.Create(model.Terms.Count, model.Output.LinkOf(isLog));
             state.Unchecked = [];
             state.HasOnlyCounts = true;

@@ -117,6 +117,30 @@ public sealed class DetectorFaultTests
     }
 
     [Theory]
+    [InlineData(3, null)]
+    [InlineData(500, 1671)]
+    public void A_third_outage_at_the_same_hour_raises_an_alarm_once_it_outlasts_the_others(
+        int length,
+        int? expected
+    )
+    {
+        const int third = 1668;
+        var verdicts = Run(i =>
+            i is (>= 1596 and < 1599) or (>= 1644 and < 1647) || (i >= third && i < third + length)
+                ? 0
+                : Wave(i)
+        );
+
+        Assert.Equal(
+            expected,
+            Alarms(verdicts)
+                .Where(i => i is >= third and < third + 12)
+                .Cast<int?>()
+                .SingleOrDefault()
+        );
+    }
+
+    [Theory]
     [InlineData(null, 1503)]
     [InlineData(20, 1518)]
     [InlineData(0, null)]

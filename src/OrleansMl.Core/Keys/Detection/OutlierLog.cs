@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace OrleansMl.Core.Keys.Detection;
 
 /// <summary>Remembers how a key's last excursions began, to distinguish rare outliers from faults, new patterns and heavy tails.</summary>
@@ -29,7 +31,7 @@ internal sealed class OutlierLog
     private const float MaxFaultCredit = 1_500;
     private const double MinCodeNoises = 12;
 
-    private readonly List<(long Time, long Event, float Value, float Error)> _onsets = [];
+    private readonly List<Onset> _onsets = [];
     private float _faultCredit;
 
     /// <summary>The sign of the errors of the current excursion; 0 if there is none.</summary>
@@ -85,14 +87,15 @@ internal sealed class OutlierLog
                 && events - onset.Event < TailEvents
             )
                 similar++;
-            if (
-                Math.Abs(onset.Error - error) < Similarity * Math.Abs(error)
-                && IsSeasonal(seen.Time - onset.Time, interval)
-            )
+            if (onset.RecursAt(seen.Time, error, interval))
                 recurrences++;
         }
 
-        if (Continues(error) ? _treatment is Treatment.Recurring : recurrences >= Recurrences)
+        if (
+            Continues(error)
+                ? _treatment is Treatment.Recurring && !OutlastsPattern(interval)
+                : recurrences >= Recurrences
+        )
             return Treatment.Recurring;
         // A switch without a schedule, or a count that is often 0.
         if (seen.IsOutage && seen.Gap <= RemoteGap && neighbors >= Capacity - 1)
@@ -118,8 +121,12 @@ internal sealed class OutlierLog
         {
             if (_onsets.Count == Capacity)
                 _onsets.RemoveAt(0);
-            _onsets.Add((time, events, (float)value, (float)error));
+            _onsets.Add(new(time, events, (float)value, (float)error, Length: 0));
         }
+        _onsets[^1] = _onsets[^1] with
+        {
+            Length = (ushort)Math.Min(_onsets[^1].Length + 1, ushort.MaxValue),
+        };
         _side = Math.Sign(error);
         _treatment = treatment;
         if (treatment is Treatment.Fault)
@@ -140,6 +147,7 @@ internal sealed class OutlierLog
         {
             writer.WriteAll<long>([onset.Time, onset.Event]);
             writer.WriteAll<float>([onset.Value, onset.Error]);
+            writer.Write(onset.Length);
         }
     }
 
@@ -150,8 +158,24 @@ internal sealed class OutlierLog
         _treatment = (Treatment)reader.ReadAtMost((int)Treatment.Fault);
         for (var left = reader.ReadAtMost(Capacity); left > 0; left--)
             _onsets.Add(
-                (reader.ReadInt64(), reader.ReadInt64(), reader.ReadSingle(), reader.ReadSingle())
+                new(
+                    reader.ReadInt64(),
+                    reader.ReadInt64(),
+                    reader.ReadSingle(),
+                    reader.ReadSingle(),
+                    reader.ReadUInt16()
+                )
             );
+    }
+
+    /// <summary>Whether one more event makes the current excursion longer than all those that it repeats.</summary>
+    private bool OutlastsPattern(double interval)
+    {
+        var current = _onsets[^1];
+        return !_onsets.Exists(earlier =>
+            earlier.Length > current.Length
+            && earlier.RecursAt(current.Time, current.Error, interval)
+        );
     }
 
     // The last two working days may lie before a weekend.
@@ -162,5 +186,20 @@ internal sealed class OutlierLog
             && distance > period / 2
             && distance < Recurrences * Week + Day
             && Math.Abs(Math.IEEERemainder(distance, period)) <= interval / 2;
+    }
+
+    /// <param name="Length">The number of events in the excursion.</param>
+    [StructLayout(LayoutKind.Auto)]
+    private readonly record struct Onset(
+        long Time,
+        long Event,
+        float Value,
+        float Error,
+        ushort Length
+    )
+    {
+        public bool RecursAt(long time, double error, double interval) =>
+            Math.Abs(Error - error) < Similarity * Math.Abs(error)
+            && IsSeasonal(time - Time, interval);
     }
 }
