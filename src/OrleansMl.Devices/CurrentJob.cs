@@ -50,9 +50,13 @@ internal sealed class CurrentJob(
             };
         }
 
-        if (previous is not null && previous != job)
-            folder.DeleteJob(previous);
-        await folder.WriteTextAsync(DeviceFolder.JobEntry, job, token);
+        if (previous != job)
+        {
+            await alias.RestorePersonalAsync(current.Version, previous, token);
+            if (previous is not null)
+                folder.DeleteJob(previous);
+            await folder.WriteTextAsync(DeviceFolder.JobEntry, job, token);
+        }
 
         var outcome = await Join(job).TakePartAsync(session, examples, wait, interruption);
         // The next attempt gets the job's version if it was promoted, and another job may follow.

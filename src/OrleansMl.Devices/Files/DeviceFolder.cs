@@ -13,6 +13,7 @@ internal sealed class DeviceFolder(string path) : IDisposable
     public const string JobEntry = "current-job";
     public const string VersionEntry = "alias-version";
     public const string ReasonEntry = "alias-reason";
+    public const string RecentEntry = "alias-recent";
     public const string CheckpointEntry = "task-checkpoint";
     public const string ForgottenEntry = "forgotten";
 
@@ -140,7 +141,7 @@ internal sealed class DeviceFolder(string path) : IDisposable
     }
 
     /// <summary>Deletes the entries of one kind, except for those with the given keys.</summary>
-    public void Retain(string kind, params string?[] keys)
+    public void Retain(string kind, params string[] keys)
     {
         foreach (
             var file in Directory
@@ -167,7 +168,7 @@ internal sealed class DeviceFolder(string path) : IDisposable
 
         foreach (
             var entry in (string[])
-                [VersionEntry, JobModelEntry, JobEntry, ReasonEntry, CheckpointEntry]
+                [VersionEntry, JobModelEntry, JobEntry, ReasonEntry, RecentEntry, CheckpointEntry]
         )
             Delete(entry);
         foreach (var kind in (string[])[.. JobKinds, DeviceMemory.Lineage, Pinned])

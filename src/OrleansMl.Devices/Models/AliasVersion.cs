@@ -13,6 +13,8 @@ namespace OrleansMl.Devices.Models;
 internal sealed class AliasVersion(string name, DeviceFolder folder, DeviceOptions options)
     : IStoredModel
 {
+    private const int KeptVersions = 8;
+
     private readonly FileCache _cache = folder.Cache;
 
     /// <summary>Adopts the alias's version, or records why not. Returns the cluster's response.</summary>
@@ -102,6 +104,43 @@ internal sealed class AliasVersion(string name, DeviceFolder folder, DeviceOptio
             DeviceFolder.Pinned,
             weights.File.Sha256.Hex,
             values,
+            cancellationToken
+        );
+    }
+
+    /// <summary>Replaces the personal weights of the previous job, which may have been rejected, with the version's.</summary>
+    public async Task RestorePersonalAsync(
+        int? version,
+        string? previousJob,
+        CancellationToken cancellationToken
+    )
+    {
+        using var _ = await folder.Downloading.EnterAsync(cancellationToken);
+        // Until the device has the alias's version, the latest weights may belong to that version.
+        if (await FindAsync(cancellationToken) is not { } held || held.Version != version)
+            return;
+
+        if (
+            previousJob is not null
+            && await new JobModel(previousJob, folder).ReadAsync(cancellationToken) is { } trained
+            && await _cache.ContainsAsync(trained.Model.Graph!.Manifest, cancellationToken)
+            && await _cache.ContainsAsync(trained.Weights, cancellationToken)
+        )
+        {
+            var discarded = await ReadLineageAsync(trained, cancellationToken);
+            folder.Delete($"{DeviceMemory.Lineage}-{discarded}");
+        }
+
+        var pinned = await folder.Memory.ReadFileAsync(
+            DeviceFolder.Pinned,
+            held.Weights!.Sha256.Hex,
+            cancellationToken
+        );
+        var lineage = await ReadLineageAsync(AsModel(held), cancellationToken);
+        await folder.Memory.WriteFileAsync(
+            DeviceMemory.Lineage,
+            lineage,
+            pinned ?? [],
             cancellationToken
         );
     }
@@ -215,9 +254,31 @@ internal sealed class AliasVersion(string name, DeviceFolder folder, DeviceOptio
             DeviceJson.Default.AliasedModel,
             cancellationToken
         );
+        await KeepRecentAsync(current, held ?? current, cancellationToken);
+    }
 
-        // A rollback finds the previous version's personal weights.
-        folder.Retain(DeviceFolder.Pinned, current.Weights!.Sha256.Hex, held?.Weights!.Sha256.Hex);
+    /// <summary>Keeps the personal weights of the versions adopted last, for rollbacks.</summary>
+    private async Task KeepRecentAsync(
+        AliasedModel current,
+        AliasedModel previous,
+        CancellationToken cancellationToken
+    )
+    {
+        var earlier = await folder.ReadTextAsync(DeviceFolder.RecentEntry, cancellationToken);
+        string[] adopted =
+        [
+            current.Weights!.Sha256.Hex,
+            previous.Weights!.Sha256.Hex,
+            .. earlier?.Split('\n') ?? [],
+        ];
+        var recent = adopted.Distinct(StringComparer.Ordinal).Take(KeptVersions).ToArray();
+
+        await folder.WriteTextAsync(
+            DeviceFolder.RecentEntry,
+            string.Join('\n', recent),
+            cancellationToken
+        );
+        folder.Retain(DeviceFolder.Pinned, recent);
     }
 
     private async Task RequireColumnsAsync(
@@ -238,6 +299,18 @@ internal sealed class AliasVersion(string name, DeviceFolder folder, DeviceOptio
             );
     }
 
+    private async Task<string> ReadLineageAsync(
+        CurrentModel model,
+        CancellationToken cancellationToken
+    )
+    {
+        var manifest = await _cache.ReadManifestAsync(
+            model.Model.Graph!.Manifest,
+            cancellationToken
+        );
+        return new ModelWeights(_cache, model, manifest).Personal.Lineage;
+    }
+
     private async Task PinAsync(AliasedModel version, CancellationToken cancellationToken)
     {
         var key = version.Weights!.Sha256.Hex;
@@ -247,11 +320,7 @@ internal sealed class AliasVersion(string name, DeviceFolder folder, DeviceOptio
         )
             return;
 
-        var manifest = await _cache.ReadManifestAsync(
-            version.Model!.Graph!.Manifest,
-            cancellationToken
-        );
-        var lineage = new ModelWeights(_cache, AsModel(version), manifest).Personal.Lineage;
+        var lineage = await ReadLineageAsync(AsModel(version), cancellationToken);
         var latest = await folder.Memory.ReadFileAsync(
             DeviceMemory.Lineage,
             lineage,

@@ -138,7 +138,7 @@ internal sealed class JobModel(string job, DeviceFolder folder) : IStoredModel
             cancellationToken
         );
 
-    private async Task<CurrentModel?> ReadAsync(CancellationToken cancellationToken)
+    public async Task<CurrentModel?> ReadAsync(CancellationToken cancellationToken)
     {
         var model = await folder.ReadAsync(
             DeviceFolder.JobModelEntry,

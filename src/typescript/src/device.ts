@@ -216,8 +216,8 @@ export class Device {
         }
         if (!(models instanceof AliasCache)) return this.join(connection, models).checkIn(waitSeconds, this.pacing);
 
-        const { job, retryAfterSeconds } = await models.follow(connection, this.examples);
-        if (this.job?.name !== job) await this.switchTo(job);
+        const { job, version, retryAfterSeconds } = await models.follow(connection, this.examples);
+        if (this.job?.name !== job) await this.switchTo(models, job, version);
         if (!this.job) return notAccepted(`'${models.name}' has no job for this device now.`, retryAfterSeconds);
 
         const outcome = await this.join(connection, this.job).checkIn(waitSeconds, this.pacing);
@@ -225,10 +225,11 @@ export class Device {
         return outcome.ended ? { ...outcome, ended: false, retryAfter: AFTER_JOB_SECONDS } : outcome;
     }
 
-    private async switchTo(job?: string): Promise<void> {
+    private async switchTo(alias: AliasCache, job?: string, version?: number): Promise<void> {
         const { store } = this.options;
         const previous = await readJson<string>(store, JOB_ENTRY);
         if (job && job !== previous) {
+            await alias.restorePersonal(version, previous);
             if (previous) await removeWhere(store, (name) => /^state-[0-9a-f]{64}/.test(name));
             await store.write(JOB_ENTRY, toJson(job));
         }

@@ -11,6 +11,7 @@ from .scripted import ALIAS, DEVICE, example
 
 ROW = example(w=8, b=4)
 HALF = {"learningRate": 0.5}
+KEPT_VERSIONS = 8
 
 
 def weight(phone, name="w"):
@@ -19,6 +20,19 @@ def weight(phone, name="w"):
 
 def with_head(gateway, shared, initial=0):
     return gateway.model({"w": [shared], "b": [initial]}, personal=["b"])
+
+
+def train(gateway, phone, job):
+    """Moves the personal weight halfway to 4."""
+    gateway.open_round(with_head(gateway, 1), job, HALF)
+    assert phone.restart().take_part()["accepted"]
+
+
+def adopt(gateway, phone, version):
+    """Returns the personal weight with which the version predicts."""
+    gateway.publish(version, with_head(gateway, version))
+    assert phone.restart().refresh() == version
+    return weight(phone, "b")
 
 
 def test_a_phone_finds_each_job_and_predicts_only_with_the_version(gateway, install):
@@ -150,10 +164,46 @@ def test_the_personal_weights_of_a_job_predict_from_its_promotion_until_a_rollba
     gateway.open_round(with_head(gateway, 1), work=HALF)
     assert phone.take_part()["accepted"]
 
-    for version, personal in [(1, 2), (2, 3), (1, 2)]:
-        gateway.publish(version, with_head(gateway, version))
-        phone.restart().refresh()
-        assert weight(phone, "b") == personal
+    assert [adopt(gateway, phone, version) for version in (1, 2, 1)] == [2, 3, 2]
+
+
+@pytest.mark.parametrize(("champion", "expected"), [("fitted", 3.5), ("unfitted", 3), ("all shared", 3)])
+def test_a_new_job_starts_from_the_personal_weights_of_the_version(gateway, install, champion, expected):
+    gateway.publish(1, gateway.model({"w": [1], "b": [0]}, personal=[] if champion == "all shared" else ["b"]))
+    phone = install([ROW], ALIAS)
+    phone.refresh()
+    if champion == "fitted":
+        phone.call("personalize", epochs=1, **HALF)
+
+    for job in ("rejected", "promoted", "promoted"):
+        train(gateway, phone, job)
+
+    assert adopt(gateway, phone, 2) == expected
+
+
+def test_a_new_job_keeps_the_personal_weights_of_a_version_that_has_yet_to_arrive(gateway, install):
+    phone = install([ROW], ALIAS)
+    adopt(gateway, phone, 1)
+    train(gateway, phone, "may")
+
+    gateway.version = {"reason": "The version is being packaged."}
+    train(gateway, phone, "june")
+
+    assert adopt(gateway, phone, 3) == 3
+
+
+def test_a_rollback_finds_the_personal_weights_of_the_versions_adopted_last(gateway, install):
+    phone = install([ROW], ALIAS)
+    for version in range(1, KEPT_VERSIONS + 1):
+        adopt(gateway, phone, version)
+        if version <= 3:
+            phone.call("personalize", epochs=1, **HALF)
+    assert adopt(gateway, phone, 1) == 2
+
+    # One more version evicts the copy that has been unused for longest.
+    latest = adopt(gateway, phone, KEPT_VERSIONS + 1)
+    assert adopt(gateway, phone, 1) == 2
+    assert adopt(gateway, phone, 2) == latest == 3.5
 
 
 def test_a_phone_fits_only_its_personal_weights_offline(gateway, install, tmp_path):

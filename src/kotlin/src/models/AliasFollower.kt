@@ -70,6 +70,25 @@ internal class AliasFollower(
         return alias
     }
 
+    /** A new job starts from the version's personal weights, because the previous job may have been rejected. */
+    fun enterJob(alias: AliasState) {
+        val job = alias.job ?: return
+        val previous = library.store.readText(CURRENT_JOB)
+        if (job == previous) return
+
+        val held = library.intactRecord(ModelRecord.VERSION)
+        // Until the device has the alias's version, the latest weights may belong to that version.
+        if (held != null && held.version == alias.version) {
+            val personal = library.personal
+            val trained = library.intactRecord(ModelRecord.JOB)
+            if (trained != null && trained.job == previous) personal.discard(lineageOf(trained.info))
+            personal.save(lineageOf(held.info), personal.pinnedTo(held.info).orEmpty())
+        }
+        library.store.write(CURRENT_JOB, job)
+    }
+
+    private fun lineageOf(info: ModelInfo): String = library.weightsOf(info, library.manifestOf(info)).lineage
+
     private fun setReason(reason: String?) {
         if (reason != reason()) library.store.write(REASON, reason.orEmpty())
     }
@@ -114,10 +133,7 @@ internal class AliasFollower(
         val personal = library.personal
         val lineage = library.weightsOf(info, manifest).lineage
         if (personal.pinnedTo(info) == null) personal.pin(info, personal.latest(lineage))
-
-        // The previous version's copy serves a rollback.
-        val previous = library.record(ModelRecord.VERSION)?.info
-        if (previous != null && previous.weights != info.weights) personal.keepPinned(listOf(info, previous))
+        personal.keepRecent(info)
 
         val record = ModelRecord(info, ModelRecord.filesOf(info, manifest), version = version, isBundled = isBundled)
         library.store.write(ModelRecord.VERSION, record.toJson().toUtf8())
@@ -125,6 +141,7 @@ internal class AliasFollower(
     }
 
     private companion object {
+        const val CURRENT_JOB = "current-job"
         const val REASON = "reason"
         const val BUNDLE_FORMAT = "oml-device-model/1"
     }

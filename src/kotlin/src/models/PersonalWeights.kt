@@ -14,12 +14,23 @@ internal class PersonalWeights(private val lineages: Store, private val pinned: 
 
     fun save(lineage: String, weights: Weights) = lineages.write(lineage, Safetensors.of(weights).toBytes())
 
+    fun discard(lineage: String) = lineages.remove(lineage)
+
     fun pinnedTo(version: ModelInfo): Weights? = pinned.readTensors(version.weights.sha256)?.toWeights()
 
     fun pin(version: ModelInfo, weights: Weights) =
         pinned.write(version.weights.sha256, Safetensors.of(weights).toBytes())
 
-    fun keepPinned(versions: List<ModelInfo>) {
-        for (name in pinned.names() - versions.map { it.weights.sha256 }.toSet()) pinned.remove(name)
+    /** Keeps the copies of [version] and of the versions adopted last, for rollbacks. */
+    fun keepRecent(version: ModelInfo) {
+        val earlier = pinned.readText(RECENT)?.lines().orEmpty()
+        val recent = (listOf(version.weights.sha256) + earlier).distinct().take(KEPT_VERSIONS)
+        pinned.write(RECENT, recent.joinToString("\n"))
+        for (name in pinned.names() - recent.toSet() - RECENT) pinned.remove(name)
+    }
+
+    private companion object {
+        const val RECENT = "recent"
+        const val KEPT_VERSIONS = 8
     }
 }

@@ -73,6 +73,7 @@ internal class Participation(
 
     private suspend fun followAlias(follower: AliasFollower, data: LocalData, longPoll: Boolean): Outcome {
         val alias = follower.refresh()
+        follower.enterJob(alias)
         val outcome = alias.job?.let { checkIn(it, data, longPoll) }
             ?: Outcome(reason = "${library.name} has no job now.", retryAfter = alias.retryAfter ?: PAUSE)
         // A later job may come.

@@ -18,6 +18,7 @@ from ._provider import Provider
 from ._training import Tensors
 
 _BUNDLE_FORMAT = "oml-device-model/1"
+_KEPT_VERSIONS = 8
 
 
 class AliasedModel(LocalModel):
@@ -68,6 +69,17 @@ class AliasedModel(LocalModel):
     def keep_personal(self, state: Tensors) -> None:
         super().keep_personal(state)
         self._pinned.write(self._record()["weights"]["sha256"], save(state))
+
+    def restore_personal(self, version: int | None, previous_job: str | None) -> None:
+        """Replaces the personal weights of the previous job, which may have been rejected, with the version's."""
+        held = self.stored()
+        # Until the device has the alias's version, the latest weights may belong to that version.
+        if held is None or held["version"] != version:
+            return
+
+        if previous_job and (trained := LocalModel(previous_job, self._resources).stored()):
+            self._personal.remove(self._lineage_of(trained))
+        super().keep_personal(self.state())
 
     def _set_reason(self, reason: str | None) -> None:
         if self.store.read_json("reason") != reason:
@@ -124,13 +136,13 @@ class AliasedModel(LocalModel):
 
     def _adopt(self, record: Json) -> None:
         entry = record["weights"]["sha256"]
-        previous = (super().stored() or record)["weights"]["sha256"]
         if not self._pinned.has(entry):
             self._pinned.write(entry, save(self._personal_of(record)))
-        self.store.write_json("model", record)
 
-        # A rollback finds the previous version's personal weights.
-        if previous != entry:
-            for path in self._pinned.folder.iterdir():
-                if path.name not in (entry, previous):
-                    path.unlink()
+        # A rollback finds the personal weights of the versions adopted last.
+        recent = list(dict.fromkeys([entry, *(self.store.read_json("recent") or [])]))[:_KEPT_VERSIONS]
+        self.store.write_json("recent", recent)
+        self.store.write_json("model", record)
+        for path in self._pinned.folder.iterdir():
+            if path.name not in recent:
+                path.unlink()

@@ -9,9 +9,11 @@ import { graphOf, requiredColumns } from "../model/requirements.js";
 import type { Connection } from "../protocol/connection.js";
 import type { AliasedModel } from "../protocol/messages.js";
 import { readJson, removeWhere } from "../storage/entries.js";
-import { ALIAS_ENTRY, type LoadedModel, ModelCache, type ModelVersion } from "./model-cache.js";
+import { ALIAS_ENTRY, JOB_ENTRY, type LoadedModel, ModelCache, type ModelVersion } from "./model-cache.js";
 
 const REASON_ENTRY = "alias-reason";
+const RECENT_ENTRY = "alias-recent";
+const KEPT_VERSIONS = 8;
 const BUNDLE_FORMAT = "oml-device-model/1";
 
 /**
@@ -43,6 +45,22 @@ export class AliasCache extends ModelCache {
 
         await this.setReason(reason);
         return current;
+    }
+
+    /** Replaces the personal weights of the previous job, which may have been rejected, with the version's. */
+    async restorePersonal(version?: number, previousJob?: string): Promise<void> {
+        const { store } = this.options;
+        const held = await this.held();
+        // Until the device has the alias's version, the latest weights may belong to that version.
+        if (!held || held.version !== version) return;
+
+        const trained = await readJson<ModelVersion & { job: string }>(store, JOB_ENTRY);
+        if (trained && trained.job === previousJob && (await this.isReadable(trained))) {
+            await store.remove(await this.lineageOf(trained));
+        }
+
+        const pinned = await store.read(this.personalEntry(held));
+        await store.write(await this.lineageOf(held), pinned ?? new Safetensors().toBytes());
     }
 
     override reason(): Promise<string | undefined> {
@@ -108,11 +126,14 @@ export class AliasCache extends ModelCache {
         else if (!held.isBundled && held.version === next.version && held.weights.sha256 === next.weights.sha256)
             return;
 
+        // A rollback finds the personal weights of the versions adopted last.
+        const latest = [next, held ?? next].map((version) => this.personalEntry(version));
+        const earlier = (await readJson<string[]>(store, RECENT_ENTRY)) ?? [];
+        const kept = [...new Set([...latest, ...earlier])].slice(0, KEPT_VERSIONS);
+        await store.write(RECENT_ENTRY, toJson(kept));
+
         await this.pin(next);
         await this.adopt(next);
-
-        // A rollback finds the previous version's personal weights.
-        const kept = [next, held ?? next].map((version) => this.personalEntry(version));
         await removeWhere(store, (name) => /^pinned-[0-9a-f]{64}/.test(name) && !kept.includes(name));
     }
 
@@ -139,10 +160,17 @@ export class AliasCache extends ModelCache {
         const { store } = this.options;
         if (await store.read(this.personalEntry(version))) return;
 
-        const file = Safetensors.parse(await this.files.read(version.weights));
-        const initial = new ModelWeights(await this.manifestOf(version), version.model, file, new Safetensors());
-        const latest = await store.read(await initial.lineageEntry());
+        const latest = await store.read(await this.lineageOf(version));
         await store.write(this.personalEntry(version), latest ?? new Safetensors().toBytes());
+    }
+
+    private async lineageOf(version: ModelVersion): Promise<string> {
+        const file = Safetensors.parse(await this.files.read(version.weights));
+        return new ModelWeights(await this.manifestOf(version), version.model, file, new Safetensors()).lineageEntry();
+    }
+
+    private async isReadable({ model, weights }: ModelVersion): Promise<boolean> {
+        return (await this.files.has(graphOf(model).manifest)) && this.files.has(weights);
     }
 
     private async setReason(reason?: string): Promise<void> {

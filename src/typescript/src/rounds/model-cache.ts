@@ -14,7 +14,7 @@ import { readJson } from "../storage/entries.js";
 import { FileCache } from "../storage/file-cache.js";
 
 export const ALIAS_ENTRY = "alias-version";
-const JOB_ENTRY = "model";
+export const JOB_ENTRY = "model";
 // A delta saves about a quarter, but its download cannot resume.
 const MAX_DELTA_BYTES = 1 << 20;
 const MAX_DOWNLOAD_ATTEMPTS = 5;

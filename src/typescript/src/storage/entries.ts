@@ -5,7 +5,7 @@ export const FORGOTTEN = "forgotten";
 
 // A store may also hold entries of the app. The secret stays, because the cluster ties a block and the privacy limits to it.
 const ERASED_NAMES =
-    /^(enrolment|model|alias-version|alias-reason|current-job|round|task-checkpoint|last-task)(\.tmp)?$/;
+    /^(enrolment|model|alias-(version|reason|recent)|current-job|round|task-checkpoint|last-task)(\.tmp)?$/;
 const ERASED_KINDS = /^(file|state|lineage|pinned)-[0-9a-f]{64}/;
 
 export async function readJson<T>(store: Store, name: string): Promise<T | undefined> {
