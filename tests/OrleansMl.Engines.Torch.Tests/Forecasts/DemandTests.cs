@@ -134,6 +134,61 @@ public sealed class DemandTests
         Assert.Empty(BlindSpots(model));
     }
 
+    [Theory]
+    [InlineData(2, 1.5, -9999, 1)]
+    [InlineData(2, 1.5, 200, 5)]
+    [InlineData(8000, 6000, -9999, 1)]
+    [InlineData(0, 0.2, 20, 1)]
+    [InlineData(1, 100, -9999, 1)]
+    public void Wrong_known_values_are_noted_and_leave_the_effect(
+        double off,
+        double on,
+        double wrong,
+        int rows
+    )
+    {
+        var sales = Sales(2, 300, (_, day) => Noisy(Usual(day) * (day.Day <= 2 ? 2 : 1)))
+            .Number(
+                "known",
+                row =>
+                    row < 300 && row >= 300 - rows ? wrong
+                    : DayOf(row, 300).Day <= 2 ? on
+                    : off
+            );
+        using var model = new TrainedForecast(sales, WithKnown);
+
+        AssertNear(model.Next(0, $"{off}", $"{on}"), step => step * Usual(End.AddDays(step)));
+        Assert.Contains(model.Table.NoteOn("0"), model.Outcome.Notes);
+        Assert.Empty(model.Table.NoteOn("1"));
+        Assert.Null(model.Next(TrainedForecast.RequestFor(1, $"{off}", $"{on}")).Note);
+
+        var request = TrainedForecast.RequestFor(1, $"{off}", $"{wrong}");
+        Assert.Contains($"{wrong}", model.Next(request).Note, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_few_appended_days_do_not_make_months_daily()
+    {
+        var months = Rows(60, DateTime.UnixEpoch.AddMonths);
+        var days = Rows(5, day => DateTime.UnixEpoch.AddMonths(59).AddDays(day + 10));
+        using var model = new TrainedForecast(months, "horizon: 3, methods: [theta]");
+        var reader = new SeriesReader(model.Plan);
+        foreach (var (import, dataset) in new[] { months, days }.Index())
+        foreach (var batch in dataset.ReadShard("0", [], [.. reader.Columns]))
+            reader.Add(batch, import + 1);
+
+        var table = reader.ToTable(reader.DetectGrid());
+
+        Assert.Equal(60, table.Steps);
+        Assert.Contains(table.Notes, note => note.Contains("5 rows", StringComparison.Ordinal));
+
+        MemoryDataset Rows(int count, Func<int, DateTime> date) =>
+            new MemoryDataset(count)
+                .Integer("item", _ => 0)
+                .Date("day", row => TimeOf(date(row)))
+                .Number("units", _ => Noisy(100));
+    }
+
     [Fact]
     public void Constant_short_and_new_series_and_missing_prices_have_forecasts()
     {

@@ -37,12 +37,14 @@ public sealed class ForecastContext
 
     /// <summary>Computes a request's last input, and remembers its context for as long as the tensor lives.</summary>
     /// <param name="isSent">Whether the caller sent the table.</param>
+    /// <param name="inputs">The other inputs, to note implausible known values in each row.</param>
     /// <exception cref="Contracts.InvalidInputException">A row cannot be forecast.</exception>
     public static InferenceTensor CreateInput(
         ForecastPlan plan,
         SeriesTable table,
         IEnumerable<(string Key, long Time)> rows,
-        bool isSent
+        bool isSent,
+        IReadOnlyList<InferenceTensor>? inputs = null
     )
     {
         var features = new HistoryFeatures(plan, table);
@@ -60,6 +62,17 @@ public sealed class ForecastContext
                     ? $"{ClosedSteps.Note} {notes[row.Key]}".Trim()
                     : notes[row.Key]
         );
+        var unusual = RequestedValues.FindNotes(
+            plan,
+            table,
+            Array.ConvertAll(located, row => row.Key),
+            inputs ?? []
+        );
+        for (var i = 0; i < byRow.Length; i++)
+        {
+            if (unusual[i] is { } added)
+                byRow[i] = $"{added} {byRow[i]}".Trim();
+        }
         ByHistory.Add(
             history,
             new(plan, located, isSent ? table : null)

@@ -87,6 +87,22 @@ public sealed class NextSteps
         _caveat = table.Caveats[Key].FirstOrDefault(note => note.IsForNextSteps)?.Text;
         var steps = ListSteps(table);
         _cells = [.. steps.Select(step => grid.WriteCells(grid.TimeOf(step.Index), step.Instant))];
+        InferenceTensor[] known =
+        [
+            .. _covariates.Select(input =>
+                ToTensor(
+                    "known",
+                    input,
+                    _request
+                        .Known!.Take(steps.Count)
+                        .Select(row => row.GetValueOrDefault(ColumnOf(input)))
+                )
+            ),
+        ];
+        var notes = RequestedValues.FindNotes(_plan, table, [.. steps.Select(_ => Key)], known);
+        if (Array.Find(notes, note => note is not null) is { } unusual)
+            _caveat += $" {unusual}";
+
         return new InferenceRequest
         {
             Inputs =
@@ -97,15 +113,7 @@ public sealed class NextSteps
                         (input, i) => ToTensor("time", input, _cells.Select(cells => cells[i]))
                     ),
                 .. WriteSeries(steps.Count),
-                .. _covariates.Select(input =>
-                    ToTensor(
-                        "known",
-                        input,
-                        _request
-                            .Known!.Take(steps.Count)
-                            .Select(row => row.GetValueOrDefault(ColumnOf(input)))
-                    )
-                ),
+                .. known,
                 ForecastContext.CreateInput(
                     _plan,
                     table,

@@ -54,7 +54,7 @@ public sealed class SeriesHistories(
         var plan = await GetPlanAsync(version, cancellationToken);
         var rows = SeriesKeys.Read(version, plan, signature, request);
         var table = await GetTableAsync(version, cancellationToken);
-        var history = ForecastContext.CreateInput(plan, table, rows, isSent: false);
+        var history = ForecastContext.CreateInput(plan, table, rows, isSent: false, request.Inputs);
         return request with { Inputs = [.. request.Inputs, history] };
     }
 

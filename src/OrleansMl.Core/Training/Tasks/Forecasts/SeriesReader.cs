@@ -153,10 +153,20 @@ public sealed class SeriesReader(ForecastPlan plan)
             else
                 placed[key] = Place(key, rows, grid, last, keepsRows);
         }
+
+        var outliers = new KnownOutliers(plan, grid);
+        foreach (var series in placed.Values)
+            outliers.Clear(series);
         return new SeriesTable(placed, problems, grid)
         {
-            Notes = [.. DescribeCalendar(grid), .. repair.Summarize(), .. Describe()],
-            Caveats = repair.Notes.Concat(_notes).ToLookup(note => note.Key),
+            Notes =
+            [
+                .. DescribeCalendar(grid),
+                .. repair.Summarize(),
+                .. outliers.Summarize(),
+                .. Describe(),
+            ],
+            Caveats = repair.Notes.Concat(_notes).Concat(outliers.Notes).ToLookup(note => note.Key),
             MisfitFraction = (double)repair.Misfits / Math.Max(1, _rows.Sum()),
         };
     }

@@ -16,6 +16,9 @@ internal sealed class GridDetection(
     /// <summary>The fraction of all rows that appends may put between the steps before the grid changes.</summary>
     private const double MaxStrayFraction = 0.02;
 
+    /// <summary>The same for weeks and longer steps, which have few rows and would leave a grid of days almost empty.</summary>
+    private const double MaxStrayFractionOfLongSteps = 0.1;
+
     /// <summary>The fraction of the times that must be midnights in a zone, to assume that zone.</summary>
     private const double MinMidnights = 0.9;
 
@@ -100,7 +103,11 @@ internal sealed class GridDetection(
         if (all.Any(row => row.Import > firstImport) && Until(firstImport) is { } original)
         {
             var strays = all.Count(row => original.IndexOf(original.ToLocal(row.Time)) is null);
-            if (strays > 0 && strays <= Math.Max(series.Count, MaxStrayFraction * all.Count()))
+            var fraction =
+                _areDates && original.Length() >= Week
+                    ? MaxStrayFractionOfLongSteps
+                    : MaxStrayFraction;
+            if (strays > 0 && strays <= Math.Max(series.Count, fraction * all.Count()))
                 return original;
             // Plain dates may have been appended to times with offsets.
             if (clock is not null)
