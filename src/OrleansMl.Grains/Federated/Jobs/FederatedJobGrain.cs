@@ -246,6 +246,9 @@ internal sealed partial class FederatedJobGrain
         }
     }
 
+    Task IJobHost.CommitEligibleAsync(IReadOnlyList<int> sets, long population) =>
+        _state.CommitAsync(_state.Current with { LabelSets = sets, Population = population });
+
     Task IJobHost.PublishAsync()
     {
         _catalogStale = false;

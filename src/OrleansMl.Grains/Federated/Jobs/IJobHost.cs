@@ -15,6 +15,9 @@ internal interface IJobHost
     /// <summary>Persists the state and notifies waiters.</summary>
     Task CommitAsync(FederatedJobState next);
 
+    /// <summary>Persists the open round's eligible devices. The revision stays, because an enrolment is no change of the job.</summary>
+    Task CommitEligibleAsync(IReadOnlyList<int> sets, long population);
+
     Task PublishAsync();
 
     /// <summary>Releases the dataset of a job that has ended, and schedules the deletion of its updates.</summary>

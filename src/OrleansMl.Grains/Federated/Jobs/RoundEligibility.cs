@@ -69,7 +69,7 @@ internal sealed class RoundEligibility(
         var population = state.Members.IsEmpty
             ? await draws.CountAvailableAsync(state.Spec!, [], cancellationToken)
             : state.Population;
-        await host.CommitAsync(state with { LabelSets = sets, Population = population });
+        await host.CommitEligibleAsync(sets, population);
         collector.PublishOffer(host.State);
         _countDueAt = default;
     }

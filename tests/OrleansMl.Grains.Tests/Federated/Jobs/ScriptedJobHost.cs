@@ -118,6 +118,9 @@ internal sealed class ScriptedJobHost
         return Record($"write {next.Phase} {next.Round?.Round} {next.RoundPhase}");
     }
 
+    public Task CommitEligibleAsync(IReadOnlyList<int> sets, long population) =>
+        CommitAsync(State with { LabelSets = sets, Population = population });
+
     public Task PublishAsync() => throw new NotSupportedException();
 
     public Task ReleaseAsync(FederatedSpec spec) => Record("release");
