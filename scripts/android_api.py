@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """Lists the platform classes and members that a jar uses, each with the Android API level that added it.
 
     python3 scripts/android_api.py artifacts/kotlin/orleansml-device.jar API_VERSIONS >src/kotlin/android-api.txt
