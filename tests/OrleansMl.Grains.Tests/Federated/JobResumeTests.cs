@@ -99,9 +99,15 @@ public sealed class JobResumeTests
     {
         await using var world = await JobWorld.StartAsync();
         await TestRuns.ImportAsync(world.Cluster);
+        var spec = Spec(static stop => stop with { FailedRounds = 1 });
         await world.SubmitAsync(
-            Spec(static stop => stop with { FailedRounds = 1 }) with
+            spec with
             {
+                // In a cold process, the first updates can take many minutes of the fake clock.
+                Cohort = spec.Cohort with
+                {
+                    Deadline = TimeSpan.FromHours(1),
+                },
                 Evaluation = new() { Dataset = new DatasetVersionId("fashion", 1) },
                 Promotion = new PromotionSpec { Alias = "champion", When = ["accuracy > 0"] },
             }
