@@ -82,11 +82,27 @@ class TrainingCalls(DatasetCalls):
 
     @overload
     def auto(
-        self, data: pd.DataFrame | Dataset | str, target: str | Sequence[str], *, horizon: int, **keys: Any
-    ) -> Run: ...
+        self,
+        data: pd.DataFrame | Dataset | str,
+        target: str | Sequence[str],
+        *,
+        model: str | None = None,
+        budget: str | float = "5m",
+        exclude: str | Sequence[str] | None = None,
+        time: str | None = None,
+        group: str | None = None,
+        features: str | Sequence[str] | None = None,
+        optimize: str | Sequence[str] | None = None,
+        wait: bool = True,
+        progress: bool | None = None,
+        horizon: None = None,
+        **keys: Any,
+    ) -> Search: ...
 
     @overload
-    def auto(self, data: pd.DataFrame | Dataset | str, target: str | Sequence[str], **keys: Any) -> Search: ...
+    def auto(
+        self, data: pd.DataFrame | Dataset | str, target: str | Sequence[str], *, horizon: int, **keys: Any
+    ) -> Run: ...
 
     def auto(
         self,
