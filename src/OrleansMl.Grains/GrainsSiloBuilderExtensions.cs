@@ -47,7 +47,7 @@ using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Flows;
-using OrleansMl.Services.Keys;
+using OrleansMl.Services.Learners;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Maintenance;
 using OrleansMl.Services.Monitoring;
@@ -334,7 +334,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<IPartitionConsumers>(p => p.GetRequiredService<KeyRanges>());
         services.AddSingleton<LearnerDirectory>();
         services.AddSingleton<KeyOwners>();
-        services.AddSingleton<ILearners, Learners>();
+        services.AddSingleton<ILearners, LearnerService>();
         services.AddSingleton<LearnerVersions>();
         services.AddSingleton<LearnerChanges>();
         services.AddSingleton<ILearnerKeys, LearnerKeys>();

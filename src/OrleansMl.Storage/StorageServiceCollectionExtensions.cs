@@ -15,7 +15,7 @@ using OrleansMl.Core.Features;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.History;
-using OrleansMl.Core.Keys;
+using OrleansMl.Core.Learners;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Registry;

@@ -9,7 +9,7 @@ using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Events;
-using OrleansMl.Services.Keys;
+using OrleansMl.Services.Learners;
 using OrleansMl.Services.Serving.Pipelines;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Training.Online;

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Events;
-using OrleansMl.Core.Keys;
+using OrleansMl.Core.Learners;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Erasure;

@@ -1,6 +1,6 @@
 using System.Data.Common;
 using OrleansMl.Core.Events;
-using OrleansMl.Core.Keys;
+using OrleansMl.Core.Learners;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Events;

@@ -2,7 +2,7 @@ using System.Data.Common;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
-using OrleansMl.Core.Keys;
+using OrleansMl.Core.Learners;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Events;

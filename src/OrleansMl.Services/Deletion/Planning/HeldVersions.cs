@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Services.Events;
-using OrleansMl.Services.Keys;
+using OrleansMl.Services.Learners;
 using OrleansMl.Services.Serving.Pipelines;
 
 namespace OrleansMl.Services.Deletion.Planning;

@@ -1,0 +1,259 @@
+namespace OrleansMl.Core.Learners.Detection;
+
+/// <summary>
+/// Forecasts the next value with a weighted ensemble of exponential smoothers: each combination of a pattern (none, daily or weekly)
+/// and a smoothing rate. The weights follow the recent errors, so a pattern counts only where it helps.
+/// </summary>
+internal sealed class Forecaster
+{
+    /// <summary>The standard deviation of a normal distribution whose mean absolute deviation is 1.</summary>
+    public const double StandardDeviation = 1.2533;
+
+    private const long Hour = 3_600_000;
+    private const long Day = 24 * Hour;
+    private const int Speeds = 4;
+    private const int Members = 3 * Speeds;
+
+    /// <summary>The error, in units of the noise, beyond which a value is clipped before it is learned.</summary>
+    private const double Outlier = 4;
+
+    /// <summary>The number of consecutive outliers on one side that are a level shift.</summary>
+    private const int ShiftLength = 8;
+
+    private readonly SeasonalProfile _daily = new(Day, 48);
+    private readonly SeasonalProfile _weekly = new(7 * Day, 168);
+    private readonly double[] _levels = new double[Members];
+    private readonly float[] _losses = new float[Members];
+
+    /// <summary>The factor of the noise for each hour of the day.</summary>
+    private readonly float[] _hourlyNoise = new float[24];
+
+    /// <summary>The nonzero differences between consecutive values.</summary>
+    private RecentMedian _steps;
+    private double _noise;
+    private double _baselineNoise;
+    private double _previous;
+    private int _events;
+    private int _sinceShift;
+
+    /// <summary>The number of consecutive outliers; negative if they were too low.</summary>
+    private int _run;
+
+    private static ReadOnlySpan<double> Rates => [0.01, 0.08, 0.35, 0.9];
+
+    public void Start(double level, double noise)
+    {
+        _daily.Start(level);
+        _weekly.Start(level);
+        Array.Fill(_levels, level);
+        Array.Fill(_losses, (float)noise);
+        Array.Fill(_hourlyNoise, 1);
+        (_previous, _noise, _baselineNoise, _sinceShift) = (level, noise, noise, 4);
+    }
+
+    /// <param name="distance">The number of typical intervals between the time and the previous event.</param>
+    public Forecast Predict(long time, double distance)
+    {
+        Span<double> weights = stackalloc double[Members];
+        var best = Weigh(weights);
+        ReadOnlySpan<double> patterns = [0, _daily.At(time), _weekly.At(time)];
+        var center = _levels[best] + patterns[best / Speeds];
+        var noise = Floored(_noise * _hourlyNoise[HourOf(time)], center);
+        var (expected, baseline, rate) = (center, 0.0, 0.0);
+        var slowest = _levels[best / Speeds * Speeds] + patterns[best / Speeds];
+        for (var member = 0; member < Members; member++)
+        {
+            var pattern = patterns[member / Speeds];
+            // Losses are clipped, so a member with some weight can still be far off.
+            expected +=
+                weights[member]
+                * Math.Clamp(_levels[member] + pattern - center, -Outlier * noise, Outlier * noise);
+            baseline += weights[member] * (_levels[member / Speeds * Speeds] + pattern - slowest);
+            rate += weights[member] * Rates[member % Speeds];
+        }
+
+        // A level that needs fast smoothing moves further during a gap, like a random walk.
+        var widening =
+            distance <= 1
+                ? 1
+                : Math.Min(
+                    Math.Sqrt(1 + rate * rate * (distance - 1)),
+                    Math.Max(1, 2 * _baselineNoise / noise)
+                );
+        return new(
+            expected,
+            slowest + baseline,
+            noise * widening,
+            widening,
+            patterns[1],
+            patterns[2]
+        );
+    }
+
+    public DetectorParts Explain(long time, in Forecast forecast)
+    {
+        Span<double> weights = stackalloc double[Members];
+        Weigh(weights);
+        var (dailyWeight, weeklyWeight, sameTimeOfDay) = (0.0, 0.0, 0.0);
+        for (var speed = 0; speed < Speeds; speed++)
+        {
+            dailyWeight += weights[Speeds + speed];
+            weeklyWeight += weights[2 * Speeds + speed];
+        }
+        // The weekly profile contains the daily pattern, which is its mean over the days.
+        for (var day = 0; day < 7; day++)
+            sameTimeOfDay += _weekly.At(time % Day + day * Day) / 7;
+        var daily =
+            dailyWeight * (forecast.Daily - _daily.Mean())
+            + weeklyWeight * (sameTimeOfDay - _weekly.Mean());
+        var weekly = weeklyWeight * (forecast.Weekly - sameTimeOfDay);
+        return new(
+            forecast.Expected - daily - weekly,
+            daily,
+            weekly,
+            StandardDeviation * forecast.Noise
+        );
+    }
+
+    /// <summary>Makes the patterns predict a value at its time.</summary>
+    public void Adopt(long time, double value, double interval)
+    {
+        _daily.Move(time, value - _levels[Speeds + 1] - _daily.At(time), interval);
+        _weekly.Move(time, value - _levels[2 * Speeds + 1] - _weekly.At(time), interval);
+    }
+
+    /// <summary>Learns a late event, which is evidence of the patterns but not of the current level.</summary>
+    public void LearnLate(long time, double value, in Forecast forecast, double interval)
+    {
+        var limit = Outlier * forecast.Noise;
+        LearnPatterns(
+            time,
+            Math.Clamp(value, forecast.Expected - limit, forecast.Expected + limit),
+            0,
+            interval
+        );
+    }
+
+    /// <param name="elapsed">The milliseconds since the previous event.</param>
+    /// <param name="interval">The typical milliseconds between events.</param>
+    public void Learn(
+        long time,
+        double value,
+        in Forecast forecast,
+        double elapsed,
+        double interval,
+        bool isOutlier = false
+    )
+    {
+        var error = value - forecast.Expected;
+        var limit = Outlier * forecast.Noise;
+        var clipped = forecast.Expected + Math.Clamp(error, -limit, limit);
+        var side = Math.Abs(error) > 0.75 * limit ? Math.Sign(error) : 0;
+        _run = side * _run > 0 ? _run + side : side;
+        var isShift = Math.Abs(_run) >= ShiftLength;
+        if (isShift)
+            (_run, _sinceShift) = (0, 0);
+        _events = Math.Min(_events + 1, 1000);
+        _sinceShift = Math.Min(_sinceShift + 1, 1000);
+
+        ReadOnlySpan<double> patterns = [0, forecast.Daily, forecast.Weekly];
+        var lossRate = Math.Max(0.003, 2.0 / (_events + 8));
+        var (startRate, shiftRate) = (1.0 / (_events + 4), 1.0 / _sinceShift);
+        for (var member = 0; member < Members; member++)
+        {
+            var predicted = _levels[member] + patterns[member / Speeds];
+            var loss = Math.Min(Math.Abs(value - predicted), 3 * limit);
+            _losses[member] += (float)(lossRate * (loss - _losses[member]));
+            // The slowest members do not jump at a shift: they remain the baseline from which it departs.
+            var rate = Math.Max(
+                Rates[member % Speeds],
+                member % Speeds == 0 ? startRate : shiftRate
+            );
+            _levels[member] += rate * ((isShift ? value : clipped) - predicted);
+        }
+
+        var size = Math.Min(Math.Abs(error), 1.5 * limit) / forecast.Widening;
+        ref var hourly = ref _hourlyNoise[HourOf(time)];
+        var ratio = Math.Clamp(size / Floored(_noise, forecast.Expected), 0.1, 20);
+        hourly += (float)(Math.Min(0.01, interval / (5.0 * Hour)) * (ratio - hourly));
+        var noiseRate = Math.Max(0.003, 2.0 / (_events + 8));
+        _noise += noiseRate * (size - _noise);
+        _baselineNoise += noiseRate * (Math.Abs(clipped - forecast.Baseline) - _baselineNoise);
+        if (value != _previous)
+            _steps.Add((float)Math.Abs(value - _previous));
+        _previous = value;
+
+        // Consecutive outliers may be an edge of a pattern that is not known yet.
+        LearnPatterns(
+            time,
+            isShift || (Math.Abs(_run) > 1 && !isOutlier) ? value : clipped,
+            elapsed,
+            interval
+        );
+    }
+
+    public void Write(BinaryWriter writer)
+    {
+        _daily.Write(writer);
+        _weekly.Write(writer);
+        _steps.Write(writer);
+        writer.WriteAll<double>(_levels);
+        writer.WriteAll<float>(_losses);
+        writer.WriteAll<float>(_hourlyNoise);
+        writer.WriteAll<double>([_noise, _baselineNoise, _previous]);
+        writer.WriteAll<int>([_events, _sinceShift, _run]);
+    }
+
+    public void Read(BinaryReader reader)
+    {
+        _daily.Read(reader);
+        _weekly.Read(reader);
+        _steps.Read(reader);
+        reader.ReadAll<double>(_levels);
+        reader.ReadAll<float>(_losses);
+        reader.ReadAll<float>(_hourlyNoise);
+        (_noise, _baselineNoise, _previous) = (
+            reader.ReadDouble(),
+            reader.ReadDouble(),
+            reader.ReadDouble()
+        );
+        (_events, _sinceShift, _run) = (reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32());
+    }
+
+    private static int HourOf(long time) => (int)((time % Day + Day) % Day / Hour);
+
+    private void LearnPatterns(long time, double value, double elapsed, double interval)
+    {
+        var noise = Floored(_noise, value);
+        _daily.Learn(time, value, elapsed, interval, noise);
+        _weekly.Learn(time, value, elapsed, interval, noise);
+    }
+
+    /// <summary>Keeps the noise above rounding errors and, for counts that are mostly constant, near the size of a usual step.</summary>
+    /// <remarks>Up to four steps can be two outliers in a constant series.</remarks>
+    private double Floored(double noise, double level) =>
+        Math.Max(
+            Math.Max(noise, _steps.Count > 4 ? 0.25 * _steps.Value : 0),
+            1e-14 * Math.Abs(level) + 1e-30
+        );
+
+    /// <summary>Computes the members' weights, which add up to 1, and returns the best member.</summary>
+    private int Weigh(Span<double> weights)
+    {
+        var best = 0;
+        for (var member = 1; member < Members; member++)
+            best = _losses[member] < _losses[best] ? member : best;
+        var sum = 0.0;
+        for (var member = 0; member < Members; member++)
+        {
+            // The 16th power halves the weight for every 4% of additional loss.
+            var weight = (_losses[best] + 1e-35) / (_losses[member] + 1e-35);
+            for (var squarings = 0; squarings < 4; squarings++)
+                weight *= weight;
+            sum += weights[member] = weight;
+        }
+        foreach (ref var weight in weights)
+            weight /= sum;
+        return best;
+    }
+}

@@ -1,0 +1,34 @@
+using OrleansMl.Contracts.Models;
+
+namespace OrleansMl.Core.Learners.Versions;
+
+/// <summary>A shared version that keys were learned for. Stored as JSON.</summary>
+internal sealed record Baseline
+{
+    public required int Id { get; init; }
+
+    public required ModelVersionId Version { get; init; }
+
+    /// <summary>Distinguishes the versions of a model that was deleted and trained again.</summary>
+    public required string File { get; init; }
+
+    public required int Layout { get; init; }
+
+    /// <summary>Whether the version reads stored features, so that its score for a row changes over time.</summary>
+    public bool UsesFeatures { get; init; }
+
+    /// <summary>Whether the version has a Poisson or Tweedie loss.</summary>
+    public bool HasLogLink { get; init; }
+
+    /// <summary>Whether its keys mix an input's old and new unit.</summary>
+    public bool MixesUnits { get; set; }
+
+    /// <summary>The baseline that last replaced this one. These links lead to the current one, and skip versions that were rolled back.</summary>
+    public int? Next { get; set; }
+
+    /// <summary>The difference to <see cref="Next"/>.</summary>
+    public VersionShift? Shift { get; set; }
+
+    /// <summary>The shared estimates at the time of the replacement, for a rollback. Only recent baselines keep them.</summary>
+    public MixedEffects? Effects { get; set; }
+}

@@ -1,0 +1,135 @@
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Runtime.MembershipService.SiloMetadata;
+using OrleansMl.Contracts;
+using OrleansMl.Services.Events;
+using OrleansMl.Services.Operations;
+
+namespace OrleansMl.Services.Learners;
+
+/// <summary>Calls the silo that owns a learner's partition, and follows the partition when it moves. Thread-safe.</summary>
+internal sealed class KeyOwners(
+    LearnerDirectory directory,
+    KeyRanges local,
+    IGrainFactory grains,
+    ILocalSiloDetails silo,
+    [FromKeyedServices(ParticipatingSilos.Key)] IClusterMembershipService membership,
+    ISiloMetadataCache metadata,
+    TimeProvider time
+)
+{
+    // Longer than the takeover after a crash, and shorter than the timeout of a grain call.
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(16);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
+
+    private readonly string _member = EventConsumers.MemberOf(silo.Name, silo.SiloAddress);
+
+    /// <summary>Returns a key, and the learner's settings that it was read with.</summary>
+    /// <exception cref="UnavailableException">No owner responded in time.</exception>
+    public ValueTask<(KeyView, LearnerEntry)> ReadAsync(
+        LearnerEntry entry,
+        KeyQuery query,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            entry,
+            entry.PartitionOf(query.Key),
+            awaitsEvent: query.After >= 0,
+            range => range.ReadAsync(query, cancellationToken),
+            (owner, range) => owner.ReadAsync(range, query, cancellationToken),
+            cancellationToken
+        );
+
+    /// <exception cref="UnavailableException">No owner responded in time.</exception>
+    public async Task<RangeReport> ReportAsync(
+        LearnerEntry entry,
+        int partition,
+        int top,
+        CancellationToken cancellationToken
+    )
+    {
+        var (report, _) = await CallAsync(
+            entry,
+            partition,
+            awaitsEvent: false,
+            range => new ValueTask<RangeReport>(range.ReportAsync(top, cancellationToken)),
+            (owner, range) => owner.ReportAsync(range, top, cancellationToken),
+            cancellationToken
+        );
+        return report;
+    }
+
+    private async ValueTask<(T, LearnerEntry)> CallAsync<T>(
+        LearnerEntry entry,
+        int partition,
+        bool awaitsEvent,
+        Func<KeyRange, ValueTask<T>> here,
+        Func<IKeyRangesGrain, RangeAddress, Task<T>> elsewhere,
+        CancellationToken cancellationToken
+    )
+    {
+        var started = time.GetTimestamp();
+        for (var attempt = 1; ; attempt++)
+        {
+            var group = entry.Group;
+            if (awaitsEvent && group.Paused && attempt > 1)
+                throw new ConflictException($"The learner '{group.Group}' is paused. Resume it.");
+
+            try
+            {
+                var range = new RangeAddress(
+                    group.Topic,
+                    group.Group,
+                    partition,
+                    group.CreatedAt,
+                    group.Revision
+                );
+                var owner = group.Partitions.ElementAtOrDefault(partition)?.Owner;
+                return (
+                    owner == _member
+                        ? await here(local.Get(range))
+                        : await elsewhere(Find(owner), range)
+                            .WaitAsync(CallTimeout, time, cancellationToken),
+                    entry
+                );
+            }
+            catch (Exception error)
+                when (error
+                        is UnavailableException
+                            or StaleAttemptException
+                            or OrleansException
+                            or TimeoutException
+                )
+            {
+                if (time.GetElapsedTime(started) > RetryTimeout)
+                    throw new UnavailableException(
+                        $"The learner '{group.Group}' of topic '{group.Topic}' is not available. {error.Message}",
+                        error
+                    );
+            }
+
+            if (attempt > 1)
+                await Task.Delay(RetryDelay, time, cancellationToken);
+            entry = await directory
+                .Refresh(GroupLeases.IdOf(group))
+                .Task.WaitAsync(cancellationToken);
+        }
+    }
+
+    private IKeyRangesGrain Find(string? owner)
+    {
+        foreach (var member in membership.CurrentSnapshot.Members.Values)
+        {
+            if (
+                member.Status is SiloStatus.Active
+                && EventConsumers.MemberOf(member.Name, member.SiloAddress) == owner
+                && metadata.NameOf(member.SiloAddress) is { } name
+            )
+                return grains.GetGrain<IKeyRangesGrain>(name);
+        }
+
+        throw new UnavailableException(
+            "No running silo with the role 'serve' owns one of its partitions."
+        );
+    }
+}
