@@ -38,6 +38,9 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
     /// <summary>This process's confirmed commits; null for a database without replicas.</summary>
     public virtual CommitLedger? Commits => null;
 
+    /// <summary>Whether each connection keeps its server session, and so its prepared statements.</summary>
+    public virtual bool CanPrepare => false;
+
     /// <summary>The database's location for messages, without secrets.</summary>
     public abstract string Location { get; }
 
@@ -157,6 +160,27 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
     ) =>
         await LimitAsync(token => Grouped.TryRunAsync(sql, token, parameters), cancellationToken)
         ?? await RunAsync(what, sql, cancellationToken, parameters);
+
+    /// <inheritdoc cref="SqlStatement.RunAsync"/>
+    public Task<int[]> RunBatchAsync(
+        DbConnection connection,
+        IReadOnlyList<SqlStatement> statements,
+        CancellationToken cancellationToken
+    ) => SqlStatement.RunAsync(connection, statements, CanPrepare, cancellationToken);
+
+    /// <summary>Reads the result of one frequent statement.</summary>
+    public async Task<List<T>> QueryAsync<T>(
+        DbConnection connection,
+        SqlStatement statement,
+        Func<DbDataReader, T> read,
+        CancellationToken cancellationToken
+    )
+    {
+        List<T> rows = [];
+        statement.OnRow = row => rows.Add(read(row));
+        await RunBatchAsync(connection, [statement], cancellationToken);
+        return rows;
+    }
 
     /// <summary>Reads the rows of one SELECT.</summary>
     public Task<List<T>> QueryAsync<T>(

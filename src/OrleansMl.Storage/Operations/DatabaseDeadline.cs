@@ -40,7 +40,7 @@ internal static class DatabaseDeadline
     }
 
     // Npgsql cancels a command over a new connection, and blocks the canceling thread until that connection times out.
-    private static void CancelInBackground(CancellationTokenSource abandon) =>
+    public static void CancelInBackground(CancellationTokenSource abandon) =>
         _ = Task.Factory.StartNew(
             () =>
             {

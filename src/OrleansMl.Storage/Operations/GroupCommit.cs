@@ -13,11 +13,11 @@ internal sealed class GroupCommit(Database database) : IAsyncDisposable
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(2);
 
     // SQLite's other writers poll for its lock, and would never find it free between back-to-back transactions.
-    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(60);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(4);
+    public static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(60);
+    public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(4);
 
     // The waits concern a real lock and a real thread, so they take real time even where the silo's clock is simulated.
-    private static readonly TimeProvider Clock = TimeProvider.System;
+    public static readonly TimeProvider Clock = TimeProvider.System;
 
     private readonly Queue<GroupedStatement> _queue = new();
     private TaskCompletionSource? _writer;

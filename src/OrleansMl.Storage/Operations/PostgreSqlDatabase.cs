@@ -31,6 +31,7 @@ internal sealed class PostgreSqlDatabase : Database
 
     private readonly NpgsqlDataSource _dataSource;
     private readonly Lazy<PostgreSqlDatabase> _reserved;
+    private readonly SessionInitializer _sessions;
     private readonly string? _limitIdle;
     private readonly PostgreSqlLogin _login;
     private readonly NpgsqlConnectionStringBuilder _settings;
@@ -81,10 +82,10 @@ internal sealed class PostgreSqlDatabase : Database
         (_login, _settings) = (login, builder);
 
         // An outdated silo remains a member, so the reserved pool stays open to it.
-        var sessions = new SessionInitializer(_limitIdle, reservedFor is null ? Commits : null);
+        _sessions = new SessionInitializer(_limitIdle, reservedFor is null ? Commits : null);
         _dataSource = login
             .CreateBuilder(builder)
-            .UsePhysicalConnectionInitializer(sessions.Initialize, sessions.InitializeAsync)
+            .UsePhysicalConnectionInitializer(_sessions.Initialize, _sessions.InitializeAsync)
             .Build();
     }
 
@@ -105,6 +106,9 @@ internal sealed class PostgreSqlDatabase : Database
     public override DbDataSource DataSource => _dataSource;
 
     public override int PoolSize { get; }
+
+    // The driver numbers its statements per connection, so on a shared session a name could run another client's statement.
+    public override bool CanPrepare => !_sessions.HasSeenPooler;
 
     public override CommitLedger Commits { get; }
 

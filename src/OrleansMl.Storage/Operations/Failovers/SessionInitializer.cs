@@ -10,8 +10,18 @@ namespace OrleansMl.Storage.Operations.Failovers;
 /// <param name="ledger">Null to accept any database.</param>
 internal sealed class SessionInitializer(string? setting, CommitLedger? ledger)
 {
+    private const string SelectProcess = "SELECT pg_backend_pid()";
+
+    private volatile bool _hasSeenPooler;
+
+    /// <summary>Whether any connection so far led to a pooler, in whichever mode.</summary>
+    public bool HasSeenPooler => _hasSeenPooler;
+
     public void Initialize(NpgsqlConnection connection)
     {
+        using (var process = connection.CreateCommand(SelectProcess))
+            DetectPooler(connection, process.ExecuteScalar());
+
         if (setting is not null)
         {
             using var set = connection.CreateCommand($"SET {setting}");
@@ -27,6 +37,9 @@ internal sealed class SessionInitializer(string? setting, CommitLedger? ledger)
 
     public async Task InitializeAsync(NpgsqlConnection connection)
     {
+        var process = await connection.ScalarAsync(SelectProcess, CancellationToken.None);
+        DetectPooler(connection, process);
+
         if (setting is not null)
             await connection.RunAsync($"SET {setting}", CancellationToken.None);
 
@@ -35,6 +48,13 @@ internal sealed class SessionInitializer(string? setting, CommitLedger? ledger)
             await using var check = PositionReader.CreateCheck(connection, ledger.List());
             ThrowIfOutdated(await check.ExecuteScalarAsync(CancellationToken.None));
         }
+    }
+
+    // A pooler announces a process ID of its own invention, by which it routes cancellations.
+    private void DetectPooler(NpgsqlConnection connection, object? serverProcess)
+    {
+        if (!connection.ProcessID.Equals(serverProcess))
+            _hasSeenPooler = true;
     }
 
     // The inner exception makes the error transient.

@@ -1,0 +1,162 @@
+using System.Data.Common;
+using OrleansMl.Contracts;
+
+namespace OrleansMl.Storage.Operations;
+
+/// <summary>
+/// Group commit for writes that take several statements. The items that arrive for a key during one transaction share the next, and so its
+/// statements, locks and flush to disk. A lone item is written at once. Thread-safe.
+/// </summary>
+/// <param name="maxSize">The largest sum of sizes in a group of several items.</param>
+/// <param name="write">Idempotent work that returns a result per item. If it throws, the group is split until the item at fault is alone.</param>
+internal sealed class GroupedWrites<TKey, TItem, TResult>(
+    Database database,
+    TimeProvider time,
+    string what,
+    long maxSize,
+    Func<DbConnection, TKey, IReadOnlyList<TItem>, CancellationToken, Task<TResult[]>> write
+)
+    where TKey : notnull
+{
+    // A group on a silently broken connection must not block later ones, whose connections may lead to a new primary.
+    private const int StallSeconds = 2;
+
+    private readonly Lock _lock = new();
+
+    // A key is present for as long as its writer runs.
+    private readonly Dictionary<TKey, Queue<Request>> _queues = [];
+
+    /// <summary>Completes when the item is durable. A canceled item is still written if its transaction is under way and has other callers.</summary>
+    public Task<TResult> WriteAsync(
+        TKey key,
+        TItem item,
+        long size,
+        CancellationToken cancellationToken
+    ) => database.LimitAsync(token => WaitAsync(key, new(item, size), token), cancellationToken);
+
+    private async Task<TResult> WaitAsync(TKey key, Request request, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        lock (_lock)
+        {
+            if (!_queues.TryGetValue(key, out var queue))
+            {
+                queue = new();
+                _queues.Add(key, queue);
+
+                // The writer serves all callers, so it must not inherit the first one's deadline or trace.
+                ThreadPool.UnsafeQueueUserWorkItem(
+                    first => _ = DrainAsync(first),
+                    key,
+                    preferLocal: false
+                );
+            }
+            queue.Enqueue(request);
+        }
+
+        await using var registration = token.UnsafeRegister(
+            static (state, canceled) => ((Request)state!).TrySetCanceled(canceled),
+            request
+        );
+        return await request.Task;
+    }
+
+    private async Task DrainAsync(TKey key)
+    {
+        var turnStart = GroupCommit.Clock.GetTimestamp();
+        while (Take(key) is { } group)
+        {
+            await CommitUnlessAbandonedAsync(key, group)
+                .WaitAsync(TimeSpan.FromSeconds(StallSeconds), time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+            if (
+                database is SqliteDatabase
+                && GroupCommit.Clock.GetElapsedTime(turnStart) > GroupCommit.Turn
+            )
+            {
+                await Task.Delay(GroupCommit.Pause, GroupCommit.Clock);
+                turnStart = GroupCommit.Clock.GetTimestamp();
+            }
+        }
+    }
+
+    /// <summary>Returns null if nothing waits. The key's next item then starts a new writer.</summary>
+    private Request[]? Take(TKey key)
+    {
+        lock (_lock)
+        {
+            var queue = _queues[key];
+            List<Request> group = [];
+            var size = 0L;
+            while (queue.TryPeek(out var next) && (group.Count == 0 || size + next.Size <= maxSize))
+            {
+                size += next.Size;
+                group.Add(queue.Dequeue());
+            }
+            if (group.Count > 0)
+                return [.. group];
+
+            _queues.Remove(key);
+            return null;
+        }
+    }
+
+    private async Task CommitUnlessAbandonedAsync(TKey key, Request[] group)
+    {
+        var abandon = new CancellationTokenSource();
+        var commit = CommitAsync(key, group, abandon.Token);
+        await Task.WhenAll(group.Select(Task (request) => request.Task))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        if (!commit.IsCompleted && group.All(request => request.Task.IsCanceled))
+        {
+            DatabaseDeadline.CancelInBackground(abandon);
+            await commit;
+            return;
+        }
+
+        await commit;
+        abandon.Dispose();
+    }
+
+    private async Task CommitAsync(TKey key, Request[] group, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var results = await database.TransactAsync(
+                what,
+                async (connection, token) =>
+                {
+                    // A retry after an outage must not write for callers who have given up meanwhile.
+                    group = Array.FindAll(group, request => !request.Task.IsCanceled);
+                    var items = Array.ConvertAll(group, request => request.Item);
+                    return items.Length == 0 ? [] : await write(connection, key, items, token);
+                },
+                cancellationToken
+            );
+            for (var i = 0; i < group.Length; i++)
+                group[i].TrySetResult(results[i]);
+        }
+        catch (Exception e)
+            when (group.Length > 1 && e is not (UnavailableException or OperationCanceledException))
+        {
+            var half = group.Length / 2;
+            await CommitAsync(key, group[..half], cancellationToken);
+            await CommitAsync(key, group[half..], cancellationToken);
+        }
+        catch (Exception e)
+        {
+            foreach (var request in group)
+                request.TrySetException(e);
+        }
+    }
+
+    private sealed class Request(TItem item, long size)
+        : TaskCompletionSource<TResult>(TaskCreationOptions.RunContinuationsAsynchronously)
+    {
+        public TItem Item => item;
+
+        public long Size => size;
+    }
+}
