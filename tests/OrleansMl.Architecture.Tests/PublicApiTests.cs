@@ -6,16 +6,16 @@ namespace OrleansMl.Architecture.Tests;
 /// <summary>The analyzer holds each library to its PublicAPI.Shipped.txt. These tests keep a break from being accepted by editing the lists.</summary>
 public sealed class PublicApiTests
 {
-    /// <summary>The start of each list's SHA-256 at release 0.5.0. Only a release changes them.</summary>
+    /// <summary>The start of each list's SHA-256 at release 0.6.0. Only a release changes them.</summary>
     private static readonly Dictionary<string, string> Released = new()
     {
         ["OrleansMl.Aspire.Hosting"] = "4dcaf7f193c8e1b2",
-        ["OrleansMl.Client"] = "5bf32a2dae58cd44",
-        ["OrleansMl.Contracts"] = "d3eefa1575fb854a",
-        ["OrleansMl.Devices"] = "074b98316eda6e35",
-        ["OrleansMl.Hosting"] = "aefaa14fcc70c3f9",
-        ["OrleansMl.Testing"] = "3c3b422dddb1efeb",
-        ["OrleansMl.Updates"] = "a4823b5df471a08e",
+        ["OrleansMl.Client"] = "0ca517c26aa0365e",
+        ["OrleansMl.Contracts"] = "902c597b39c10766",
+        ["OrleansMl.Devices"] = "8468615e998fae8b",
+        ["OrleansMl.Hosting"] = "93c7576fed7f6ad0",
+        ["OrleansMl.Testing"] = "c719d1bebfb6faaf",
+        ["OrleansMl.Updates"] = "7b38e3b96765466b",
     };
 
     /// <summary>The packages that applications compile against.</summary>
