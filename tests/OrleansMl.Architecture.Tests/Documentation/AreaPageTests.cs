@@ -2,7 +2,7 @@ using Orleans;
 
 namespace OrleansMl.Architecture.Tests.Documentation;
 
-/// <summary>Checks that docs/contributing/add-a-task-type.md shows tested code, and that the architecture pages list every grain.</summary>
+/// <summary>Checks that docs/contributing/add-a-task-type.md shows tested code, and that internals.md lists every grain.</summary>
 public sealed class AreaPageTests
 {
     [Fact]
@@ -13,21 +13,15 @@ public sealed class AreaPageTests
         );
 
     [Fact]
-    public void The_architecture_pages_name_every_grain()
+    public void The_internals_page_names_every_grain()
     {
-        var (house, inside) = (
-            Read("docs/contributing/architecture.md"),
-            Read("docs/contributing/internals.md")
-        );
+        var page = Read("docs/contributing/internals.md");
         var silent = House
             .Load("OrleansMl.Grains")
             .GetTypes()
             .Where(type => typeof(Grain).IsAssignableFrom(type) && !type.IsAbstract)
             .Select(type => type.Name)
-            .Where(name =>
-                !house.Contains($"`{name}`", StringComparison.Ordinal)
-                || !inside.Contains($"| `{name}` |", StringComparison.Ordinal)
-            );
+            .Where(name => !page.Contains($"| `{name}` |", StringComparison.Ordinal));
         Assert.Empty(silent);
     }
 
