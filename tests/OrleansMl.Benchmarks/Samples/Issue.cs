@@ -2,18 +2,18 @@ using Microsoft.ML.Data;
 
 namespace OrleansMl.Benchmarks.Samples;
 
-/// <summary>A row of the issue sample.</summary>
+/// <summary>A row of the issue sample, with fields, as published.</summary>
 internal sealed class Issue
 {
     [LoadColumn(0)]
-    public string ID { get; set; } = "";
+    public string ID = "";
 
     [LoadColumn(1)]
-    public string Area { get; set; } = "";
+    public string Area = "";
 
     [LoadColumn(2)]
-    public string Title { get; set; } = "";
+    public string Title = "";
 
     [LoadColumn(3)]
-    public string Description { get; set; } = "";
+    public string Description = "";
 }

@@ -2,27 +2,29 @@ using Microsoft.ML.Data;
 
 namespace OrleansMl.Benchmarks.Samples;
 
-/// <summary>A row of the taxi sample.</summary>
+#pragma warning disable CS0649 // ML.NET assigns the fields by reflection.
+
+/// <summary>A row of the taxi sample, with fields, as published.</summary>
 internal sealed class Trip
 {
     [LoadColumn(0)]
-    public string VendorId { get; set; } = "";
+    public string VendorId = "";
 
     [LoadColumn(1)]
-    public string RateCode { get; set; } = "";
+    public string RateCode = "";
 
     [LoadColumn(2)]
-    public float PassengerCount { get; set; }
+    public float PassengerCount;
 
     [LoadColumn(3)]
-    public float TripTime { get; set; }
+    public float TripTime;
 
     [LoadColumn(4)]
-    public float TripDistance { get; set; }
+    public float TripDistance;
 
     [LoadColumn(5)]
-    public string PaymentType { get; set; } = "";
+    public string PaymentType = "";
 
     [LoadColumn(6)]
-    public float FareAmount { get; set; }
+    public float FareAmount;
 }
