@@ -46,4 +46,8 @@ public sealed record ModelResidence
     /// <summary>The device that runs the version, or null if it is not loaded or its serving policy requests no GPU.</summary>
     [Id(9)]
     public ModelPlacement? Placement { get; init; }
+
+    /// <summary>The engine that runs the version, or null if it is not loaded.</summary>
+    [Id(10)]
+    public ServingEngine? Engine { get; init; }
 }

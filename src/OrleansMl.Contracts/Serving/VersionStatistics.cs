@@ -77,4 +77,8 @@ public sealed record VersionStatistics
     /// <summary>The device on each silo that has loaded the version, or null if its serving policy requests no GPU.</summary>
     [Id(15)]
     public IReadOnlyList<ModelPlacement>? Placements { get; init; }
+
+    /// <summary>The engine on each silo that has loaded the version, or null if none has.</summary>
+    [Id(16)]
+    public IReadOnlyList<ServingEngine>? Engines { get; init; }
 }

@@ -17,6 +17,8 @@ public interface IInferenceSession : IDisposable
     /// <summary>The weights that other sessions can use too; null if there are none.</summary>
     SharedWeights? SharedWeights => null;
 
+    SessionEngine Engine => new(SessionEngine.OnnxRuntime);
+
     /// <summary>Runs the model on validated inputs.</summary>
     /// <param name="inputs">All inputs. The model reads their memory in place.</param>
     /// <param name="outputs">The outputs to return, in order; empty for all.</param>

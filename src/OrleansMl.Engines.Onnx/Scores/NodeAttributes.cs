@@ -16,6 +16,8 @@ internal sealed class NodeAttributes
             Add(attribute);
     }
 
+    public int Count => _numbers.Count;
+
     /// <summary>Returns a numeric attribute, or its variant <c>NAME_as_tensor</c>, which has double precision.</summary>
     public double[] Numbers(string name) =>
         _numbers.GetValueOrDefault($"{name}_as_tensor") ?? _numbers.GetValueOrDefault(name, []);

@@ -23,7 +23,7 @@ internal sealed class TreeEnsembleReader
     private int[] _roots = [];
     private int[] _left = [];
     private int[] _right = [];
-    private ILookup<int, (int Score, double Weight)> _leaves = null!;
+    private Func<int, IEnumerable<(int Score, double Weight)>> _weightsOf = null!;
 
     private TreeEnsembleReader(NodeAttributes node)
     {
@@ -56,6 +56,15 @@ internal sealed class TreeEnsembleReader
         );
     }
 
+    /// <summary>Reads the trees of a TreeEnsemble one at a time, so that the caller can limit their size.</summary>
+    /// <exception cref="InvalidDataException">A tree has a cycle.</exception>
+    public static IEnumerable<ScoreTree> ReadTrees(NodeAttributes node)
+    {
+        var reader = new TreeEnsembleReader(node);
+        reader.ReadCurrent(node);
+        return reader._roots.SelectMany(reader.Build);
+    }
+
     private void ReadCurrent(NodeAttributes node)
     {
         var (modes, thresholds) = (node.Integers("nodes_modes"), node.Numbers("nodes_splits"));
@@ -75,10 +84,9 @@ internal sealed class TreeEnsembleReader
         _roots = node.Integers("tree_roots");
         _left = Children("true");
         _right = Children("false");
-        _leaves = node.Integers("leaf_targetids")
-            .Zip(node.Numbers("leaf_weights"))
-            .Index()
-            .ToLookup(leaf => leaf.Index, leaf => leaf.Item);
+        var scores = node.Integers("leaf_targetids");
+        var weights = node.Numbers("leaf_weights");
+        _weightsOf = leaf => [(scores[leaf], weights[leaf])];
 
         int[] Children(string side) =>
             [
@@ -105,9 +113,10 @@ internal sealed class TreeEnsembleReader
         _roots = [.. trees.Zip(ids).DistinctBy(key => key.First).Select(key => positions[key])];
         _left = Positions(trees, "nodes_truenodeids");
         _right = Positions(trees, "nodes_falsenodeids");
-        _leaves = Positions(node.Integers($"{prefix}_treeids"), $"{prefix}_nodeids")
+        var weights = Positions(node.Integers($"{prefix}_treeids"), $"{prefix}_nodeids")
             .Zip(node.Integers($"{prefix}_ids"), node.Numbers($"{prefix}_weights"))
             .ToLookup(leaf => ~leaf.First, leaf => (leaf.Second, leaf.Third));
+        _weightsOf = leaf => weights[leaf];
 
         int[] Positions(int[] inTrees, string name) =>
             [.. inTrees.Zip(node.Integers(name)).Select(key => positions.GetValueOrDefault(key))];
@@ -121,19 +130,19 @@ internal sealed class TreeEnsembleReader
         var nodes = Sort(root);
         int[] decisions = [.. nodes.Where(node => node >= 0)];
         int[] leaves = [.. nodes.Where(node => node < 0)];
-        var renumbered = decisions
-            .Select((node, i) => (node, i))
-            .Concat(leaves.Select((node, i) => (node, ~i)))
-            .ToDictionary();
+        Dictionary<int, int> renumbered = new(nodes.Count);
+        for (var i = 0; i < decisions.Length; i++)
+            renumbered[decisions[i]] = i;
 
-        Dictionary<int, double[]> values = [];
-        foreach (var (position, leaf) in leaves.Index())
+        Dictionary<int, List<(int Leaf, double Weight)>> byScore = [];
+        for (var i = 0; i < leaves.Length; i++)
         {
-            foreach (var (score, weight) in _leaves[~leaf])
+            renumbered[leaves[i]] = ~i;
+            foreach (var (score, weight) in _weightsOf(~leaves[i]))
             {
-                if (!values.TryGetValue(score, out var ofScore))
-                    values[score] = ofScore = new double[leaves.Length];
-                ofScore[position] += weight;
+                if (!byScore.TryGetValue(score, out var weights))
+                    byScore[score] = weights = [];
+                weights.Add((i, weight));
             }
         }
 
@@ -145,7 +154,17 @@ internal sealed class TreeEnsembleReader
             Array.ConvertAll(decisions, node => renumbered[_right[node]]),
             []
         );
-        return values.Select(pair => tree with { Score = pair.Key, Leaves = pair.Value });
+        foreach (var (score, weights) in byScore)
+        {
+            var values = new double[leaves.Length];
+            foreach (var (leaf, weight) in weights)
+                values[leaf] += weight;
+            yield return tree with
+            {
+                Score = score,
+                Leaves = values,
+            };
+        }
     }
 
     /// <summary>Returns a tree's nodes, parents first. Nodes may share a child, as the tests for a set of categories do.</summary>

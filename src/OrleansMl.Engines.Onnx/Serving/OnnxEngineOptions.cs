@@ -17,6 +17,12 @@ public sealed class OnnxEngineOptions : ICheckedOptions
     public int DeviceId { get; set; }
 
     /// <summary>
+    /// Whether the vectorized evaluator serves the trees and linear models that the cluster trained. If false, ONNX Runtime serves every
+    /// model. Default true.
+    /// </summary>
+    public bool UseVectorizedEvaluator { get; set; } = true;
+
+    /// <summary>
     /// Threads that compute one operation of a model, including the calling thread. With a value above 1, every loaded model version starts
     /// its own threads, which compete for CPU time with other versions and with the silo. Default 1, which uses only the calling thread.
     /// </summary>

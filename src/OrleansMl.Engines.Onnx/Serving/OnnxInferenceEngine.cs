@@ -145,6 +145,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         }
         try
         {
+            loaded.Fallback = TryAddEvaluator(loaded, path, outline);
             var call = WarmUp(loaded, outline.Facts);
             // The estimate is conservative, since batches cost less per row. The row count does not predict the cost of a photo or long text.
             loaded.InlineVolume =

@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Batches;
+using OrleansMl.Engines.Onnx.Evaluator;
 using OrleansMl.Engines.Onnx.Serving.Acceleration;
 using OrleansMl.Engines.Onnx.Serving.Preprocessing;
 using OrleansMl.Engines.Onnx.Serving.Sharing;
@@ -39,6 +40,17 @@ internal sealed partial class OnnxInferenceSession(
     public ModelSignature Signature => signature;
 
     public long? InlineVolume { get; set; }
+
+    /// <summary>Computes the calls that it accepts, in place of ONNX Runtime. Set while the model loads.</summary>
+    public GraphEvaluator? Evaluator { get; set; }
+
+    /// <summary>Why the session has no evaluator.</summary>
+    public string? Fallback { get; set; }
+
+    public SessionEngine Engine =>
+        Evaluator is { } evaluator
+            ? new(SessionEngine.Vectorized, Bytes: evaluator.Bytes)
+            : new(SessionEngine.OnnxRuntime, Fallback);
 
     /// <summary>The shared weights, which this instance releases.</summary>
     public WeightGroupLease? Shared { get; init; }
@@ -74,6 +86,10 @@ internal sealed partial class OnnxInferenceSession(
         TensorMemory? memory = null
     )
     {
+        // The evaluator has only managed memory, so it needs no protection from disposal.
+        if (Evaluator?.TryRun(inputs, outputs, memory) is { } evaluated)
+            return evaluated;
+
         if (!_gate.TryEnter())
             throw new UnavailableException(
                 "the model version is being unloaded; retry the request to load it again."
@@ -96,6 +112,7 @@ internal sealed partial class OnnxInferenceSession(
 
     public void Dispose()
     {
+        Evaluator = null;
         if (!_gate.CloseAndWait())
             return;
         lock (device?.Device.GetLifetimeGate() ?? new Lock())

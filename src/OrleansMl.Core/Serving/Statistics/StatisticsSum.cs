@@ -35,10 +35,8 @@ public static class StatisticsSum
             CacheMiss = a.CacheMiss + b.CacheMiss,
             MemoryBytes = a.MemoryBytes + b.MemoryBytes,
             Recent = a.Recent + b.Recent,
-            Placements =
-                a.Placements is null || b.Placements is null
-                    ? a.Placements ?? b.Placements
-                    : [.. a.Placements, .. b.Placements],
+            Placements = Concat(a.Placements, b.Placements),
+            Engines = Concat(a.Engines, b.Engines),
             Batches =
             [
                 .. a
@@ -57,4 +55,7 @@ public static class StatisticsSum
             ComputeInfer = a.ComputeInfer + b.ComputeInfer,
             ComputeOutput = a.ComputeOutput + b.ComputeOutput,
         };
+
+    private static IReadOnlyList<T>? Concat<T>(IReadOnlyList<T>? a, IReadOnlyList<T>? b) =>
+        a is null || b is null ? a ?? b : a.Concat(b).ToArray();
 }
