@@ -15,6 +15,7 @@ using OrleansMl.Benchmarks.Samples;
 using OrleansMl.Benchmarks.Serving;
 using OrleansMl.Benchmarks.Tracking;
 using OrleansMl.Benchmarks.Training;
+using OrleansMl.Benchmarks.Typed;
 using OrleansMl.Benchmarks.WebConsole;
 
 return await BenchCommand.RunAsync(
@@ -73,6 +74,7 @@ return await BenchCommand.RunAsync(
         [LoadCycles.Name] = LoadCycles.Run,
         ["serving-peer"] = ServingPeer.Run,
         [BareServer.Name] = BareServer.Run,
+        [BaselineApp.Name] = BaselineApp.Run,
         ["serving-load"] = LoadGenerator.Run,
         [StreamingChild.Name] = StreamingChild.Run,
         [RobustChild.Name] = RobustChild.Run,

@@ -51,9 +51,12 @@ public sealed record Prediction<TLabel>
         if (Probabilities.Count == 0)
             throw new InvalidOperationException("This prediction has no probabilities.");
 
-        return Enumerable
-            .Range(0, Classes.Count)
-            .Where(i => EqualityComparer<TLabel>.Default.Equals(Classes[i], label))
-            .Sum(i => Probabilities[i]);
+        var sum = 0.0;
+        for (var i = 0; i < Classes.Count; i++)
+        {
+            if (EqualityComparer<TLabel>.Default.Equals(Classes[i], label))
+                sum += Probabilities[i];
+        }
+        return sum;
     }
 }

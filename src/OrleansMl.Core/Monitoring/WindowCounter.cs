@@ -15,6 +15,9 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
     [
         .. profile.Features.Select(f => new FeatureCounter(f)),
     ];
+
+    // Callers rarely change the order of their tensors, so a search starts where the feature was last found.
+    private readonly int[] _positions = new int[profile.Features.Count];
     private long _calls;
     private long _rows;
     private long _outliers;
@@ -32,19 +35,15 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
         for (var i = 0; i < _features.Length; i++)
         {
             var feature = profile.Features[i];
-            var tensors = feature.IsOutput ? call.Outputs : call.Inputs;
-            foreach (var tensor in tensors)
-            {
-                if (tensor.Name == feature.Name && tensor.Datatype == feature.Datatype)
-                    Add(
-                        i,
-                        tensor,
-                        feature.IsOutput ? null : outliers,
-                        rows,
-                        scores,
-                        feature.IsOutput ? null : imputed
-                    );
-            }
+            if (Find(i, feature, feature.IsOutput ? call.Outputs : call.Inputs) is { } tensor)
+                Add(
+                    i,
+                    tensor,
+                    feature.IsOutput ? null : outliers,
+                    rows,
+                    scores,
+                    feature.IsOutput ? null : imputed
+                );
         }
         return rows;
     }
@@ -65,6 +64,26 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
             OutOfDistribution = _distant,
             Features = [.. _features.Select(f => f.ToCounts())],
         };
+
+    private InferenceTensor? Find(
+        int index,
+        FeatureProfile feature,
+        IReadOnlyList<InferenceTensor> tensors
+    )
+    {
+        var count = tensors.Count;
+        for (var step = 0; step < count; step++)
+        {
+            var position = (_positions[index] + step) % count;
+            var tensor = tensors[position];
+            if (tensor.Name != feature.Name || tensor.Datatype != feature.Datatype)
+                continue;
+
+            _positions[index] = position;
+            return tensor;
+        }
+        return null;
+    }
 
     private void Add(
         int index,

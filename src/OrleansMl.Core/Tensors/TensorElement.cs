@@ -16,8 +16,8 @@ internal static class TensorElement
     public static int Elements(InferenceTensor tensor)
     {
         var product = 1L;
-        foreach (var size in tensor.Shape)
-            product *= size;
+        for (var i = 0; i < tensor.Shape.Count; i++)
+            product *= tensor.Shape[i];
         return (int)product;
     }
 

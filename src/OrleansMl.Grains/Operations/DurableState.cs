@@ -56,10 +56,16 @@ internal sealed partial class DurableState<T>(
         );
     }
 
-    private async Task WriteAsync(T next, Func<CancellationToken, Task> write)
+    /// <exception cref="UnavailableException">A write failed, so <see cref="Current"/> may be outdated.</exception>
+    public void ThrowIfBroken()
     {
         if (_broken)
             throw Unavailable("an earlier write failed");
+    }
+
+    private async Task WriteAsync(T next, Func<CancellationToken, Task> write)
+    {
+        ThrowIfBroken();
 
         var previous = storage.State;
         storage.State = next;

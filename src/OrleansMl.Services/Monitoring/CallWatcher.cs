@@ -15,7 +15,7 @@ using OrleansMl.Services.Serving.Prediction;
 namespace OrleansMl.Services.Monitoring;
 
 /// <summary>
-/// Monitors requests to models. The hot path copies sampled requests into a bounded queue without waking a thread; a dedicated thread counts
+/// Monitors requests to models. The hot path copies sampled requests into a bounded queue; a dedicated thread counts
 /// them shortly after. A full queue drops the copy, never the request. Thread-safe.
 /// </summary>
 internal sealed partial class CallWatcher(
@@ -64,6 +64,13 @@ internal sealed partial class CallWatcher(
         if (PredictionLog.FindPolicy(route) is { } quality)
             predictions.Take(route, quality, response, request);
     }
+
+    public Task WaitForCapacityAsync(in InferenceRoute route, InferenceRequest request) =>
+        route.Prediction.IsNone
+        || route.Call.IsUnmonitored
+        || PredictionLog.FindPolicy(route) is null
+            ? Task.CompletedTask
+            : predictions.WaitForCapacityAsync(request);
 
     public async Task FlushAsync(string model, CancellationToken cancellationToken)
     {
@@ -129,7 +136,7 @@ internal sealed partial class CallWatcher(
         var draw = CallSampling.Draw(id);
         if (draw >= watch.Sample && !(draw < watch.Payloads?.Sample))
             return;
-        var bytes = Bytes(request.Inputs) + Bytes(response.Outputs);
+        var bytes = TensorCopy.SizeOf(request.Inputs) + TensorCopy.SizeOf(response.Outputs);
         if (
             bytes > MaxCallBytes
             || Volatile.Read(ref _queued) >= _options.QueuedCalls
@@ -139,10 +146,10 @@ internal sealed partial class CallWatcher(
             Drop("queue");
             return;
         }
-        Interlocked.Increment(ref _queued);
+        var queued = Interlocked.Increment(ref _queued);
         Interlocked.Add(ref _queuedBytes, bytes);
         _queue.Enqueue(
-            QueuedCall.Copy(
+            new QueuedCall(
                 new WatchedCall
                 {
                     Version = route.Version,
@@ -162,6 +169,8 @@ internal sealed partial class CallWatcher(
         );
         if (!_started)
             Start();
+        if (queued == WakeAtCalls)
+            Wake();
         ScheduleCheck();
     }
 
@@ -172,17 +181,9 @@ internal sealed partial class CallWatcher(
             _timer?.Change(_options.DrainPeriod, Timeout.InfiniteTimeSpan);
     }
 
-    private static long Bytes(IReadOnlyList<InferenceTensor> tensors)
-    {
-        var bytes = 0L;
-        for (var i = 0; i < tensors.Count; i++)
-            bytes += tensors[i].Data.Length;
-        return bytes;
-    }
-
     private void ProcessCall(QueuedCall call)
     {
-        var id = call.Call.Version;
+        var id = call.Version;
         if (!_versions.TryGetValue(id, out var version))
         {
             if (_versions.Count >= _options.VersionLimit)
@@ -265,7 +266,7 @@ internal sealed partial class CallWatcher(
             if (call.Draw < watch.Sample)
             {
                 var outliers = counter.Add(
-                    counter.Profile.Unpack(call.Call, except: []),
+                    counter.Profile.Unpack(call.Read(), except: []),
                     watch.Outliers,
                     watch.OutOfDistribution?.Examples ?? 0
                 );
@@ -275,7 +276,7 @@ internal sealed partial class CallWatcher(
             }
             if (watch.Payloads is { } payloads && call.Draw < payloads.Sample)
             {
-                if (!rows.TryAdd(counter.Profile.ForLog(call.Call, payloads.Exclude), payloads))
+                if (!rows.TryAdd(counter.Profile.ForLog(call.Read(), payloads.Exclude), payloads))
                     WatchTelemetry.Dropped.Add(1, GrainTelemetry.Tag("reason", "payloads"));
             }
         }
@@ -289,7 +290,7 @@ internal sealed partial class CallWatcher(
     {
         Interlocked.Decrement(ref _queued);
         Interlocked.Add(ref _queuedBytes, -call.Bytes);
-        call.Return();
+        call.Release();
         if (dropped is not null)
             Drop(dropped);
     }
@@ -345,10 +346,15 @@ internal sealed partial class CallWatcher(
                 LogFailed(error);
             }
             // The remaining requests are waiting for a profile or arrived during the drain.
-            if (Volatile.Read(ref _queued) > 0)
+            if (_queue.Count >= WakeAtCalls)
+                Wake();
+            else if (Volatile.Read(ref _queued) > 0)
                 ScheduleCheck();
         }
     }
+
+    // Fast callers would fill the queue within one period.
+    private const int WakeAtCalls = 1_000;
 
     // A request's tensors must fit in one array.
     private const long MaxCallBytes = 1L << 30;

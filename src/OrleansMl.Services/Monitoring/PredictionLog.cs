@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
+using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
@@ -18,7 +20,7 @@ namespace OrleansMl.Services.Monitoring;
 
 /// <summary>
 /// Logs predictions that have a traffic policy and quality monitoring, for joining with ground truth later. The hot path copies outputs into a
-/// bounded queue; overflow is dropped, and its feedback is treated as unknown. Unwritten entries are lost if the silo crashes. Thread-safe.
+/// queue that <see cref="PredictionBacklog"/> bounds. Unwritten entries are lost if the silo crashes. Thread-safe.
 /// </summary>
 internal sealed partial class PredictionLog(
     IQualityStore store,
@@ -32,14 +34,18 @@ internal sealed partial class PredictionLog(
 {
     private const int MaxRows = 10_000;
     private const int BatchRows = 2_000;
-    private static readonly TimeSpan ForgetPeriod = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan WarningPeriod = TimeSpan.FromSeconds(10);
+
     private readonly ConcurrentQueue<Waiting> _queue = new();
-    private readonly Dictionary<string, DateTimeOffset> _cleanedUpAt = [];
+    private readonly PredictionBacklog _backlog = new(options.Value, time);
+    private readonly PredictionRetention _retention = new(store, time, logger);
+    private readonly ConcurrentDictionary<string, long> _dropped = new();
+    private readonly Channel<bool> _flushRequests = Channel.CreateBounded<bool>(1);
     private readonly SemaphoreSlim _flushing = new(1, 1);
-    private List<Waiting> _taken = [];
+
+    // The predictions that have left the queue and are not yet stored, by model.
+    private readonly Dictionary<string, List<Waiting>> _taken = [];
     private volatile HashSet<string> _failed = [];
-    private int _queued;
-    private long _bytes;
 
     /// <summary>Returns how a call's predictions are stored; null if they are not, as after the end of a canary that was their only use.</summary>
     public static QualityPolicy? FindPolicy(in InferenceRoute route) =>
@@ -57,43 +63,61 @@ internal sealed partial class PredictionLog(
     {
         if (route.Prediction.IsNone)
             return;
-        var id = route.Prediction.ToString();
-        if (policy.Sample < 1 && CallSampling.Draw(id) >= policy.Sample)
+        if (policy.Sample < 1 && CallSampling.Draw(route.Prediction.ToString()) >= policy.Sample)
             return;
-        List<InferenceTensor> outputs = [];
+
+        var outputs = response
+            .Outputs.Where(output =>
+                PredictedValues.MayBeNeeded(output) && output.Shape[0] <= MaxRows
+            )
+            .ToArray();
+        if (outputs.Length == 0)
+            return;
+
         var context = ForecastContext.Of(request);
-        var bytes = context?.Bytes ?? 0;
-        foreach (var output in response.Outputs)
-        {
-            if (!PredictedValues.MayBeNeeded(output) || output.Shape[0] > MaxRows)
-                continue;
-            bytes += output.Data.Length;
-            if (!HasCapacity(route, bytes))
-                break;
-            outputs.Add(output with { Data = output.Data.ToArray(), Shape = [.. output.Shape] });
-        }
-        if (!HasCapacity(route, bytes))
+        var bytes = (context?.Bytes ?? 0) + TensorCopy.SizeOf(outputs);
+        if (!route.AwaitsStorage && !_backlog.Admits(request, bytes))
         {
             WatchTelemetry.Dropped.Add(1, GrainTelemetry.Tag("reason", "predictions"));
+            _dropped.AddOrUpdate(route.Version.Name, 1, (_, count) => count + 1);
             return;
         }
-        if (outputs.Count == 0)
-            return;
-        Interlocked.Increment(ref _queued);
-        Interlocked.Add(ref _bytes, bytes);
+
+        _backlog.Add(bytes);
         _queue.Enqueue(
             new Waiting(
-                id,
+                route.Prediction,
                 route.Version,
                 route.Call.Reference,
-                DateTimeOffset.FromUnixTimeMilliseconds(route.Prediction.Milliseconds),
                 route.Snapshot.Serving,
                 route.Snapshot.Model,
                 context,
-                outputs,
+                TensorCopy.Of(outputs),
+                (int)Math.Max(1, outputs[0].Shape[0]),
                 bytes
             )
         );
+        if (_backlog.NeedsFlush && _failed.Count == 0)
+            _flushRequests.Writer.TryWrite(true);
+    }
+
+    public Task WaitForCapacityAsync(InferenceRequest request) =>
+        _backlog.WaitForCapacityAsync(request);
+
+    /// <summary>Writes and deletes predictions until the silo stops.</summary>
+    public async Task RunAsync(CancellationToken stoppingToken)
+    {
+        await Task.WhenAll(
+            time.RepeatAsync(options.Value.PredictionPeriod, FlushAsync, stoppingToken),
+            time.RepeatAsync(
+                options.Value.PredictionPeriod,
+                _retention.CleanUpAsync,
+                stoppingToken
+            ),
+            time.RepeatAsync(WarningPeriod, WarnOfDroppedAsync, stoppingToken),
+            FlushOnRequestAsync(stoppingToken)
+        );
+        await WarnOfDroppedAsync(stoppingToken);
     }
 
     /// <summary>Writes queued predictions. Failed writes are kept for the next flush.</summary>
@@ -102,32 +126,29 @@ internal sealed partial class PredictionLog(
         await _flushing.WaitAsync(cancellationToken);
         try
         {
-            while (_queue.TryDequeue(out var waiting))
-                _taken.Add(waiting);
-            List<Waiting> left = [];
-            foreach (var model in _taken.GroupBy(waiting => waiting.Version.Name))
+            for (var left = _queue.Count; left > 0 && _queue.TryDequeue(out var waiting); left--)
+            {
+                if (!_taken.TryGetValue(waiting.Version.Name, out var same))
+                    _taken[waiting.Version.Name] = same = [];
+                same.Add(waiting);
+            }
+
+            foreach (var (model, predictions) in _taken)
             {
                 try
                 {
-                    await WriteAsync(model.Key, [.. model], cancellationToken);
-                    foreach (var waiting in model)
-                        Done(waiting);
-                }
-                catch (NotFoundException error)
-                {
-                    // The model was deleted.
-                    LogGone(error.Message, model.Key);
-                    foreach (var waiting in model)
-                        Done(waiting);
+                    await FlushAsync(model, predictions, cancellationToken);
+                    _taken.Remove(model);
                 }
                 catch (Exception error) when (!cancellationToken.IsCancellationRequested)
                 {
-                    LogFailed(error, model.Key);
-                    left.AddRange(model);
+                    LogFailed(error, model);
                 }
             }
-            _taken = left;
-            _failed = [.. left.Select(waiting => waiting.Version.Name)];
+
+            _failed = [.. _taken.Keys];
+            if (_taken.Count > 0)
+                _backlog.MarkStalled();
         }
         finally
         {
@@ -139,6 +160,63 @@ internal sealed partial class PredictionLog(
     public bool HasFailed(string model) => _failed.Contains(model);
 
     public void Dispose() => _flushing.Dispose();
+
+    private async Task FlushOnRequestAsync(CancellationToken stoppingToken)
+    {
+        try
+        {
+            await foreach (var _ in _flushRequests.Reader.ReadAllAsync(stoppingToken))
+            {
+                if (_backlog.NeedsFlush)
+                    await FlushAsync(stoppingToken);
+            }
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            // The silo flushes once more when it stops.
+        }
+    }
+
+    private Task WarnOfDroppedAsync(CancellationToken cancellationToken)
+    {
+        foreach (var model in _dropped.Keys)
+        {
+            if (_dropped.TryRemove(model, out var count))
+                LogDropped(count, model);
+        }
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Writes a model's predictions in batches, and removes each batch from the list once it is stored.</summary>
+    private async Task FlushAsync(
+        string model,
+        List<Waiting> predictions,
+        CancellationToken cancellationToken
+    )
+    {
+        while (predictions.Count > 0)
+        {
+            // A request is written whole, because its rows may form one query.
+            var calls = 0;
+            for (var rows = 0; calls < predictions.Count && rows < BatchRows; calls++)
+                rows += predictions[calls].Rows;
+
+            var batch = predictions[..calls];
+            try
+            {
+                await WriteAsync(model, batch, cancellationToken);
+            }
+            catch (NotFoundException error)
+            {
+                // The model was deleted.
+                LogGone(error.Message, model);
+            }
+
+            predictions.RemoveRange(0, calls);
+            batch.ForEach(waiting => waiting.Outputs.Release());
+            _backlog.Remove(calls, batch.Sum(waiting => waiting.Bytes));
+        }
+    }
 
     private async Task WriteAsync(
         string model,
@@ -155,20 +233,13 @@ internal sealed partial class PredictionLog(
             predictions.Select(waiting => waiting.Version.Version),
             cancellationToken
         );
-        List<List<LoggedPrediction>> batches =
-        [
-            [],
-        ];
+        List<LoggedPrediction> rows = [];
         foreach (var waiting in predictions)
         {
             if (!evaluators.TryGetValue(waiting.Version.Version, out var evaluator))
                 continue;
 
-            // A request is written whole, because its rows may form one query.
-            if (batches[^1].Count >= BatchRows)
-                batches.Add([]);
-            var rows = batches[^1];
-            var values = evaluator.Decode(waiting.Outputs);
+            var values = evaluator.Decode(waiting.Outputs.Read());
             if (waiting.Context is { } context)
                 values = await scales.Value.AddToAsync(
                     values,
@@ -176,54 +247,44 @@ internal sealed partial class PredictionLog(
                     waiting.Version,
                     cancellationToken
                 );
+
+            var id = waiting.Id.ToString();
+            var at = DateTimeOffset.FromUnixTimeMilliseconds(waiting.Id.Milliseconds);
             for (var row = 0; row < values.Count; row++)
                 rows.Add(
                     new LoggedPrediction(
-                        waiting.Id,
+                        id,
                         row,
                         waiting.Version.Version,
                         waiting.Reference,
-                        waiting.At,
+                        at,
                         values[row]
                     )
                 );
         }
-        var now = time.GetUtcNow();
-        var window = new QualityPeriod(QualityClock.Begin(policy, now), policy.WindowSeconds);
-        var joined = 0;
-        foreach (var part in batches.Where(batch => batch.Count > 0))
-            // A retry after a partial failure skips existing rows.
-            joined += await store.AddAsync(
-                new JoinContext(model, window, evaluators),
-                part,
-                cancellationToken
-            );
-        if (joined > 0)
-            await grains.GetGrain<IModelWatchGrain>(model).OutcomesAsync(cancellationToken);
-        if (now - _cleanedUpAt.GetValueOrDefault(model) < ForgetPeriod)
+        if (rows.Count == 0)
             return;
-        _cleanedUpAt[model] = now;
-        await store.ForgetAsync(
-            model,
-            now - TimeSpan.FromSeconds(newest.Traffic?.FeedbackWindowSeconds ?? 0),
-            policy.MaxPredictions,
-            QualityClock.Oldest(policy, now),
+
+        // A retry after an unconfirmed commit skips the existing rows.
+        var window = new QualityPeriod(
+            QualityClock.Begin(policy, time.GetUtcNow()),
+            policy.WindowSeconds
+        );
+        var joined = await store.AddAsync(
+            new JoinContext(model, window, evaluators),
+            rows,
             cancellationToken
         );
+        _retention.Count(model, newest, rows.Count);
+        if (joined > 0)
+            await grains.GetGrain<IModelWatchGrain>(model).OutcomesAsync(cancellationToken);
     }
 
-    private bool HasCapacity(in InferenceRoute route, long bytes) =>
-        route.AwaitsStorage
-        || (
-            Volatile.Read(ref _bytes) + bytes <= options.Value.QueuedBytes
-            && Volatile.Read(ref _queued) < options.Value.QueuedCalls
-        );
-
-    private void Done(Waiting waiting)
-    {
-        Interlocked.Decrement(ref _queued);
-        Interlocked.Add(ref _bytes, -waiting.Bytes);
-    }
+    [LoggerMessage(
+        LogLevel.Warning,
+        "{Count} predictions of model {Model} were served but not stored, so their ground truth cannot be joined. The database is unavailable or too slow: lower watch.quality.sample, or raise OrleansMl:Watch:QueuedCalls, QueuedBytes or MaxStorageWait."
+    )]
+    private partial void LogDropped(long count, string model);
 
     [LoggerMessage(
         LogLevel.Warning,
@@ -238,14 +299,14 @@ internal sealed partial class PredictionLog(
     private partial void LogGone(string error, string model);
 
     private sealed record Waiting(
-        string Id,
+        PredictionId Id,
         ModelVersionId Version,
         string Reference,
-        DateTimeOffset At,
         ServingPolicySnapshot Serving,
         ModelSnapshot Model,
         ForecastContext? Context,
-        IReadOnlyList<InferenceTensor> Outputs,
+        TensorCopy Outputs,
+        int Rows,
         long Bytes
     );
 }

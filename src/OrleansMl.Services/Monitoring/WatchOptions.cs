@@ -41,6 +41,13 @@ public sealed class WatchOptions
     public TimeSpan PredictionPeriod { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
+    /// How long a call may wait for the database once <c>QueuedCalls</c> predictions are unsaved. If the database fails or takes longer,
+    /// calls stop waiting, and their predictions are dropped with a warning. Zero means that no call waits. Default 1 s.
+    /// </summary>
+    [Range(0, 60)]
+    public TimeSpan MaxStorageWait { get; set; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>
     /// How long monitoring waits for late statistics from silos after a time window ends. Default 15 s, three times the default
     /// <c>ReportPeriod</c>.
     /// </summary>

@@ -61,7 +61,7 @@ internal sealed partial class WatchReporter(
                 token => payloads.FlushAsync(all: false, token),
                 stoppingToken
             ),
-            time.RepeatAsync(options.Value.PredictionPeriod, predictions.FlushAsync, stoppingToken)
+            predictions.RunAsync(stoppingToken)
         );
 
     private async Task ReportAsync(

@@ -6,49 +6,27 @@ using OrleansMl.Storage.Operations;
 namespace OrleansMl.Storage.Serving;
 
 /// <inheritdoc/>
-internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
+internal sealed class SqlFeedbackStore(Database database, TimeProvider time) : IFeedbackStore
 {
     private const string StatisticsColumns =
         "version, count, sum, sum_of_squares, squared_deviations, deviations_count";
+
+    private const int MaxGroupedOutcomes = 4_000;
+
+    private readonly GroupedWrites<string, IReadOnlyList<FeedbackEntry>, int> _writes = new(
+        database,
+        time,
+        "record outcomes",
+        MaxGroupedOutcomes,
+        (connection, model, requests, token) =>
+            WriteAsync(database, connection, model, requests, token)
+    );
 
     public Task<int> RecordAsync(
         string model,
         IReadOnlyList<FeedbackEntry> outcomes,
         CancellationToken cancellationToken
-    ) =>
-        database.TransactAsync(
-            "record outcomes",
-            async (connection, token) =>
-            {
-                List<FeedbackEntry> added = [];
-                // Write in a fixed order to avoid deadlocks.
-                foreach (
-                    var outcome in outcomes.OrderBy(outcome => outcome.Id, StringComparer.Ordinal)
-                )
-                {
-                    var rows = await connection.RunAsync(
-                        "INSERT INTO oml_feedback (model, id, version, experiment, value, predicted_at) VALUES (@model, @id, @version, @experiment, @value, @at) ON CONFLICT (model, id) DO NOTHING",
-                        token,
-                        ("model", model),
-                        ("id", outcome.Id),
-                        ("version", (long)outcome.Version),
-                        ("experiment", outcome.Experiment),
-                        ("value", outcome.Value),
-                        ("at", outcome.PredictedAt.ToUnixTimeMilliseconds())
-                    );
-                    if (rows > 0)
-                        added.Add(outcome);
-                }
-                foreach (
-                    var same in added
-                        .GroupBy(outcome => (outcome.Experiment, outcome.Version))
-                        .OrderBy(same => same.Key)
-                )
-                    await AddToCountersAsync(connection, model, [.. same], token);
-                return added.Count;
-            },
-            cancellationToken
-        );
+    ) => _writes.WriteAsync(model, outcomes, outcomes.Count, cancellationToken);
 
     public async Task<IReadOnlyList<OutcomeTally>> ReadAsync(
         string model,
@@ -92,6 +70,62 @@ internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
             ("model", model),
             ("before", before.ToUnixTimeMilliseconds())
         );
+
+    /// <summary>Stores the outcomes of several requests, and returns how many of each were new.</summary>
+    private static async Task<int[]> WriteAsync(
+        Database database,
+        DbConnection connection,
+        string model,
+        IReadOnlyList<IReadOnlyList<FeedbackEntry>> requests,
+        CancellationToken cancellationToken
+    )
+    {
+        // Write in a fixed order to avoid deadlocks.
+        var outcomes = requests
+            .SelectMany(request => request)
+            .DistinctBy(outcome => outcome.Id)
+            .OrderBy(outcome => outcome.Id, StringComparer.Ordinal)
+            .ToArray();
+        var insert = new SqlStatement(
+            "INSERT INTO oml_feedback (model, id, version, experiment, value, predicted_at) SELECT @model, given.* FROM @rows WHERE true ON CONFLICT (model, id) DO NOTHING RETURNING id",
+            ("model", model)
+        )
+        {
+            Rows =
+            [
+                ("id", Array.ConvertAll(outcomes, outcome => outcome.Id)),
+                ("version", Array.ConvertAll(outcomes, outcome => outcome.Version)),
+                ("experiment", Array.ConvertAll(outcomes, outcome => outcome.Experiment)),
+                ("value", Array.ConvertAll(outcomes, outcome => outcome.Value)),
+                (
+                    "predicted_at",
+                    Array.ConvertAll(
+                        outcomes,
+                        outcome => outcome.PredictedAt.ToUnixTimeMilliseconds()
+                    )
+                ),
+            ],
+        };
+        HashSet<string> added =
+        [
+            .. await database.QueryAsync(
+                connection,
+                insert,
+                row => row.GetString(0),
+                cancellationToken
+            ),
+        ];
+
+        var arms = outcomes
+            .Where(outcome => added.Contains(outcome.Id))
+            .GroupBy(outcome => (outcome.Experiment, outcome.Version))
+            .OrderBy(arm => arm.Key);
+        foreach (var arm in arms)
+            await AddToCountersAsync(connection, model, [.. arm], cancellationToken);
+
+        // An ID is new only for the first request that has it.
+        return [.. requests.Select(request => request.Count(outcome => added.Remove(outcome.Id)))];
+    }
 
     /// <summary>Adds outcomes of one version in one experiment.</summary>
     private static async Task AddToCountersAsync(

@@ -22,6 +22,7 @@ internal sealed partial class ModelTrafficGrain
         CancellationToken cancellationToken
     )
     {
+        using var turn = await EnterAsync();
         CommandIds.Check(command.CommandId);
         await SyncPolicyAsync(cancellationToken);
         await ReadQualityAsync(cancellationToken);

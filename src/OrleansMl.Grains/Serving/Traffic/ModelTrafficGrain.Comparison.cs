@@ -12,6 +12,7 @@ internal sealed partial class ModelTrafficGrain
         CancellationToken cancellationToken
     )
     {
+        using var turn = await EnterAsync();
         await SyncPolicyAsync(cancellationToken);
         await ReadQualityAsync(cancellationToken);
         var results = Analysis.DefaultResults();
@@ -26,6 +27,7 @@ internal sealed partial class ModelTrafficGrain
         CancellationToken cancellationToken
     )
     {
+        using var turn = await EnterAsync();
         await SyncPolicyAsync(cancellationToken);
         var results = Analysis.ResultsOf(experiment);
         return await CompareAsync(results, baseline, candidate, confidence, cancellationToken);

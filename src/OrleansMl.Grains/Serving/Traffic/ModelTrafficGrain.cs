@@ -1,15 +1,16 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
+using Orleans.Concurrency;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Monitoring;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Security;
 using OrleansMl.Services.Serving.Routing;
 
@@ -17,9 +18,10 @@ namespace OrleansMl.Grains.Serving.Traffic;
 
 /// <summary>
 /// Tracks a model's traffic experiment. Each call first checks the serving policy, and starts a new experiment if its
-/// traffic section has changed. State is persisted before it is returned.
+/// traffic section has changed. State is persisted before it is returned. Calls take turns, except while they store outcomes.
 /// </summary>
 [GrainType("model-traffic")]
+[Reentrant]
 internal sealed partial class ModelTrafficGrain(
     [PersistentState("model-traffic", GrainStorageNames.Default)]
         IPersistentState<ModelTrafficState> storage,
@@ -38,12 +40,11 @@ internal sealed partial class ModelTrafficGrain(
 
     // Bounds how late a canary step ends when no traffic report arrives.
     private static readonly TimeSpan EvaluationPeriod = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan FeedbackCleanupPeriod = TimeSpan.FromHours(1);
 
     private readonly DurableState<ModelTrafficState> _state = new(storage, context, logger);
+    private readonly Turns _turns = new();
     private IReadOnlyList<OutcomeTally> _outcomes = [];
     private IReadOnlyDictionary<int, ArmQuality> _quality = new Dictionary<int, ArmQuality>();
-    private DateTimeOffset _feedbackCleanedAt;
 
     private string Model => this.GetPrimaryKeyString();
 
@@ -55,6 +56,7 @@ internal sealed partial class ModelTrafficGrain(
         this.RegisterGrainTimer(
             async token =>
             {
+                using var turn = await EnterAsync();
                 if (CanaryTransitions.IsActive(_state.Current.Canary))
                 {
                     // Without requests nothing else keeps this grain active, and the step's deadline would pass unnoticed.
@@ -69,6 +71,7 @@ internal sealed partial class ModelTrafficGrain(
 
     public async Task<TrafficRouting?> GetRoutingAsync(CancellationToken cancellationToken)
     {
+        using var turn = await EnterAsync();
         await SyncPolicyAsync(cancellationToken);
         var state = _state.Current;
         if (state.Policy is not { } policy)
@@ -85,16 +88,27 @@ internal sealed partial class ModelTrafficGrain(
 
     public async Task<TrafficSnapshot> GetAsync(CancellationToken cancellationToken)
     {
+        using var turn = await EnterAsync();
         await SyncPolicyAsync(cancellationToken);
         await ReadQualityAsync(cancellationToken);
         return Analysis.Snapshot();
     }
 
-    public Task PurgeAsync(int? version, CancellationToken cancellationToken) =>
-        version is null && _state.Exists ? _state.ClearAsync() : Task.CompletedTask;
+    public async Task PurgeAsync(int? version, CancellationToken cancellationToken)
+    {
+        using var turn = await EnterAsync();
+        await Task.WhenAll(_storing)
+            .ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing
+                    | ConfigureAwaitOptions.ContinueOnCapturedContext
+            );
+        if (version is null && _state.Exists)
+            await _state.ClearAsync();
+    }
 
     public async Task ReportAsync(TrafficReport report, CancellationToken cancellationToken)
     {
+        using var turn = await EnterAsync();
         await SyncPolicyAsync(cancellationToken);
         var state = _state.Current;
         if (
@@ -124,60 +138,19 @@ internal sealed partial class ModelTrafficGrain(
         await EvaluateCanaryAsync(cancellationToken);
     }
 
-    public async Task<FeedbackResult> FeedbackAsync(
-        IReadOnlyList<OutcomeReport> outcomes,
-        CancellationToken cancellationToken
-    )
+    private async Task<IDisposable> EnterAsync()
     {
-        var serving = (await SyncPolicyAsync(cancellationToken)).Policy;
-        var state = _state.Current;
-        if (state.Policy is not { } policy)
-            throw new ConflictException(
-                $"Cannot record outcomes: the serving policy of model '{Model}' has no traffic section. Add a traffic section first; an empty one is enough."
-            );
-
-        var model = await FindModelAsync(cancellationToken);
-        var now = time.GetUtcNow();
-        var (entries, groundTruth, late) = FeedbackRules.Check(
-            outcomes,
-            policy,
-            state.Experiment,
-            model.LatestVersion,
-            now
-        );
-        var quality = await join.JoinAsync(
-            Model,
-            serving,
-            state.Canary,
-            groundTruth,
-            isRequired: outcomes.Any(outcome => outcome.Value is null),
-            cancellationToken
-        );
-        var counted =
-            entries.Count == 0 ? 0 : await feedback.RecordAsync(Model, entries, cancellationToken);
-        if (counted > 0 || quality?.Joined > 0)
+        var turn = await _turns.EnterAsync();
+        try
         {
-            await ReadOutcomesAsync(cancellationToken);
-            await EvaluateCanaryAsync(cancellationToken);
+            _state.ThrowIfBroken();
+            return turn;
         }
-
-        if (now - _feedbackCleanedAt > FeedbackCleanupPeriod)
+        catch
         {
-            _feedbackCleanedAt = now;
-            await feedback.ForgetAsync(
-                Model,
-                now - TimeSpan.FromSeconds(policy.FeedbackWindowSeconds),
-                cancellationToken
-            );
+            turn.Dispose();
+            throw;
         }
-
-        return new FeedbackResult
-        {
-            Counted = counted,
-            Repeated = entries.Count - counted,
-            Late = late,
-            Quality = quality,
-        };
     }
 
     /// <summary>Reads the serving policy and starts a new experiment if its traffic section has changed.</summary>

@@ -1,6 +1,7 @@
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Labeling.Manual;
 using OrleansMl.Core.Operations;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Labeling.Manual;

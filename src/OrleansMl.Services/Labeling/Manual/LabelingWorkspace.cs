@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Labeling;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Labeling.Manual;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Labeling.Manual;
 

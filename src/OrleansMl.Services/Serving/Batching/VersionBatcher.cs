@@ -378,7 +378,8 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         {
             _running--;
             _runningRows -= rows;
-            Schedule(_time.GetTimestamp());
+            if (_queue.Count > 0)
+                Schedule(_time.GetTimestamp());
         }
     }
 

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Services.Serving.Prediction;
 
-/// <summary>Observes completed requests for statistics, logging and comparisons. Must not delay or fail them.</summary>
+/// <summary>Observes completed requests for statistics, logging and comparisons. Must not fail them.</summary>
 public interface IInferenceObserver
 {
     /// <summary>
@@ -14,6 +14,10 @@ public interface IInferenceObserver
         InferenceRequest request,
         InferenceResponse response
     );
+
+    /// <summary>Delays a response for a limited time if predictions arrive faster than they can be stored. Must not throw.</summary>
+    Task WaitForCapacityAsync(in InferenceRoute route, InferenceRequest request) =>
+        Task.CompletedTask;
 
     /// <summary>Stores a model's observed predictions for their ground truth.</summary>
     /// <exception cref="Contracts.UnavailableException">They could not be stored.</exception>

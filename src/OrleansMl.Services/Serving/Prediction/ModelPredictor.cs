@@ -262,7 +262,10 @@ public sealed class ModelPredictor(
             : response;
 
         foreach (var observer in _observers)
+        {
             observer.OnPrediction(route, request, response);
+            await observer.WaitForCapacityAsync(route, request);
+        }
 
         return result;
     }

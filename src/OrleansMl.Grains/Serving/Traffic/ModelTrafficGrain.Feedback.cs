@@ -1,0 +1,133 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Monitoring.Quality;
+
+namespace OrleansMl.Grains.Serving.Traffic;
+
+/// <content>
+/// Records outcomes. Calls store theirs concurrently, so that they share commits. They also share the turns before and after, but only
+/// one that has not begun, so each call sees every change that preceded it.
+/// </content>
+internal sealed partial class ModelTrafficGrain
+{
+    private static readonly TimeSpan FeedbackCleanupPeriod = TimeSpan.FromHours(1);
+
+    private readonly HashSet<Task> _storing = [];
+    private Task<FeedbackContext>? _nextContext;
+    private Task? _nextEvaluation;
+    private bool _hasUnreadOutcomes;
+    private DateTimeOffset _feedbackCleanedAt;
+
+    public async Task<FeedbackResult> FeedbackAsync(
+        IReadOnlyList<OutcomeReport> outcomes,
+        CancellationToken cancellationToken
+    )
+    {
+        var current = await (_nextContext ??= ReadFeedbackContextAsync());
+        var storing = StoreAsync(outcomes, current, cancellationToken);
+        _storing.Add(storing);
+        FeedbackResult result;
+        try
+        {
+            result = await storing;
+        }
+        finally
+        {
+            _storing.Remove(storing);
+        }
+
+        // A repeated outcome may be one whose first call failed after its commit.
+        var hasValues = result.Counted + result.Repeated > 0;
+        _hasUnreadOutcomes |= hasValues;
+        if (hasValues || result.Quality?.Joined > 0)
+            await (_nextEvaluation ??= EvaluateOutcomesAsync());
+
+        var now = time.GetUtcNow();
+        if (now - _feedbackCleanedAt > FeedbackCleanupPeriod)
+        {
+            _feedbackCleanedAt = now;
+            await feedback.ForgetAsync(
+                Model,
+                now - TimeSpan.FromSeconds(current.Traffic.FeedbackWindowSeconds),
+                cancellationToken
+            );
+        }
+        return result;
+    }
+
+    private async Task<FeedbackContext> ReadFeedbackContextAsync()
+    {
+        using var turn = await EnterSharedAsync();
+        _nextContext = null;
+
+        var serving = await SyncPolicyAsync(CancellationToken.None);
+        var state = _state.Current;
+        if (state.Policy is not { } policy)
+            throw new ConflictException(
+                $"Cannot record outcomes: the serving policy of model '{Model}' has no traffic section. Add a traffic section first; an empty one is enough."
+            );
+
+        var model = await FindModelAsync(CancellationToken.None);
+        return new FeedbackContext(serving.Policy, policy, state, model.LatestVersion);
+    }
+
+    private async Task<FeedbackResult> StoreAsync(
+        IReadOnlyList<OutcomeReport> outcomes,
+        FeedbackContext current,
+        CancellationToken cancellationToken
+    )
+    {
+        var (entries, groundTruth, late) = FeedbackRules.Check(
+            outcomes,
+            current.Traffic,
+            current.State.Experiment,
+            current.LatestVersion,
+            time.GetUtcNow()
+        );
+        var quality = await join.JoinAsync(
+            Model,
+            current.Serving,
+            current.State.Canary,
+            groundTruth,
+            isRequired: outcomes.Any(outcome => outcome.Value is null),
+            cancellationToken
+        );
+        var counted =
+            entries.Count == 0 ? 0 : await feedback.RecordAsync(Model, entries, cancellationToken);
+        return new FeedbackResult
+        {
+            Counted = counted,
+            Repeated = entries.Count - counted,
+            Late = late,
+            Quality = quality,
+        };
+    }
+
+    private async Task EvaluateOutcomesAsync()
+    {
+        using var turn = await EnterSharedAsync();
+        _nextEvaluation = null;
+
+        if (_hasUnreadOutcomes)
+        {
+            _hasUnreadOutcomes = false;
+            await ReadOutcomesAsync(CancellationToken.None);
+        }
+        await EvaluateCanaryAsync(CancellationToken.None);
+    }
+
+    // Always yields, so that the caller's task is in its field before the turn clears that field.
+    private async Task<IDisposable> EnterSharedAsync()
+    {
+        await Task.Yield();
+        return await EnterAsync();
+    }
+
+    private sealed record FeedbackContext(
+        ServingPolicy Serving,
+        TrafficPolicy Traffic,
+        ModelTrafficState State,
+        int LatestVersion
+    );
+}

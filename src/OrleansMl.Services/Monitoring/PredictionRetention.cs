@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Monitoring.Quality;
+
+namespace OrleansMl.Services.Monitoring;
+
+/// <summary>Deletes old and surplus predictions of the models that this silo writes, without delaying those writes.</summary>
+internal sealed partial class PredictionRetention(
+    IQualityStore store,
+    TimeProvider time,
+    ILogger logger
+)
+{
+    // At high rates, the rows of a whole period would be too many for one transaction.
+    private const int RowsPerCleanup = 200_000;
+    private static readonly TimeSpan Period = TimeSpan.FromMinutes(10);
+
+    private readonly Dictionary<string, (DateTimeOffset At, int RowsSince)> _cleanups = [];
+    private readonly ConcurrentDictionary<string, ServingPolicy> _due = new();
+
+    /// <summary>Counts stored rows, and schedules a cleanup if one is due. Only one writer may call it at a time.</summary>
+    public void Count(string model, ServingPolicy policy, int rows)
+    {
+        var now = time.GetUtcNow();
+        var last = _cleanups.GetValueOrDefault(model);
+        var isDue = now - last.At >= Period || last.RowsSince + rows >= RowsPerCleanup;
+        _cleanups[model] = isDue ? (now, 0) : (last.At, last.RowsSince + rows);
+        if (isDue)
+            _due[model] = policy;
+    }
+
+    public async Task CleanUpAsync(CancellationToken cancellationToken)
+    {
+        foreach (var model in _due.Keys)
+        {
+            if (
+                !_due.TryRemove(model, out var policy)
+                || QualityPolicies.Of(policy) is not { } quality
+            )
+                continue;
+
+            var now = time.GetUtcNow();
+            try
+            {
+                await store.ForgetAsync(
+                    model,
+                    now - TimeSpan.FromSeconds(policy.Traffic?.FeedbackWindowSeconds ?? 0),
+                    quality.MaxPredictions,
+                    QualityClock.Oldest(quality, now),
+                    cancellationToken
+                );
+            }
+            catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+            {
+                LogFailed(error, model);
+            }
+        }
+    }
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Old predictions of model {Model} could not be deleted; the next cleanup will delete them."
+    )]
+    private partial void LogFailed(Exception error, string model);
+}

@@ -1,0 +1,353 @@
+using System.Data.Common;
+using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Storage.Operations;
+
+namespace OrleansMl.Storage.Serving;
+
+/// <summary>
+/// Writes a model's predictions and outcomes in one transaction. Whichever of the two arrives first creates the row, and the other joins
+/// it. Both are upserts in key order, so they cannot deadlock, and their plans do not depend on the table's statistics.
+/// </summary>
+internal sealed class PredictionRows(
+    Database database,
+    DbConnection connection,
+    JoinContext context
+)
+{
+    private const string Row = "model = @model AND id = @id AND item = @item";
+    private const string Columns =
+        "id, item, version, reference, predicted_at, value, label, actual, query_name, window_begin, window_seconds";
+    private const int ValueColumn = 5;
+    private const string JoinOnConflict =
+        "ON CONFLICT (model, id, item) DO UPDATE SET joined = 1, window_begin = @begin, window_seconds = @seconds";
+
+    private const string UpsertPredictions = $"""
+        INSERT INTO oml_quality_prediction AS kept (model, joined, id, item, version, reference, predicted_at, value)
+        SELECT @model, 0, given.* FROM @rows WHERE true
+        {JoinOnConflict}, version = excluded.version, reference = excluded.reference, predicted_at = excluded.predicted_at, value = excluded.value
+        WHERE kept.value IS NULL
+        RETURNING joined, id, item, label, actual, query_name
+        """;
+
+    private const string UpsertOutcomes = $"""
+        INSERT INTO oml_quality_prediction AS kept (model, joined, reference, id, item, version, predicted_at, label, actual, query_name)
+        SELECT @model, 0, '', given.* FROM @rows WHERE true
+        {JoinOnConflict}, label = excluded.label, actual = excluded.actual, query_name = excluded.query_name
+        WHERE kept.joined = 0 AND kept.value IS NOT NULL
+        RETURNING {Columns}
+        """;
+
+    private static readonly Comparer<(string Id, int Row)> KeyOrder = Comparer<(
+        string Id,
+        int Row
+    )>.Create(
+        (a, b) =>
+            string.CompareOrdinal(a.Id, b.Id) is not 0 and var order
+                ? order
+                : a.Row.CompareTo(b.Row)
+    );
+
+    private readonly Dictionary<string, bool> _storedRequests = [];
+
+    private (string, object?)[] Scope =>
+        [
+            ("model", context.Model),
+            ("begin", context.Window.Begin),
+            ("seconds", (long)context.Window.Seconds),
+        ];
+
+    /// <summary>Stores predictions, and returns how many of them were joined with an outcome that arrived first.</summary>
+    public async Task<int> AddAsync(
+        IReadOnlyList<LoggedPrediction> predictions,
+        CancellationToken cancellationToken
+    )
+    {
+        // A scoring job that repeats a batch sends its rows again, but an upsert may change a row only once.
+        Dictionary<(string Id, int Row), LoggedPrediction> byKey = new(predictions.Count);
+        foreach (var prediction in predictions)
+            byKey.TryAdd((prediction.Id, prediction.Row), prediction);
+        var rows = byKey.Values.OrderBy(row => (row.Id, row.Row), KeyOrder).ToArray();
+
+        List<JoinedRow> claimed = [];
+        var upsert = new SqlStatement(UpsertPredictions, Scope)
+        {
+            Rows =
+            [
+                ("id", Array.ConvertAll(rows, row => row.Id)),
+                ("item", Array.ConvertAll(rows, row => row.Row)),
+                ("version", Array.ConvertAll(rows, row => row.Version)),
+                ("reference", Array.ConvertAll(rows, row => row.Reference)),
+                ("predicted_at", Array.ConvertAll(rows, row => row.At.ToUnixTimeMilliseconds())),
+                ("value", Array.ConvertAll(rows, row => DatabaseText.Json(row.Value))),
+            ],
+            OnRow = row =>
+            {
+                if (row.GetInt64(0) == 0)
+                    return;
+                var prediction = byKey[(row.GetString(1), (int)row.GetInt64(2))];
+                claimed.Add(
+                    new JoinedRow(prediction, ReadOutcome(prediction, row, 3), context.Window)
+                );
+            },
+        };
+        await database.RunBatchAsync(connection, [upsert], cancellationToken);
+
+        var joined = await KeepScorableAsync(claimed, cancellationToken);
+        await CountAsync(joined, cancellationToken);
+        return joined.Count;
+    }
+
+    /// <summary>Joins the outcomes of several requests, with the results that they would have had one after the other.</summary>
+    public async Task<JoinResult[]> JoinAsync(
+        IReadOnlyList<JoinRequest> requests,
+        CancellationToken cancellationToken
+    )
+    {
+        var byRequest = requests
+            .Select(request =>
+                request
+                    .Outcomes.Select(outcome => new Report(outcome, outcome.At >= request.Young))
+                    .ToList()
+            )
+            .ToList();
+
+        // An upsert may change a row only once, so a row's further outcomes take further passes.
+        var passes = byRequest
+            .SelectMany(reports => reports)
+            .GroupBy(report => report.Key)
+            .OrderBy(same => same.Key, KeyOrder)
+            .SelectMany(same => same.Index())
+            .GroupBy(each => each.Index, each => each.Item);
+        List<JoinedRow> joined = [];
+        foreach (var pass in passes)
+            joined.AddRange(await JoinDistinctAsync([.. pass], cancellationToken));
+        await CountAsync(joined, cancellationToken);
+
+        return
+        [
+            .. byRequest.Select(reports => new JoinResult
+            {
+                Joined = reports.Count(report => report.Status is Status.Joined),
+                Repeated = reports.Count(report => report.Status is Status.Repeated),
+                Unknown = reports.Count(report => report.Status is Status.Unknown),
+            }),
+        ];
+    }
+
+    private async Task<List<JoinedRow>> JoinDistinctAsync(
+        Report[] reports,
+        CancellationToken cancellationToken
+    )
+    {
+        var byKey = reports.ToDictionary(report => report.Key);
+        var rows = Array.ConvertAll(reports, report => report.Outcome);
+        List<Report> early = [];
+        List<JoinedRow> claimed = [];
+        var upsert = new SqlStatement(UpsertOutcomes, Scope)
+        {
+            Rows =
+            [
+                ("id", Array.ConvertAll(rows, row => row.Id)),
+                ("item", Array.ConvertAll(rows, row => row.Row)),
+                ("version", Array.ConvertAll(rows, row => row.Version)),
+                ("predicted_at", Array.ConvertAll(rows, row => row.At.ToUnixTimeMilliseconds())),
+                ("label", Array.ConvertAll(rows, row => row.Label)),
+                ("actual", Array.ConvertAll(rows, row => Text(row.Actual))),
+                ("query_name", Array.ConvertAll(rows, row => row.Query)),
+            ],
+            OnRow = row =>
+            {
+                var report = byKey[(row.GetString(0), (int)row.GetInt64(1))];
+                report.Status = Status.Unknown;
+                if (row.IsDBNull(ValueColumn))
+                    early.Add(report);
+                else
+                    claimed.Add(ReadRow(row));
+            },
+        };
+        await database.RunBatchAsync(connection, [upsert], cancellationToken);
+        await KeepExpectedAsync(early, cancellationToken);
+
+        var joined = await KeepScorableAsync(claimed, cancellationToken);
+        foreach (var row in joined)
+            byKey[(row.Prediction.Id, row.Prediction.Row)].Status = Status.Joined;
+        return joined;
+    }
+
+    /// <summary>Keeps the outcomes whose prediction may still arrive, and deletes the others.</summary>
+    private async Task KeepExpectedAsync(List<Report> early, CancellationToken cancellationToken)
+    {
+        List<(string, object?)[]> unknown = [];
+        foreach (var report in early)
+        {
+            var (id, row) = report.Key;
+            if (report.IsYoung && (row == 0 || !await IsStoredAsync(id, cancellationToken)))
+                report.Status = Status.Joined;
+            else
+                unknown.Add(Key(id, row));
+        }
+
+        if (unknown.Count > 0)
+            await connection.RunManyAsync(
+                $"DELETE FROM oml_quality_prediction WHERE {Row}",
+                unknown,
+                cancellationToken
+            );
+    }
+
+    // A request is stored whole, so its first row stands for all.
+    private async Task<bool> IsStoredAsync(string id, CancellationToken cancellationToken)
+    {
+        if (_storedRequests.TryGetValue(id, out var isStored))
+            return isStored;
+
+        var first = await connection.ScalarAsync(
+            $"SELECT 1 FROM oml_quality_prediction WHERE {Row} AND value IS NOT NULL",
+            cancellationToken,
+            Key(id, 0)
+        );
+        return _storedRequests[id] = first is not null;
+    }
+
+    /// <summary>Returns the rows that can be scored, and frees the others for a valid outcome.</summary>
+    private async Task<List<JoinedRow>> KeepScorableAsync(
+        List<JoinedRow> claimed,
+        CancellationToken cancellationToken
+    )
+    {
+        var scorable = claimed.ToLookup(row =>
+            row.Score(context.Evaluators[row.Prediction.Version]) is not null
+        );
+        if (scorable.Contains(false))
+            await connection.RunManyAsync(
+                $"UPDATE oml_quality_prediction SET joined = 0, label = NULL, actual = NULL, query_name = NULL, window_begin = NULL, window_seconds = NULL WHERE {Row}",
+                [.. scorable[false].Select(row => Key(row.Prediction.Id, row.Prediction.Row))],
+                cancellationToken
+            );
+        return [.. scorable[true]];
+    }
+
+    private async Task CountAsync(List<JoinedRow> joined, CancellationToken cancellationToken)
+    {
+        // Experiments are locked before windows, each in a fixed order, to avoid deadlocks.
+        List<QualityChange> changes = [];
+        foreach (
+            var arm in joined
+                .GroupBy(row => (row.Prediction.Experiment, row.Prediction.Version))
+                .OrderBy(arm => arm.Key)
+        )
+        {
+            // This lock comes before the other rows of a query are read, so concurrent writers add their parts one after the other.
+            var experiment = QualitySumsRow.OfExperiment(
+                context.Model,
+                arm.Key.Experiment,
+                arm.Key.Version
+            );
+            var sums = await experiment.LockAsync(connection, cancellationToken);
+            var evaluator = context.Evaluators[arm.Key.Version];
+            foreach (var request in arm.GroupBy(row => row.Prediction.Id))
+            {
+                var rows = QualityChange.NeedsWholeRequest(evaluator)
+                    ? await connection.QueryAsync(
+                        $"SELECT {Columns} FROM oml_quality_prediction WHERE model = @model AND id = @id AND value IS NOT NULL ORDER BY item",
+                        ReadRow,
+                        cancellationToken,
+                        ("model", context.Model),
+                        ("id", request.Key)
+                    )
+                    : [.. request];
+                foreach (var change in QualityChange.Of(evaluator, rows, request))
+                {
+                    if (change.Window is null)
+                        change.ApplyTo(sums);
+                    else
+                        changes.Add(change);
+                }
+            }
+            await experiment.WriteAsync(connection, sums, cancellationToken);
+        }
+
+        foreach (
+            var same in changes
+                .GroupBy(change => (Window: change.Window!, change.Version, change.Reference))
+                .OrderBy(same => (same.Key.Window.Begin, same.Key.Window.Seconds, same.Key.Version))
+                .ThenBy(same => same.Key.Reference, StringComparer.Ordinal)
+        )
+        {
+            var window = QualitySumsRow.OfWindow(
+                context.Model,
+                same.Key.Window,
+                same.Key.Version,
+                same.Key.Reference
+            );
+            var sums = await window.LockAsync(connection, cancellationToken);
+            foreach (var change in same)
+                change.ApplyTo(sums);
+            await window.WriteAsync(connection, sums, cancellationToken);
+        }
+    }
+
+    private static JoinedRow ReadRow(DbDataReader row)
+    {
+        var prediction = new LoggedPrediction(
+            row.GetString(0),
+            (int)row.GetInt64(1),
+            (int)row.GetInt64(2),
+            row.GetString(3),
+            DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(4)),
+            DatabaseText.Parse<PredictedValue>(row.GetString(ValueColumn))
+        );
+        if (row.IsDBNull(9))
+            return new JoinedRow(prediction, Outcome: null, Window: null);
+
+        return new JoinedRow(
+            prediction,
+            ReadOutcome(prediction, row, 6),
+            new QualityPeriod(row.GetInt64(9), (int)row.GetInt64(10))
+        );
+    }
+
+    private static GroundTruthOutcome ReadOutcome(
+        LoggedPrediction prediction,
+        DbDataReader row,
+        int labelColumn
+    ) =>
+        new(
+            prediction.Id,
+            prediction.Row,
+            prediction.Version,
+            prediction.At,
+            Text(row, labelColumn),
+            Number(Text(row, labelColumn + 1))
+        )
+        {
+            Query = Text(row, labelColumn + 2),
+        };
+
+    private (string, object?)[] Key(string id, int row) =>
+        [("model", context.Model), ("id", id), ("item", (long)row)];
+
+    private static string? Text(DbDataReader row, int column) =>
+        row.IsDBNull(column) ? null : row.GetString(column);
+
+    private static string? Text(double? number) => number?.ToString("R");
+
+    private static double? Number(string? text) => text is null ? null : double.Parse(text);
+
+    private enum Status
+    {
+        Repeated,
+        Unknown,
+        Joined,
+    }
+
+    private sealed record Report(GroundTruthOutcome Outcome, bool IsYoung)
+    {
+        public (string Id, int Row) Key => (Outcome.Id, Outcome.Row);
+
+        // The upsert does not return a row that already has an outcome.
+        public Status Status { get; set; } = Status.Repeated;
+    }
+}

@@ -1,0 +1,152 @@
+using OrleansMl.Core.Graphs.Ir;
+
+namespace OrleansMl.Benchmarks.Typed;
+
+/// <summary>The CPU time of a silo and its database per typed call in a grain, against ML.NET's FastTree and an earlier release.</summary>
+internal static class TypedBench
+{
+    private const string Unit = "CPU µs";
+    private const int MaxWarmUps = 4;
+    private const double MaxCompilingFraction = 0.05;
+
+    // The baseline's rounds have fewer calls, so that both sides' take a similar time.
+    private const int BaselineDivisor = 8;
+
+    public static async Task<BenchReport> RunAsync(
+        BenchOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        var trainingRows = options.Scaled(10_000, min: 500);
+        await using var app = await TypedApp.CreateAsync(cancellationToken);
+        await app.TrainAsync(trainingRows, cancellationToken);
+        var untracked = await CompareWithFastTreeAsync(
+            app,
+            trainingRows,
+            options,
+            cancellationToken
+        );
+
+        await using var baseline = options.Baseline is null
+            ? null
+            : BaselineApp.Start(options.Baseline, trainingRows);
+        return new BenchReport(
+            BenchReport.DescribeMachine(),
+            [
+                untracked,
+                await CompareWithBaselineAsync(
+                    "tracked prediction",
+                    TypedWork.Tracked,
+                    calls: 40_000,
+                    limit: 0.25
+                ),
+                await CompareWithBaselineAsync(
+                    $"outcome, {TypedApp.Callers} callers",
+                    TypedWork.Outcomes,
+                    calls: 2_000,
+                    limit: 1
+                ),
+            ]
+        );
+
+        async Task<BenchRow> CompareWithBaselineAsync(
+            string name,
+            TypedWork work,
+            int calls,
+            double limit
+        )
+        {
+            var count = options.Scaled(calls, min: BaselineDivisor);
+            var row = await CompareAsync(
+                $"{name}, against the baseline",
+                () => app.MeasureAsync(work, count, cancellationToken),
+                baseline is null
+                    ? null
+                    : () => baseline.MeasureAsync(work, count / BaselineDivisor, cancellationToken),
+                limit,
+                options
+            );
+            return baseline is null
+                ? row with
+                {
+                    Note = $"{row.Note}; name a built checkout of 05d4e53 with --baseline",
+                }
+                : row;
+        }
+    }
+
+    private static async Task<BenchRow> CompareWithFastTreeAsync(
+        TypedApp app,
+        int trainingRows,
+        BenchOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        await using var file = await app.OpenModelAsync(cancellationToken);
+        var attributes = ModelProto
+            .Parser.ParseFrom(file)
+            .Graph.Node.Single(node => node.OpType == "TreeEnsemble")
+            .Attribute;
+        var trees = attributes.Single(each => each.Name == "tree_roots").Ints.Count;
+        var leaves = attributes.Single(each => each.Name == "leaf_targetids").Ints.Count / trees;
+        using var peer = new FastTreePeer(
+            TypedApp.GenerateTrainingRows(trainingRows),
+            trees,
+            leaves
+        );
+
+        var count = options.Scaled(50_000, min: 100);
+        var row = await CompareAsync(
+            $"prediction, {trees} trees of {leaves} leaves, against FastTree",
+            () => app.MeasureAsync(TypedWork.Untracked, count, cancellationToken),
+            () => Task.FromResult(peer.Measure(count)),
+            limit: 1.5,
+            options
+        );
+        return row with { Note = $"accuracy {app.Accuracy:F3}, FastTree's {peer.Accuracy:F3}" };
+    }
+
+    private static async Task<BenchRow> CompareAsync(
+        string name,
+        Func<Task<TypedCost>> measure,
+        Func<Task<TypedCost>>? measurePeer,
+        double limit,
+        BenchOptions options
+    )
+    {
+        await WarmUpAsync(measure, options);
+        if (measurePeer is not null)
+            await WarmUpAsync(measurePeer, options);
+
+        List<TypedCost> ours = [];
+        List<double> theirs = [];
+        for (var round = 0; round < options.Rounds; round++)
+        {
+            ours.Add(await measure());
+            if (measurePeer is not null)
+                theirs.Add((await measurePeer()).Total);
+        }
+
+        var database = BenchRow.Median(ours.ConvertAll(cost => cost.Database));
+        return BenchRow.Against(
+            name,
+            Unit,
+            ours.ConvertAll(cost => cost.Total),
+            theirs,
+            largerIsBetter: false,
+            $"PostgreSQL takes {database:F1} µs of ours",
+            limit
+        );
+    }
+
+    // The JIT compiler optimizes in the background, and its CPU time would count for whichever side is running.
+    private static async Task WarmUpAsync(Func<Task<TypedCost>> measure, BenchOptions options)
+    {
+        for (var round = 0; round < MaxWarmUps && !options.IsSmokeTest; round++)
+        {
+            var cost = await measure();
+            if (round > 0 && cost.Compiling < MaxCompilingFraction * cost.Silo)
+                return;
+        }
+    }
+}
