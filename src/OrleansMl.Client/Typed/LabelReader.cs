@@ -91,12 +91,13 @@ internal sealed class LabelReader<TLabel>
             _signature.Objective is TaskTypes.Anomaly ? Find(response, $"{_value}_score")
             : values?.Datatype is "FP16" or "FP32" or "FP64" ? values
             : null;
+        var width = scores is null ? 0 : CountScores(scores) / rows;
         var id = response.PredictionId?.ToString();
 
         var predictions = new Prediction<TLabel>[rows];
         for (var row = 0; row < rows; row++)
         {
-            var probabilities = scores is null ? [] : ReadProbabilities(scores, row, rows);
+            var probabilities = scores is null ? [] : ReadProbabilities(scores, row, width);
             if (Kind is ColumnKind.Integer && _signature.Objective is TaskTypes.Ranking)
                 notes.Add(
                     row,
@@ -137,6 +138,14 @@ internal sealed class LabelReader<TLabel>
                 return response.Outputs[i];
         }
         return null;
+    }
+
+    private static int CountScores(InferenceTensor scores)
+    {
+        var count = 1L;
+        for (var i = 0; i < scores.Shape.Count; i++)
+            count *= scores.Shape[i];
+        return (int)count;
     }
 
     private static double Number(InferenceTensor tensor, int index) =>
@@ -180,9 +189,8 @@ internal sealed class LabelReader<TLabel>
             );
     }
 
-    private double[] ReadProbabilities(InferenceTensor scores, int row, int rows)
+    private double[] ReadProbabilities(InferenceTensor scores, int row, int width)
     {
-        var width = (int)(TensorData.Elements(scores.Shape) / rows);
         if (width == 1 && _classes.Length == 2)
             return [1 - Number(scores, row), Number(scores, row)];
         if (width != _classes.Length)

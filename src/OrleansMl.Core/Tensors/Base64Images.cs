@@ -33,7 +33,7 @@ public static class Base64Images
             if (index < 0)
                 continue;
 
-            TensorValidation.CheckTensor(model, input, tensors[index]);
+            TensorValidation.CheckTensor(model, new ExpectedInput(input), tensors[index]);
             tensors[index] = Decode(tensors[index]);
         }
         return request with { Inputs = tensors };

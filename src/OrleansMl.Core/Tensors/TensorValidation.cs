@@ -25,13 +25,18 @@ public static class TensorValidation
     {
         ArgumentNullException.ThrowIfNull(signature);
         ArgumentNullException.ThrowIfNull(request);
-        var ordered = new InferenceTensor[signature.Inputs.Count];
-        var place = 0;
-        foreach (var tensor in request.Inputs ?? [])
+        var expected = ExpectedInput.Of(signature);
+        var inputs = request.Inputs as InferenceTensor[] ?? [.. request.Inputs ?? []];
+        var ordered = new InferenceTensor[expected.Length];
+        for (var place = 0; place < inputs.Length; place++)
         {
-            if (tensor is null)
-                throw Error(model, "an input is null.");
-            var index = IndexOf(signature.Inputs, tensor.Name, place++);
+            var tensor = inputs[place] ?? throw Error(model, "an input is null.");
+
+            // Most requests list tensors in signature order. With a thousand inputs, searching for each would dominate the cost.
+            var index =
+                place < expected.Length && expected[place].Signature.Name == tensor.Name
+                    ? place
+                    : IndexOf(signature.Inputs, tensor.Name);
             if (index < 0)
                 throw Error(
                     model,
@@ -40,78 +45,76 @@ public static class TensorValidation
                 );
             if (ordered[index] is not null)
                 throw Error(model, $"input '{tensor.Name}' was given twice.");
-            var widened = TensorWidening.Widen(tensor, signature.Inputs[index].Datatype);
-            CheckTensor(model, signature.Inputs[index], widened);
-            ordered[index] = signature.Inputs[index]
-                is { Datatype: TensorDatatypes.Bytes, Optional: false }
-                    and ({ Values.Count: > 0 } or { Normalized: true })
-                ? ModelInputs.Of(signature)[index].Respell(widened)
-                : widened;
+
+            var input = expected[index];
+            var widened = TensorWidening.Widen(tensor, input.Signature.Datatype);
+            CheckTensor(model, input, widened);
+            ordered[index] = input.Speller?.Respell(widened) ?? widened;
         }
-        var isWhole = true;
-        for (var i = 0; i < ordered.Length; i++)
+
+        var isWhole = inputs.Length == ordered.Length;
+        for (var i = 0; !isWhole && i < ordered.Length; i++)
         {
-            if (ordered[i] is not null)
-                continue;
-            if (!signature.Inputs[i].Optional)
+            if (ordered[i] is null && !signature.Inputs[i].Optional)
                 throw Error(
                     model,
                     $"input '{signature.Inputs[i].Name}' is missing; expected {Names(signature.Inputs)}."
                 );
-            isWhole = false;
         }
-        CheckBatch(model, signature.Inputs, ordered);
+        CheckBatch(model, expected, ordered);
         CheckOutputs(model, signature.Outputs, request.Outputs ?? []);
         return isWhole ? ordered : [.. ordered.Where(tensor => tensor is not null)];
     }
 
     internal static void CheckTensor(
         ModelVersionId model,
-        TensorSignature expected,
+        ExpectedInput input,
         InferenceTensor tensor
     )
     {
+        var expected = input.Signature;
         if (tensor.Datatype != expected.Datatype)
             throw Error(
                 model,
                 $"input '{tensor.Name}': expected datatype {expected.Datatype}, got {tensor.Datatype}; send {expected.Datatype}."
             );
-        var shape = tensor.Shape ?? [];
-        if (shape.Count != expected.Shape.Count && !expected.AnyRank)
+        var shape = tensor.Shape as long[] ?? [.. tensor.Shape ?? []];
+        if (shape.Length != input.Shape.Length && !expected.AnyRank)
             throw Error(
                 model,
-                $"input '{tensor.Name}': expected {expected.Shape.Count} dimensions (shape {Write(expected)}), got {shape.Count} (shape {Write(shape)})."
+                $"input '{tensor.Name}': expected {input.Shape.Length} dimensions (shape {Write(expected)}), got {shape.Length} (shape {Write(shape)})."
             );
         long elements = 1;
-        for (var i = 0; i < shape.Count; i++)
+        for (var i = 0; i < shape.Length; i++)
         {
             if (
                 shape[i] < 0
-                || (!expected.AnyRank && expected.Shape[i] >= 0 && shape[i] != expected.Shape[i])
+                || (!expected.AnyRank && input.Shape[i] >= 0 && shape[i] != input.Shape[i])
             )
                 throw Error(
                     model,
-                    $"input '{tensor.Name}': expected shape {Write(expected)}{(expected.Shape.Contains(-1) ? " (-1: any size)" : "")}, got {Write(shape)}."
+                    $"input '{tensor.Name}': expected shape {Write(expected)}{(input.Shape.Contains(-1) ? " (-1: any size)" : "")}, got {Write(shape)}."
                 );
-            if (shape[i] > 0 && elements > int.MaxValue / shape[i])
+            if (shape[i] > 1 && elements > int.MaxValue / shape[i])
                 throw Error(
                     model,
                     $"input '{tensor.Name}': shape {Write(shape)} has more than {int.MaxValue} elements."
                 );
             elements *= shape[i];
         }
-        CheckData(model, tensor, elements, expected);
+        CheckData(model, tensor, elements, input);
     }
 
     private static void CheckData(
         ModelVersionId model,
         InferenceTensor tensor,
         long elements,
-        TensorSignature expected
+        ExpectedInput input
     )
     {
+        var expected = input.Signature;
         var size =
-            TensorDatatypes.SizeOf(tensor.Datatype)
+            input.ElementSize
             ?? throw Error(
                 model,
                 $"input '{tensor.Name}': datatype {tensor.Datatype} is not supported."
@@ -198,13 +201,15 @@ public static class TensorValidation
             where T : IFloatingPointIeee754<T>
         {
             // Check in one vectorized pass; locate the bad element only on failure.
-            var isGood = (allowsMissing, allowsInfinite) switch
-            {
-                (true, true) => true,
-                (true, false) => !TensorPrimitives.IsInfinityAny(numbers),
-                (false, true) => !TensorPrimitives.IsNaNAny(numbers),
-                _ => TensorPrimitives.IsFiniteAll(numbers),
-            };
+            var isGood =
+                numbers.Length > 1
+                && (allowsMissing, allowsInfinite) switch
+                {
+                    (true, true) => true,
+                    (true, false) => !TensorPrimitives.IsInfinityAny(numbers),
+                    (false, true) => !TensorPrimitives.IsNaNAny(numbers),
+                    _ => TensorPrimitives.IsFiniteAll(numbers),
+                };
             for (var i = 0; !isGood && i < numbers.Length; i++)
             {
                 if (IsBad(numbers[i]))
@@ -220,31 +225,21 @@ public static class TensorValidation
 
     private static void CheckBatch(
         ModelVersionId model,
-        IReadOnlyList<TensorSignature> inputs,
+        ExpectedInput[] inputs,
         InferenceTensor?[] tensors
     )
     {
-        if (inputs.Count < 2 || inputs.Any(input => input.Shape is not [< 0, ..]))
+        if (tensors is not [{ Shape: [var rows, ..] } first, ..])
             return;
         for (var i = 1; i < tensors.Length; i++)
         {
-            if (
-                tensors[0] is { } first
-                && tensors[i] is { } tensor
-                && tensor.Shape[0] != first.Shape[0]
-                && HaveSameRows(inputs[0], inputs[i])
-            )
+            if (inputs[i].HasRowsOfFirst && tensors[i] is { } tensor && tensor.Shape[0] != rows)
                 throw Error(
                     model,
-                    $"inputs have different batch sizes: '{first.Name}' has {Plurals.Count(first.Shape[0], "row")}, '{tensor.Name}' has {tensor.Shape[0]}."
+                    $"inputs have different batch sizes: '{first.Name}' has {Plurals.Count(rows, "row")}, '{tensor.Name}' has {tensor.Shape[0]}."
                 );
         }
     }
-
-    // Always true for models trained here; imported models indicate it with a shared dimension name.
-    private static bool HaveSameRows(TensorSignature a, TensorSignature b) =>
-        a.Dimensions is null
-        || (ProbeShapes.NameOf(a, 0) is { Length: > 0 } name && name == ProbeShapes.NameOf(b, 0));
 
     private static void CheckOutputs(
         ModelVersionId model,
@@ -254,7 +249,7 @@ public static class TensorValidation
     {
         for (var i = 0; i < requested.Count; i++)
         {
-            if (IndexOf(outputs, requested[i], i) < 0)
+            if (IndexOf(outputs, requested[i]) < 0)
                 throw Error(model, $"unknown output '{requested[i]}'; expected {Names(outputs)}.");
             for (var j = 0; j < i; j++)
             {
@@ -264,11 +259,8 @@ public static class TensorValidation
         }
     }
 
-    // Most requests list tensors in signature order. With a thousand inputs, searching for each would dominate the cost.
-    private static int IndexOf(IReadOnlyList<TensorSignature> tensors, string name, int place)
+    private static int IndexOf(IReadOnlyList<TensorSignature> tensors, string name)
     {
-        if (place < tensors.Count && tensors[place].Name == name)
-            return place;
         for (var i = 0; i < tensors.Count; i++)
         {
             if (tensors[i].Name == name)

@@ -11,6 +11,7 @@ internal sealed class BaselineApp(Process process, DirectoryInfo folder) : IAsyn
     public const string Name = "typed-app";
 
     private const string Output = "tests/OrleansMl.Benchmarks/bin/Release/net10.0";
+    private const string Worker = "src/OrleansMl.Worker/bin/Release/net10.0/OrleansMl.Worker.dll";
 
     /// <param name="checkout">A checkout whose benchmarks and silo are built.</param>
     public static BaselineApp Start(string checkout, int trainingRows)
@@ -31,6 +32,7 @@ internal sealed class BaselineApp(Process process, DirectoryInfo folder) : IAsyn
             UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
+            Environment = { ["OrleansMl__Workers__Path"] = Path.Combine(checkout, Worker) },
         };
         return new BaselineApp(Process.Start(start)!, folder);
     }

@@ -80,6 +80,55 @@ public sealed class QualityTests
     }
 
     [Fact]
+    public async Task Predictions_beyond_the_queue_limit_are_stored_and_one_bad_outcome_fails_no_other()
+    {
+        await using var watched = await StartAsync(Policy, options => options.QueuedCalls = 4);
+        var ids = await CallAsync(watched, "", [.. Enumerable.Repeat(0.8f, 100)]);
+        await FlushAsync(watched);
+        Assert.Equal(100, watched.Cluster.Quality.Kept);
+
+        var bad = TellAsync(watched, "", ids);
+        var results = await Task.WhenAll(
+            ids.Select(id =>
+                FeedbackAsync(
+                    watched,
+                    new OutcomeReport
+                    {
+                        Prediction = id,
+                        Label = "yes",
+                        Value = 1,
+                    }
+                )
+            )
+        );
+
+        await Assert.ThrowsAsync<InvalidInputException>(() => bad);
+        Assert.All(
+            results,
+            result => Assert.Equal((1, 1), (result.Counted, result.Quality!.Joined))
+        );
+        var traffic = await watched
+            .Cluster.Grains.GetGrain<IModelTrafficGrain>("churn")
+            .GetAsync(GrainCluster.Cancel);
+        Assert.Equal(100, Assert.Single(traffic.Arms).Outcomes);
+    }
+
+    [Fact]
+    public async Task Serving_continues_while_the_store_fails_and_queued_predictions_survive()
+    {
+        await using var watched = await StartAsync(Policy, options => options.QueuedCalls = 4);
+        await CallAsync(watched, "", 0.8f);
+        await FlushAsync(watched);
+
+        watched.Cluster.Faults.Down = true;
+        await CallAsync(watched, "", [.. Enumerable.Repeat(0.8f, 20)]);
+        watched.Cluster.Faults.Down = false;
+        await FlushAsync(watched);
+
+        Assert.Equal(1 + 4, watched.Cluster.Quality.Kept);
+    }
+
+    [Fact]
     public async Task Unknown_mismatched_and_late_outcomes_are_distinguished()
     {
         await using var watched = await StartAsync(Policy);
@@ -189,7 +238,10 @@ public sealed class QualityTests
     private static double Accuracy(QualityReport report) =>
         report.Metrics.Single(metric => metric.Measure == WatchMeasure.Accuracy).Value;
 
-    private static async Task<WatchedCluster> StartAsync(WatchPolicy policy)
+    private static async Task<WatchedCluster> StartAsync(
+        WatchPolicy policy,
+        Action<WatchOptions>? configure = null
+    )
     {
         var watched = await WatchedCluster.StartAsync(
             policy,
@@ -198,7 +250,8 @@ public sealed class QualityTests
                 Task = "classification",
                 ClassLabels = ["no", "yes"],
             },
-            traffic: new TrafficPolicy { Aliases = ["stable"] }
+            traffic: new TrafficPolicy { Aliases = ["stable"] },
+            configure: configure
         );
         await watched
             .Cluster.Model("churn")

@@ -103,6 +103,28 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
     }
 
     [Fact]
+    public async Task Concurrent_callers_each_get_the_result_of_their_own_outcomes()
+    {
+        var callers = Enumerable.Range(0, 30).ToList();
+        await AddAsync([
+            Predicted("shared"),
+            Predicted("shared"),
+            .. callers.Select(i => Predicted($"{i * 2}")),
+        ]);
+
+        var results = await Task.WhenAll(
+            callers.Select(i => JoinAsync(0, True($"{i}"), True("shared")))
+        );
+
+        Assert.Equal(callers.Select(i => i % 2), results.Select(result => result.Unknown));
+        Assert.Single(results, result => result.Repeated == 0);
+        Assert.Equal(
+            16,
+            Assert.Single(await Store.ReadAsync("churn", 0, Seconds, Token)).Tally.Rows
+        );
+    }
+
+    [Fact]
     public async Task Old_and_surplus_predictions_and_old_windows_are_deleted()
     {
         await AddAsync([

@@ -41,12 +41,12 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
                 : [1, .. RowShape.Of(input, null, null, members.Length, members[0].Place)];
     }
 
-    public override InferenceTensor Make(IReadOnlyList<TRow> rows, RowNotes? notes) =>
+    public override InferenceTensor Make(TRow[] rows, RowNotes? notes) =>
         new()
         {
             Name = _input.Name,
             Datatype = _input.Datatype,
-            Shape = rows.Count == 1 ? _oneRow : (long[])[rows.Count, .. _oneRow.AsSpan(1)],
+            Shape = rows.Length == 1 ? _oneRow : (long[])[rows.Length, .. _oneRow.AsSpan(1)],
             Data = _input.Datatype switch
             {
                 "FP32" => Fill(
@@ -125,17 +125,12 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
             _ => "a number",
         };
 
-    private byte[] Fill<T>(
-        IReadOnlyList<TRow> rows,
-        RowNotes? notes,
-        T missing,
-        Func<object, T> convert
-    )
+    private byte[] Fill<T>(TRow[] rows, RowNotes? notes, T missing, Func<object, T> convert)
         where T : unmanaged
     {
         var bytes = new byte[
             checked(
-                rows.Count * _members.Length * System.Runtime.CompilerServices.Unsafe.SizeOf<T>()
+                rows.Length * _members.Length * System.Runtime.CompilerServices.Unsafe.SizeOf<T>()
             )
         ];
         var cells = MemoryMarshal.Cast<byte, T>(bytes.AsSpan());
@@ -157,9 +152,11 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
         return bytes;
     }
 
-    private byte[] FillTexts(IReadOnlyList<TRow> rows, RowNotes? notes)
+    private byte[] FillTexts(TRow[] rows, RowNotes? notes)
     {
-        var texts = new string[rows.Count * _members.Length];
+        var count = rows.Length * _members.Length;
+        var single = "";
+        var texts = count == 1 ? new Span<string>(ref single) : new string[count];
         var length = 0;
         for (var i = 0; i < texts.Length; i++)
         {
@@ -178,18 +175,21 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
         return bytes;
     }
 
-    private object? Read(IReadOnlyList<TRow> rows, RowNotes? notes, int cell)
+    private object? Read(TRow[] rows, RowNotes? notes, int cell)
     {
         var (row, column) = Math.DivRem(cell, _members.Length);
         var member = _members[column];
         var value = member.Get(rows[row]!);
-        if (value is not null && !Cells.IsNaN(value))
-        {
-            if (notes is not null && _categories is not null)
-                CheckCategory(Cells.ToCategory(value), member, notes, row);
-            return value;
-        }
+        if (value is null || Cells.IsNaN(value))
+            return ReadMissing(value, member, notes, row);
 
+        if (notes is not null && _categories is not null)
+            CheckCategory(Cells.ToCategory(value), member, notes, row);
+        return value;
+    }
+
+    private object? ReadMissing(object? value, RowMember member, RowNotes? notes, int row)
+    {
         if (notes is not null && _imputed is not null)
         {
             notes.Add(
@@ -211,8 +211,8 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
     private void CheckCategory(string value, RowMember member, RowNotes notes, int row)
     {
         if (
-            _categories!.IndexOf(value) < 0
-            && !(_input.AllowsMissing && string.IsNullOrWhiteSpace(value))
+            !(_input.AllowsMissing && string.IsNullOrWhiteSpace(value))
+            && _categories!.IndexOf(value) < 0
         )
             notes.Add(
                 row,

@@ -9,7 +9,7 @@ namespace OrleansMl.Client.Serving.Typed;
 internal abstract class InputColumn<TRow>
 {
     /// <param name="notes">Receives the rows' caveats. Without it, no missing value is imputed, since the caller would not learn of it.</param>
-    public abstract InferenceTensor Make(IReadOnlyList<TRow> rows, RowNotes? notes);
+    public abstract InferenceTensor Make(TRow[] rows, RowNotes? notes);
 }
 
 /// <summary>Builds one input tensor from rows.</summary>
@@ -24,11 +24,11 @@ internal sealed class InputColumn<TRow, TValue>(
     private readonly TensorValue<TValue> _value = (TensorValue<TValue>)property.Value;
     private readonly string _place = property.Place;
 
-    public override InferenceTensor Make(IReadOnlyList<TRow> rows, RowNotes? notes)
+    public override InferenceTensor Make(TRow[] rows, RowNotes? notes)
     {
         var buffer = new ArrayBufferWriter<byte>();
         long[]? row = null;
-        for (var i = 0; i < rows.Count; i++)
+        for (var i = 0; i < rows.Length; i++)
         {
             var value =
                 get(rows[i]) ?? throw new InvalidInputException($"{_place} of row {i} is null.");
@@ -53,7 +53,7 @@ internal sealed class InputColumn<TRow, TValue>(
             // A scalar tensor holds a single row.
             tensor.Shape.Count == 0
                 ? []
-                : [rows.Count, .. row!]
+                : [rows.Length, .. row!]
         );
     }
 }

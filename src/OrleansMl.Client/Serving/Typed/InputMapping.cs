@@ -23,6 +23,7 @@ internal sealed class InputMapping<TRow>
     private readonly ModelDescription _model;
     private readonly RowMember? _label;
     private readonly IReadOnlyList<TensorSignature> _inputs;
+    private readonly TensorSignature[] _withFixedRows;
     private readonly InputColumn<TRow>[] _columns;
     private readonly Dictionary<string, RowMember> _members = new(StringComparer.Ordinal);
     private readonly string[] _leaks = [];
@@ -36,6 +37,7 @@ internal sealed class InputMapping<TRow>
     {
         (_model, _label) = (model, label);
         _inputs = model.Signature?.Inputs ?? model.Inputs;
+        _withFixedRows = [.. _inputs.Where(input => input.Shape is not [< 0, ..])];
 
         var named = new Dictionary<string, RowMember>(StringComparer.Ordinal);
         List<RowMember> others = [];
@@ -113,6 +115,8 @@ internal sealed class InputMapping<TRow>
     /// <exception cref="InvalidInputException">A row's values do not form a valid row of an input tensor.</exception>
     public IReadOnlyList<InferenceTensor> Make(IReadOnlyList<TRow> rows, RowNotes? notes = null)
     {
+        // Every column reads the rows, which is faster from an array.
+        var array = rows as TRow[] ?? [.. rows];
         for (var row = 0; row < rows.Count; row++)
         {
             if (rows[row] is null)
@@ -121,11 +125,10 @@ internal sealed class InputMapping<TRow>
                 notes?.Add(row, leak, leak);
         }
 
-        for (var i = 0; i < _inputs.Count; i++)
+        foreach (var input in _withFixedRows)
         {
-            var input = _inputs[i];
             var max = input.Shape.Count == 0 ? 1 : input.Shape[0];
-            if (max >= 0 && rows.Count != max)
+            if (rows.Count != max)
                 throw new InvalidInputException(
                     $"'{_model.Model}@{_model.Version}' requires exactly {max} {(max == 1 ? "row" : "rows")} per request, but the request has {rows.Count}. The required row count is fixed by the shape of the model's input {ModelText.Of(input)}."
                 );
@@ -133,7 +136,7 @@ internal sealed class InputMapping<TRow>
 
         var tensors = new InferenceTensor[_columns.Length];
         for (var i = 0; i < tensors.Length; i++)
-            tensors[i] = _columns[i].Make(rows, notes);
+            tensors[i] = _columns[i].Make(array, notes);
         return tensors;
     }
 

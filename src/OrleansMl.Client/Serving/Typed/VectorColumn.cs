@@ -9,11 +9,11 @@ namespace OrleansMl.Client.Serving.Typed;
 internal sealed class VectorColumn<TRow>(TensorSignature input, RowMember member)
     : InputColumn<TRow>
 {
-    public override InferenceTensor Make(IReadOnlyList<TRow> rows, RowNotes? notes)
+    public override InferenceTensor Make(TRow[] rows, RowNotes? notes)
     {
         var length = (int)TensorData.Elements(input.Shape.Skip(1));
-        var values = new double[checked(rows.Count * length)];
-        for (var row = 0; row < rows.Count; row++)
+        var values = new double[checked(rows.Length * length)];
+        for (var row = 0; row < rows.Length; row++)
         {
             var vector = Cells.ToVector(
                 member.Get(rows[row]!)
@@ -30,7 +30,7 @@ internal sealed class VectorColumn<TRow>(TensorSignature input, RowMember member
             input.Name,
             input.Datatype,
             NumberTensor.Convert<double>(values, input),
-            [rows.Count, .. input.Shape.Skip(1)]
+            [rows.Length, .. input.Shape.Skip(1)]
         );
     }
 }

@@ -158,15 +158,19 @@ public static class PredictedValues
         var label = said ?? labels[best];
         if (!areShares || Math.Abs(sum - 1) > SumTolerance)
             return new PredictedValue { Label = label };
-        List<(string Label, double Share)> shares = [];
+
+        // Sorted by falling probability, and then by position.
+        var ranked = new (double NegatedScore, int Class)[scores.Length];
         for (var i = 0; i < scores.Length; i++)
-            shares.Add((labels[i], scores[i]));
-        var kept = shares
-            .OrderByDescending(share => share.Share)
-            .Take(PredictedValue.MaxClasses)
-            .DistinctBy(share => share.Label)
-            .ToDictionary(share => share.Label, share => share.Share);
-        var left = shares.Count - kept.Count;
+            ranked[i] = (-scores[i], i);
+        Array.Sort(ranked);
+
+        Dictionary<string, double> kept = [];
+        foreach (
+            var (_, index) in ranked.AsSpan(0, Math.Min(ranked.Length, PredictedValue.MaxClasses))
+        )
+            kept.TryAdd(labels[index], scores[index]);
+        var left = scores.Length - kept.Count;
         return new PredictedValue
         {
             Label = label,

@@ -92,7 +92,7 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
 
     /// <summary>Checks whether a version is known to need no feature lookup.</summary>
     internal bool HasNoFeatures(ModelVersionId version) =>
-        _signatures.ContainsKey(version) && (_featured.IsEmpty || !_featured.ContainsKey(version));
+        _signatures.ContainsKey(version) && !_featured.ContainsKey(version);
 
     /// <summary>Whether a version whose signature was fetched takes image files or a series' history.</summary>
     internal bool NeedsPreparation(ModelVersionId version) => _prepared.ContainsKey(version);
