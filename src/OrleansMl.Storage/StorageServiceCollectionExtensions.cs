@@ -156,7 +156,10 @@ public static class StorageServiceCollectionExtensions
     {
         services.AddSingleton<EventSignals>();
         services.AddSingleton<EventRows>();
-        services.AddSingleton<EventTransactions>();
+        services.AddSingleton<EventAppender>();
+        services.AddSingleton<EventNotifier>();
+        services.AddSingleton<EventWriter>();
+        services.AddSingleton<EventIdTrimming>();
         services.AddSingleton<EventTrimming>();
         services.AddSingleton<IErasureStore, SqlErasureStore>();
         services.AddSingleton<IDatabaseSearch, SqlDatabaseSearch>();

@@ -48,10 +48,10 @@ public static class EventChecks
         for (var i = 0; i < events.Count; i++)
         {
             var at = events[i] ?? throw new InvalidInputException($"events[{i}] is null.");
-            Text(at.Id, 1, $"events[{i}].id");
+            Field(at.Id, 1, i, "id");
             if (at.Key is not null)
-                Text(at.Key, 1, $"events[{i}].key");
-            Text(at.Type, 0, $"events[{i}].type");
+                Field(at.Key, 1, i, "key");
+            Field(at.Type, 0, i, "type");
             if (at.Data.Length > maxEventBytes)
                 throw new InvalidInputException(
                     $"events[{i}]: expected a payload of at most {maxEventBytes} bytes in topic '{topic}', got {at.Data.Length}; upload large payloads to the artifact store and send the artifact ID in the event."
@@ -110,15 +110,22 @@ public static class EventChecks
     /// <exception cref="InvalidInputException">The string is too short or too long.</exception>
     public static void Text(string? text, int min, string what)
     {
-        if (
-            text is null
-            || text.Length < min
-            || text.Length > EventMessage.MaxTextLength
-            || text.Contains('\0', StringComparison.Ordinal)
-        )
+        if (!IsText(text, min))
             throw new InvalidInputException(
                 $"{what}: expected {min} to {EventMessage.MaxTextLength} characters without NUL, got {text?.Length ?? 0}."
             );
+    }
+
+    private static bool IsText(string? text, int min) =>
+        text is { Length: <= EventMessage.MaxTextLength }
+        && text.Length >= min
+        && !text.Contains('\0', StringComparison.Ordinal);
+
+    // Formats the field's name only for an error, because this runs for every event.
+    private static void Field(string? text, int min, int index, string name)
+    {
+        if (!IsText(text, min))
+            Text(text, min, $"events[{index}].{name}");
     }
 
     private static void Json(ReadOnlyMemory<byte> data, int index)

@@ -19,7 +19,8 @@ internal static class EventShapes
             );
         return new EventMessage
         {
-            Id = request.Id ?? Guid.NewGuid().ToString("N"),
+            // IDs in the order of time are appended to their index, instead of rewriting pages all over it.
+            Id = request.Id ?? Guid.CreateVersion7().ToString("N"),
             Key = request.Key,
             Type = request.Type ?? "",
             IsJson = request.DataBase64 is null,

@@ -9,8 +9,10 @@ using OrleansMl.Services.Flows;
 namespace OrleansMl.Grains.Events;
 
 /// <summary>Stateless entry point that publishes events for Orleans clients and subscribes flows to a topic.</summary>
+/// <remarks>Reentrant, so that concurrent publishers share a commit.</remarks>
 [GrainType("topic")]
 [StatelessWorker]
+[Reentrant]
 internal sealed class TopicGrain(
     IEventPublisher publisher,
     IConsumerGroups groups,

@@ -5,7 +5,7 @@ using OrleansMl.Storage.Operations;
 namespace OrleansMl.Storage.Events;
 
 /// <summary>Deletes events and IDs past a topic's retention, in bounded batches.</summary>
-internal sealed class EventTrimming(Database database, TimeProvider time)
+internal sealed class EventTrimming(Database database, EventIdTrimming ids, TimeProvider time)
 {
     // Bounds how long a transaction holds the partition lock and blocks publishers.
     private const int MaxDeletions = 2_000;
@@ -21,69 +21,100 @@ internal sealed class EventTrimming(Database database, TimeProvider time)
         if (topics.Count == 0)
             return 0;
 
-        var specs = topics.ToDictionary();
         var total = 0L;
-        foreach (var (topic, partition) in await FindDueAsync(specs, cancellationToken))
+        List<(string Topic, int Partition, long Kept)> excessIds = [];
+        foreach (var found in await ListPartitionsAsync(topics.ToDictionary(), cancellationToken))
         {
-            long trimmed;
-            do
-            {
-                trimmed = await TrimAsync(topic, specs[topic], partition, cancellationToken);
-                total += trimmed;
-            } while (trimmed == MaxDeletions);
+            var usage = await TrimEventsAsync(found, cancellationToken);
+            total += usage.First - found.Usage.First;
+            if (usage.HasTooManyIds)
+                excessIds.Add((found.Topic, found.Number, usage.FirstFittingId));
         }
 
         foreach (var alike in topics.ToLookup(topic => topic.Spec.DedupeHours, topic => topic.Name))
         {
             if (alike.Key > 0)
-                await ForgetAsync(alike, alike.Key, cancellationToken);
+                await ids.ForgetExpiredAsync(alike, TicksBefore(alike.Key), cancellationToken);
         }
+        foreach (var (topic, partition, kept) in excessIds)
+            await ids.ForgetExcessAsync(topic, partition, kept, cancellationToken);
         return total;
     }
 
-    /// <summary>Finds the partitions that have something to trim, in one statement and without locks.</summary>
-    private async Task<IEnumerable<(string Topic, int Partition)>> FindDueAsync(
+    /// <summary>Lists the partitions that ever had events, in one statement and without locks.</summary>
+    private async Task<IEnumerable<Partition>> ListPartitionsAsync(
         Dictionary<string, TopicSpec> specs,
         CancellationToken cancellationToken
     )
     {
-        var consumed = await database.QueryAsync(
+        var partitions = await database.QueryAsync(
             "find events to trim",
             """
-            SELECT p.topic, p.part, p.bytes, (
-                SELECT e.published_ticks FROM oml_event e
-                WHERE e.topic = p.topic AND e.part = p.part AND e.position >= p.first_position AND e.position < p.first_position + @max
-                ORDER BY e.position LIMIT 1
-            )
+            SELECT p.topic, p.part, p.first_position, p.next_position, p.bytes,
+                p.first_position < coalesce((SELECT min(c.position) FROM oml_event_cursor c WHERE c.topic = p.topic AND c.part = p.part), p.next_position),
+                (
+                    SELECT e.published_ticks FROM oml_event e
+                    WHERE e.topic = p.topic AND e.part = p.part AND e.position >= p.first_position AND e.position < p.first_position + @max
+                    ORDER BY e.position LIMIT 1
+                )
             FROM oml_event_partition p
-            WHERE p.first_position < coalesce((SELECT min(c.position) FROM oml_event_cursor c WHERE c.topic = p.topic AND c.part = p.part), p.next_position)
+            WHERE p.next_position > 0
             ORDER BY p.topic, p.part
             """,
             row =>
-                (
-                    Topic: row.GetString(0),
-                    Partition: row.GetInt32(1),
-                    Bytes: row.GetInt64(2),
-                    // Erased events leave a gap, which is trimmed whatever its age.
-                    OldestTicks: row.IsDBNull(3) ? 0 : row.GetInt64(3)
-                ),
+                specs.TryGetValue(row.GetString(0), out var spec)
+                    ? new Partition(
+                        row.GetString(0),
+                        row.GetInt32(1),
+                        new(spec, FirstId: 0, row.GetInt64(2), row.GetInt64(3), row.GetInt64(4)),
+                        HasConsumed: row.GetBoolean(5),
+                        // Erased events leave a gap, which is trimmed whatever its age.
+                        OldestTicks: row.IsDBNull(6) ? 0 : row.GetInt64(6)
+                    )
+                    : null,
             cancellationToken,
             ("max", (long)MaxDeletions)
         );
-        return consumed
-            .Where(each =>
-                specs.TryGetValue(each.Topic, out var spec)
-                && (
-                    each.OldestTicks < TicksBefore(spec.RetentionHours)
-                    || ExcessOf(each.Bytes, spec) > 0
-                )
-            )
-            .Select(each => (each.Topic, each.Partition));
+        return partitions.OfType<Partition>();
+    }
+
+    /// <returns>The partition's usage, whose first position has advanced by the removed events.</returns>
+    private async Task<PartitionUsage> TrimEventsAsync(
+        Partition partition,
+        CancellationToken cancellationToken
+    )
+    {
+        // Most partitions would fit even with every ID that they ever had, and need no further statement.
+        var usage = partition.Usage;
+        if (usage.HasTooManyEvents || usage.HasTooManyIds)
+        {
+            var first = await ids.FindFirstAsync(
+                partition.Topic,
+                partition.Number,
+                cancellationToken
+            );
+            usage = usage with { FirstId = first ?? usage.First };
+        }
+
+        var isExpired = partition.OldestTicks < TicksBefore(usage.Spec.RetentionHours);
+        var isDue = partition.HasConsumed && (isExpired || usage.HasTooManyEvents);
+        while (isDue)
+        {
+            var trimmed = await TrimAsync(
+                partition.Topic,
+                usage,
+                partition.Number,
+                cancellationToken
+            );
+            usage = usage with { First = usage.First + trimmed };
+            isDue = trimmed == MaxDeletions;
+        }
+        return usage;
     }
 
     private Task<long> TrimAsync(
         string topic,
-        TopicSpec spec,
+        PartitionUsage usage,
         int partition,
         CancellationToken cancellationToken
     ) =>
@@ -117,9 +148,14 @@ internal sealed class EventTrimming(Database database, TimeProvider time)
                 var kept = await FirstKeptAsync(
                     connection,
                     topic,
-                    spec,
                     partition,
-                    (first, max, bytes),
+                    usage with
+                    {
+                        First = first,
+                        Next = next,
+                        PayloadBytes = bytes,
+                    },
+                    max,
                     token
                 );
                 return kept <= first
@@ -133,15 +169,13 @@ internal sealed class EventTrimming(Database database, TimeProvider time)
     private async Task<long> FirstKeptAsync(
         DbConnection connection,
         string topic,
-        TopicSpec spec,
         int partition,
-        (long First, long Most, long Bytes) range,
+        PartitionUsage usage,
+        long most,
         CancellationToken token
     )
     {
-        var before = TicksBefore(spec.RetentionHours);
-        var excess = ExcessOf(range.Bytes, spec);
-        var kept = range.First;
+        var before = TicksBefore(usage.Spec.RetentionHours);
         var events = await connection.QueryAsync(
             "SELECT position, published_ticks, length(payload) FROM oml_event WHERE topic = @topic AND part = @part AND position >= @first AND position < @most ORDER BY position",
             row =>
@@ -153,21 +187,24 @@ internal sealed class EventTrimming(Database database, TimeProvider time)
             token,
             ("topic", topic),
             ("part", partition),
-            ("first", range.First),
-            ("most", range.Most)
+            ("first", usage.First),
+            ("most", most)
         );
         // Erased events leave a gap, which can be longer than the range.
         if (events.Count == 0)
-            return range.Most;
+            return most;
 
         foreach (var e in events)
         {
-            if (e.Ticks >= before && excess <= 0)
+            if (e.Ticks >= before && !usage.HasTooManyEvents)
                 break;
-            excess -= e.Bytes;
-            kept = e.Position + 1;
+            usage = usage with
+            {
+                First = e.Position + 1,
+                PayloadBytes = usage.PayloadBytes - e.Bytes,
+            };
         }
-        return kept;
+        return usage.First;
     }
 
     private static async Task<long> DeleteAsync(
@@ -178,16 +215,22 @@ internal sealed class EventTrimming(Database database, TimeProvider time)
         CancellationToken token
     )
     {
-        (string, object?)[] where = [("topic", topic), ("part", partition), ("kept", range.Kept)];
+        (string, object?)[] where =
+        [
+            ("topic", topic),
+            ("part", partition),
+            ("first", range.First),
+            ("kept", range.Kept),
+        ];
         var bytes = Convert.ToInt64(
             await connection.ScalarAsync(
-                "SELECT coalesce(sum(length(payload)), 0) FROM oml_event WHERE topic = @topic AND part = @part AND position < @kept",
+                "SELECT coalesce(sum(length(payload)), 0) FROM oml_event WHERE topic = @topic AND part = @part AND position >= @first AND position < @kept",
                 token,
                 where
             )
         );
         await connection.RunAsync(
-            "DELETE FROM oml_event WHERE topic = @topic AND part = @part AND position < @kept",
+            "DELETE FROM oml_event WHERE topic = @topic AND part = @part AND position >= @first AND position < @kept",
             token,
             where
         );
@@ -199,23 +242,14 @@ internal sealed class EventTrimming(Database database, TimeProvider time)
         return range.Kept - range.First;
     }
 
-    // An id is remembered at least as long as its event is kept.
-    private Task<int> ForgetAsync(
-        IEnumerable<string> topics,
-        double dedupeHours,
-        CancellationToken cancellationToken
-    ) =>
-        database.RunAsync(
-            "delete expired event IDs",
-            $"DELETE FROM oml_event_id WHERE {database.InJsonArray("topic", "@topics")} AND published_ticks < @before AND position < (SELECT first_position FROM oml_event_partition p WHERE p.topic = oml_event_id.topic AND p.part = oml_event_id.part)",
-            cancellationToken,
-            ("topics", DatabaseText.Json(topics.ToList())),
-            ("before", TicksBefore(dedupeHours))
-        );
-
     private long TicksBefore(double hours) =>
         (time.GetUtcNow() - TimeSpan.FromHours(hours)).UtcTicks;
 
-    private static long ExcessOf(long partitionBytes, TopicSpec spec) =>
-        partitionBytes - spec.RetentionBytes / spec.Partitions;
+    private sealed record Partition(
+        string Topic,
+        int Number,
+        PartitionUsage Usage,
+        bool HasConsumed,
+        long OldestTicks
+    );
 }

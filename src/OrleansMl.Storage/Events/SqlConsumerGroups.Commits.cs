@@ -14,13 +14,15 @@ internal sealed partial class SqlConsumerGroups
         CancellationToken cancellationToken
     )
     {
-        var consumed = await transactions.RunAsync(
-            "commit consumed events",
-            (connection, token) => CommitAsync(connection, lease, commit, token),
-            cancellationToken
+        var consumed = await EventIdRaceException.RetryAsync(() =>
+            database.TransactAsync(
+                "commit consumed events",
+                (connection, token) => CommitAsync(connection, lease, commit, token),
+                cancellationToken
+            )
         );
-        if (commit.OutputTopic is { } output)
-            signals.Raise(output);
+        if (commit.OutputTopic is { } output && commit.Outputs.Count > 0)
+            notifier.Notify(output);
         EventTelemetry.Consumed.Add(
             consumed,
             EventTelemetry.Tag("topic", lease.Group.Topic),
@@ -178,7 +180,7 @@ internal sealed partial class SqlConsumerGroups
     )
     {
         foreach (var part in commit.Outputs.Chunk(EventChecks.MaxBatch))
-            await rows.AppendAsync(connection, output, part, token);
+            await appender.AppendAsync(connection, output, part, token);
     }
 
     private static async Task CheckEndAsync(

@@ -10,7 +10,8 @@ namespace OrleansMl.Storage.Events;
 internal sealed partial class SqlConsumerGroups(
     Database database,
     EventRows rows,
-    EventTransactions transactions,
+    EventAppender appender,
+    EventNotifier notifier,
     EventSignals signals,
     TimeProvider time
 ) : IConsumerGroups

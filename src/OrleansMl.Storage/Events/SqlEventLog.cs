@@ -13,9 +13,8 @@ namespace OrleansMl.Storage.Events;
 internal sealed class SqlEventLog(
     Database database,
     EventRows rows,
-    EventTransactions transactions,
+    EventWriter writer,
     EventTrimming trimming,
-    EventSignals signals,
     TimeProvider time,
     Suppressions? suppressions = null
 ) : IEventLog
@@ -136,13 +135,13 @@ internal sealed class SqlEventLog(
             || events.Count is 0 or > EventChecks.MaxBatch
             || await suppressions.FindCachedAsync(topic, cancellationToken) is not { } erased
         )
-            return await AppendAsync(topic, events, cancellationToken);
+            return await writer.PublishAsync(topic, events, cancellationToken);
 
         var isSuppressed = events
             .Select(message => message is not null && JsonEraser.Concerns(erased, message))
             .ToList();
         if (!isSuppressed.Contains(true))
-            return await AppendAsync(topic, events, cancellationToken);
+            return await writer.PublishAsync(topic, events, cancellationToken);
 
         // Errors must name an event's index in the caller's batch.
         EventChecks.Events(
@@ -152,7 +151,7 @@ internal sealed class SqlEventLog(
         );
         var allowed = events.Where((_, i) => !isSuppressed[i]).ToList();
         Queue<EventReceipt> stored = new(
-            allowed.Count == 0 ? [] : await AppendAsync(topic, allowed, cancellationToken)
+            allowed.Count == 0 ? [] : await writer.PublishAsync(topic, allowed, cancellationToken)
         );
         return
         [
@@ -169,25 +168,6 @@ internal sealed class SqlEventLog(
                         : stored.Dequeue()
             ),
         ];
-    }
-
-    private async Task<IReadOnlyList<EventReceipt>> AppendAsync(
-        string topic,
-        IReadOnlyList<EventMessage> events,
-        CancellationToken cancellationToken
-    )
-    {
-        var receipts = await transactions.RunAsync(
-            "publish events",
-            (connection, token) => rows.AppendAsync(connection, topic, events, token),
-            cancellationToken
-        );
-        signals.Raise(topic);
-        EventTelemetry.Published.Add(
-            receipts.Count(receipt => !receipt.Duplicate),
-            EventTelemetry.Tag("topic", topic)
-        );
-        return receipts;
     }
 
     public Task<(IReadOnlyList<LoggedEvent> Events, TopicPosition Next)> ReadAsync(

@@ -70,12 +70,9 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
         CancellationToken cancellationToken
     ) => Task.CompletedTask;
 
-    /// <summary>Notifies listening processes about a topic on commit. Does nothing for an embedded database.</summary>
-    public virtual Task NotifyAsync(
-        DbConnection connection,
-        string topic,
-        CancellationToken cancellationToken
-    ) => Task.CompletedTask;
+    /// <summary>Notifies listening processes about topics, without retries. Does nothing for an embedded database.</summary>
+    public virtual Task NotifyAsync(string[] topics, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
 
     /// <summary>Listens for <see cref="NotifyAsync"/> until the connection fails. Returns immediately if the database has no notifications.</summary>
     /// <param name="listening">Called once listening has started.</param>

@@ -21,10 +21,20 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
     // A group on a silently broken connection must not block later ones, whose connections may lead to a new primary.
     private const int StallSeconds = 2;
 
+    // Timers are too coarse for shorter waits.
+    private const int MinLingerMilliseconds = 2;
+    private const int MaxLingerMilliseconds = 10;
+
     private readonly Lock _lock = new();
 
     // A key is present for as long as its writer runs.
     private readonly Dictionary<TKey, Queue<Request>> _queues = [];
+
+    /// <summary>Called once per committed group, before its callers continue. It must neither block nor throw.</summary>
+    public Action<TKey>? OnCommitted { get; init; }
+
+    /// <summary>Times the pauses between groups. A silo's simulated clock might never end them.</summary>
+    public TimeProvider PauseClock { get; init; } = GroupCommit.Clock;
 
     /// <summary>Completes when the item is durable. A canceled item is still written if its transaction is under way and has other callers.</summary>
     public Task<TResult> WriteAsync(
@@ -63,22 +73,37 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
 
     private async Task DrainAsync(TKey key)
     {
-        var turnStart = GroupCommit.Clock.GetTimestamp();
+        var turnStart = PauseClock.GetTimestamp();
         while (Take(key) is { } group)
         {
+            var began = PauseClock.GetTimestamp();
             await CommitUnlessAbandonedAsync(key, group)
                 .WaitAsync(TimeSpan.FromSeconds(StallSeconds), time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await LingerAsync(group, PauseClock.GetElapsedTime(began));
 
             if (
                 database is SqliteDatabase
-                && GroupCommit.Clock.GetElapsedTime(turnStart) > GroupCommit.Turn
+                && PauseClock.GetElapsedTime(turnStart) > GroupCommit.Turn
             )
             {
-                await Task.Delay(GroupCommit.Pause, GroupCommit.Clock);
-                turnStart = GroupCommit.Clock.GetTimestamp();
+                await Task.Delay(GroupCommit.Pause, PauseClock);
+                turnStart = PauseClock.GetTimestamp();
             }
         }
+    }
+
+    /// <summary>
+    /// Gives the callers of a slow transaction a moment to come back. They would otherwise just miss the next one, and so use only every
+    /// second flush.
+    /// </summary>
+    private Task LingerAsync(Request[] group, TimeSpan duration)
+    {
+        var hasRoom = group.Sum(request => request.Size) < maxSize / 4;
+        var milliseconds = Math.Min(duration.TotalMilliseconds / 4, MaxLingerMilliseconds);
+        return group.Length > 1 && hasRoom && milliseconds >= MinLingerMilliseconds
+            ? Task.Delay(TimeSpan.FromMilliseconds(milliseconds), PauseClock)
+            : Task.CompletedTask;
     }
 
     /// <summary>Returns null if nothing waits. The key's next item then starts a new writer.</summary>
@@ -135,6 +160,7 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
                 },
                 cancellationToken
             );
+            OnCommitted?.Invoke(key);
             for (var i = 0; i < group.Length; i++)
                 group[i].TrySetResult(results[i]);
         }

@@ -36,6 +36,7 @@ internal sealed class PostgreSqlDatabase : Database
     private readonly PostgreSqlLogin _login;
     private readonly NpgsqlConnectionStringBuilder _settings;
     private readonly string? _quotedSchema;
+    private volatile int _lastNotifier;
 
     public PostgreSqlDatabase(
         PostgreSqlLogin login,
@@ -141,16 +142,18 @@ internal sealed class PostgreSqlDatabase : Database
             ("name", name)
         );
 
-    public override Task NotifyAsync(
-        DbConnection connection,
-        string topic,
-        CancellationToken cancellationToken
-    ) =>
-        connection.ScalarAsync(
-            "SELECT pg_notify('oml_events', @topic)",
-            cancellationToken,
-            ("topic", topic)
-        );
+    // A transaction that only notifies waits for neither the disk nor a replica.
+    public override async Task NotifyAsync(string[] topics, CancellationToken cancellationToken)
+    {
+        await using var connection = await _dataSource.OpenConnectionAsync(cancellationToken);
+        _lastNotifier = connection.ProcessID;
+        var notify = new SqlStatement("SELECT pg_notify('oml_events', topic) FROM @rows")
+        {
+            Rows = [("topic", topics)],
+            OnRow = static _ => { },
+        };
+        await RunBatchAsync(connection, [notify], cancellationToken);
+    }
 
     /// <summary>Closes the idle connections of both pools, and the busy ones when they are returned.</summary>
     public void ClearPools()
@@ -182,7 +185,13 @@ internal sealed class PostgreSqlDatabase : Database
             settings.KeepAlive = KeepAliveSeconds
         );
         await using var connection = await source.OpenConnectionAsync(cancellationToken);
-        connection.Notification += (_, notification) => heard(notification.Payload);
+        connection.Notification += (_, notification) =>
+        {
+            // This process has already woken its own consumers.
+            if (notification.PID != _lastNotifier)
+                heard(notification.Payload);
+        };
+        _lastNotifier = 0;
         if (IsShared = await IsSharedAsync(connection, cancellationToken))
             throw new NotSupportedException(
                 $"The connection pooler at {Location} uses transaction pooling, which does not deliver notifications. Set pool_mode = session in PgBouncer, or connect the silos directly to the server."

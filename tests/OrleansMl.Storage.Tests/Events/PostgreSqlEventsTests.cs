@@ -39,7 +39,7 @@ public sealed class PostgreSqlEventsTests(PostgresServer postgres)
         await log.PutTopicAsync("news", new TopicSpec { Partitions = 1 }, Token);
         var deleting = await WhileAsync(
             (connection, token) =>
-                Db.Get<EventRows>().AppendAsync(connection, "news", [Message("1")], token),
+                Db.Get<EventAppender>().AppendAsync(connection, "news", [Message("1")], token),
             () => log.DeleteTopicAsync("news", Token)
         );
         await deleting;

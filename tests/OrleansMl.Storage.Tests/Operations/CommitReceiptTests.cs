@@ -4,6 +4,8 @@ using Npgsql;
 using Orleans.Runtime;
 using Orleans.Storage;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Operations.Failovers;
@@ -34,6 +36,8 @@ public sealed class CommitReceiptTests(PostgresServer postgres)
         var grain = GrainId.Create("probe", "model");
         var state = new GrainState<ProbeState>(new ProbeState("one"));
         await using var admin = await db.Get<Database>().OpenAsync(Token);
+        var log = second.GetRequiredService<IEventLog>();
+        await db.Get<IEventLog>().EnsureTopicAsync("in", TopicSpec.Default, Token);
         await RequireReplicaAsync("absent");
         await second.GetRequiredService<ISiloFence>().ProbeAsync(Token);
 
@@ -52,6 +56,11 @@ public sealed class CommitReceiptTests(PostgresServer postgres)
                     Token
                 )
             );
+
+            EventMessage[] events = [new() { Id = "1", Data = "1"u8.ToArray() }];
+            await FailsAsync<UnavailableException>(log.PublishAsync("in", events, Token));
+            await FailsAsync<UnavailableException>(log.PublishAsync("in", events, Token));
+            await other.NotifyAsync(["in"], Token);
 
             await FailsAsync<InconsistentStateException>(
                 storage.WriteStateAsync("probe", grain, state, Token)

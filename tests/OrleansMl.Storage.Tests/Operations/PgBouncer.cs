@@ -6,7 +6,8 @@ namespace OrleansMl.Storage.Tests.Operations;
 /// <summary>A real PgBouncer (Debian: pgbouncer) with default settings. Tests are skipped if it is not installed.</summary>
 internal sealed class PgBouncer : IAsyncDisposable
 {
-    private const string Program = "/usr/sbin/pgbouncer";
+    private static readonly string Program =
+        Environment.GetEnvironmentVariable("OML_PGBOUNCER") ?? "/usr/sbin/pgbouncer";
 
     private readonly string _folder;
     private readonly Process _process;
@@ -57,6 +58,11 @@ internal sealed class PgBouncer : IAsyncDisposable
         do
         {
             line = await process.StandardError.ReadLineAsync(CancellationToken.None);
+            Assert.SkipWhen(
+                line?.Contains("pgbouncer/max_prepared_statements", StringComparison.Ordinal)
+                    is true,
+                "Prepared statements need pgbouncer 1.21 or later; set OML_PGBOUNCER to its path."
+            );
             if (line is null)
                 throw new InvalidOperationException("pgbouncer ended before it listened.");
         } while (!line.Contains("process up", StringComparison.Ordinal));

@@ -40,15 +40,7 @@ public sealed class PgBouncerTests(PostgresServer postgres)
         if (mode == "session")
         {
             await listening.Task.WaitAsync(Token);
-            await sessions.ExecuteAsync(
-                "notify",
-                async (connection, token) =>
-                {
-                    await sessions.NotifyAsync(connection, "clicks", token);
-                    return 0;
-                },
-                Token
-            );
+            await sessions.NotifyAsync(["clicks"], Token);
             Assert.Equal("clicks", await heard.Task.WaitAsync(Token));
         }
         else

@@ -66,8 +66,9 @@ public sealed class TestDatabase : IAsyncDisposable
         new ServiceCollection().AddLogging().AddOrleansMlStorage(Options).BuildServiceProvider();
 
     /// <summary>Builds services whose sessions carry the tag of a silo.</summary>
-    public ServiceProvider BuildSilo(int generation) =>
+    public ServiceProvider BuildSilo(int generation, TimeProvider? time = null) =>
         new ServiceCollection()
+            .AddSingleton(time ?? TimeProvider.System)
             .AddLogging()
             .AddSingleton<ILocalSiloDetails>(
                 new SiloDetails(SiloAddress.New(IPAddress.Loopback, 11_111, generation))

@@ -38,14 +38,17 @@ public sealed record TopicSpec
     public double RetentionHours { get; init; } = 168;
 
     /// <summary>
-    /// The maximum total size of the event payloads that the topic retains, in bytes, at least 1,048,576. Events that a consumer
+    /// The maximum total size of the retained payloads and event IDs (200 bytes each), in bytes, at least 1,048,576. Events that a consumer
     /// group has not yet consumed are retained even if the topic exceeds its size limit. Default 1 GiB.
     /// </summary>
     [Id(4)]
     [Range(1 << 20, 1L << 50)]
     public long RetentionBytes { get; init; } = 1L << 30;
 
-    /// <summary>The number of hours for which an event's ID is kept for deduplication, or 0 to keep IDs forever. Default 168.</summary>
+    /// <summary>
+    /// The number of hours for which an event's ID is kept for deduplication, or 0 to keep IDs forever. Unless it is 0, the oldest IDs of
+    /// removed events are forgotten earlier if those exceed half of <see cref="RetentionBytes"/>. Default 168.
+    /// </summary>
     [Id(5)]
     [Range(0, 87_600)]
     public double DedupeHours { get; init; } = 168;
