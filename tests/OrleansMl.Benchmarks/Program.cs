@@ -3,6 +3,7 @@ using OrleansMl.Benchmarks.Auto;
 using OrleansMl.Benchmarks.Capacity;
 using OrleansMl.Benchmarks.Code;
 using OrleansMl.Benchmarks.Datasets;
+using OrleansMl.Benchmarks.Events;
 using OrleansMl.Benchmarks.Features;
 using OrleansMl.Benchmarks.Federated;
 using OrleansMl.Benchmarks.Labels;
@@ -39,6 +40,7 @@ return await BenchCommand.RunAsync(
         ["trees"] = TreesBench.RunAsync,
         ["forecast"] = ForecastBench.RunAsync,
         ["keys"] = KeysBench.RunAsync,
+        ["events"] = EventsBench.RunAsync,
         ["learning"] = LearningOnBench.RunAsync,
         ["features"] = FeaturesBench.RunAsync,
         ["run"] = RunBench.RunAsync,

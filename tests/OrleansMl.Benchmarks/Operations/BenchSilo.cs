@@ -26,6 +26,9 @@ internal sealed class BenchSilo : IAsyncDisposable
     /// <summary>Whether a <see cref="SmokeTest"/> owns it, so that disposing has no effect.</summary>
     public bool IsShared { get; set; }
 
+    /// <summary>The key that <see cref="OmlAsync"/> sends, if the silo requires one.</summary>
+    public string? ApiKey { get; set; }
+
     public string Folder { get; }
 
     /// <summary>Memory that its process has resident now, in bytes.</summary>
@@ -168,6 +171,7 @@ internal sealed class BenchSilo : IAsyncDisposable
             RedirectStandardError = true,
         };
         start.Environment["OML_URL"] = Url.ToString();
+        start.Environment["OML_API_KEY"] = ApiKey;
         using var oml = Process.Start(start)!;
         var output = oml.StandardOutput.ReadToEndAsync(cancellationToken);
         var errors = oml.StandardError.ReadToEndAsync(cancellationToken);
