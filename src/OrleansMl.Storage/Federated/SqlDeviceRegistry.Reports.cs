@@ -22,27 +22,47 @@ internal sealed partial class SqlDeviceRegistry
                 "write device reports",
                 async (connection, token) =>
                 {
-                    // Updating every device also locks the rows read below.
-                    var changed = await connection.RunManyAsync(
-                        "UPDATE oml_federated_device SET bytes_down = bytes_down + @down, bytes_up = bytes_up + @up WHERE number = @number AND status <> 3",
-                        [
-                            .. batch.Select(
-                                (string, object?)[] (report) =>
-                                    [
-                                        ("number", report.Device),
-                                        ("down", report.BytesDown),
-                                        ("up", report.BytesUp),
-                                    ]
-                            ),
-                        ],
-                        token
-                    );
+                    await AddTrafficAsync(connection, batch, token);
                     foreach (var report in batch.Where(report => report.Refusals > 0))
                         await RejectAsync(connection, report, token);
-                    return changed;
+                    return batch.Length;
                 },
                 cancellationToken
             );
+    }
+
+    // Locks the devices first, because a join updates its rows in any order.
+    private async Task AddTrafficAsync(
+        DbConnection connection,
+        DeviceReport[] reports,
+        CancellationToken token
+    )
+    {
+        var devices = reports.GroupBy(report => report.Device).ToArray();
+        var numbers = Array.ConvertAll(devices, device => device.Key);
+        await connection.RunAsync(
+            database.LockRow(
+                $"SELECT number FROM oml_federated_device WHERE number IN ({string.Join(',', numbers)}) ORDER BY number"
+            ),
+            token
+        );
+
+        var update = new SqlStatement(
+            "UPDATE oml_federated_device SET bytes_down = bytes_down + given.down, bytes_up = bytes_up + given.up FROM @rows WHERE number = given.reported AND status <> 3"
+        )
+        {
+            Rows =
+            [
+                ("reported", numbers),
+                (
+                    "down",
+                    Array.ConvertAll(devices, device => device.Sum(report => report.BytesDown))
+                ),
+                ("up", Array.ConvertAll(devices, device => device.Sum(report => report.BytesUp))),
+            ],
+            IsPlannedEachTime = true,
+        };
+        await database.RunBatchAsync(connection, [update], token);
     }
 
     private async Task RejectAsync(

@@ -86,19 +86,18 @@ internal sealed partial class SqlUpdateLedger
             .. Enumerable
                 .Range(0, updates.Count)
                 .Where(i => open.Contains(LeafOf(updates[i])))
+                .DistinctBy(i => KeyOf(updates[i]))
                 .OrderBy(i => updates[i].Job, StringComparer.Ordinal)
                 .ThenBy(i => updates[i].BaseRound)
                 .ThenBy(i => updates[i].Device),
         ];
-        var now = _time.GetUtcNow().UtcTicks;
-        var inserted = await connection.RunEachAsync(
-            "INSERT INTO oml_federated_update (job, base_round, device, round, leaf, bytes, accepted_ticks, content, facts, data) VALUES (@job, @base, @device, @round, @leaf, @bytes, @ticks, @content, @facts, @data) ON CONFLICT (job, base_round, device) DO NOTHING",
-            [.. candidates.Select(i => Values(updates[i], now))],
+        var inserted = await InsertNewAsync(
+            connection,
+            Array.ConvertAll(candidates, i => updates[i]),
             token
         );
-        for (var i = 0; i < candidates.Length; i++)
-            if (inserted[i] > 0)
-                results[candidates[i]] = LedgerResult.Added;
+        foreach (var i in candidates.Where(i => inserted.Contains(KeyOf(updates[i]))))
+            results[i] = LedgerResult.Added;
         var stored = candidates
             .Where(i => results[i] == LedgerResult.Added && updates[i].Inline.IsEmpty)
             .Select(i => updates[i])
@@ -201,17 +200,44 @@ internal sealed partial class SqlUpdateLedger
     private static (string Job, int Round, int Leaf) LeafOf(UpdateEntry update) =>
         (update.Job, update.Round, update.Leaf);
 
-    private static (string Name, object? Value)[] Values(UpdateEntry update, long now) =>
-        [
-            ("job", update.Job),
-            ("base", update.BaseRound),
-            ("device", update.Device),
-            ("round", update.Round),
-            ("leaf", update.Leaf),
-            ("bytes", update.Bytes),
-            ("ticks", now),
-            ("content", update.Content.Hex),
-            ("facts", DatabaseText.Json(update.Facts)),
-            ("data", update.Inline.ToArray()),
-        ];
+    private static (string Job, int BaseRound, long Device) KeyOf(UpdateEntry update) =>
+        (update.Job, update.BaseRound, update.Device);
+
+    /// <summary>Inserts the updates that are not stored yet, and returns their keys.</summary>
+    private async Task<HashSet<(string Job, int BaseRound, long Device)>> InsertNewAsync(
+        DbConnection connection,
+        UpdateEntry[] updates,
+        CancellationToken token
+    )
+    {
+        HashSet<(string, int, long)> inserted = [];
+        if (updates.Length == 0)
+            return inserted;
+
+        var insert = new SqlStatement(
+            """
+            INSERT INTO oml_federated_update (job, base_round, device, round, leaf, bytes, accepted_ticks, content, facts, data)
+            SELECT given.job, given.base, given.device, given.round, given.leaf, given.bytes, @ticks, given.content, given.facts, given.data FROM @rows WHERE true
+            ON CONFLICT (job, base_round, device) DO NOTHING RETURNING job, base_round, device
+            """,
+            ("ticks", _time.GetUtcNow().UtcTicks)
+        )
+        {
+            Rows =
+            [
+                ("job", Array.ConvertAll(updates, update => update.Job)),
+                ("base", Array.ConvertAll(updates, update => update.BaseRound)),
+                ("device", Array.ConvertAll(updates, update => update.Device)),
+                ("round", Array.ConvertAll(updates, update => update.Round)),
+                ("leaf", Array.ConvertAll(updates, update => update.Leaf)),
+                ("bytes", Array.ConvertAll(updates, update => update.Bytes)),
+                ("content", Array.ConvertAll(updates, update => update.Content.Hex)),
+                ("facts", Array.ConvertAll(updates, update => DatabaseText.Json(update.Facts))),
+                ("data", Array.ConvertAll(updates, update => update.Inline.ToArray())),
+            ],
+            OnRow = row => inserted.Add((row.GetString(0), row.GetInt32(1), row.GetInt64(2))),
+        };
+        await _database.RunBatchAsync(connection, [insert], token);
+        return inserted;
+    }
 }
