@@ -16,8 +16,15 @@ public static class EventKeys
     public static bool IsData(LoggedEvent logged) => logged is not { Message.Type: ResetType };
 
     /// <summary>Returns the form in which field names are compared, so that <c>user_id</c> matches a class's <c>UserId</c>.</summary>
-    public static string Fold(string field) =>
-        string.Concat(field.Where(letter => letter is not ('_' or '-' or ' '))).ToUpperInvariant();
+    public static string Fold(string field)
+    {
+        ArgumentNullException.ThrowIfNull(field);
+        return field
+            .Replace("_", "", StringComparison.Ordinal)
+            .Replace("-", "", StringComparison.Ordinal)
+            .Replace(" ", "", StringComparison.Ordinal)
+            .ToUpperInvariant();
+    }
 
     /// <summary>Returns the string or number at the reader as a key; null for any other value. 7, 7.0 and "7" are the same key.</summary>
     public static string? Read(ref Utf8JsonReader reader) =>

@@ -65,11 +65,12 @@ public interface IKeyStore
     );
 
     /// <summary>Stores keys, their shared state, dead letters and the position in one transaction.</summary>
+    /// <remarks>The keys are enumerated while they are written, once for each attempt.</remarks>
     Task CommitAsync(
         RangeSession session,
         EventCommit commit,
         string state,
-        IReadOnlyList<(StoredKey Row, byte[] State)> keys,
+        IEnumerable<(StoredKey Row, byte[] State)> keys,
         KeyResets? resets,
         CancellationToken cancellationToken
     );

@@ -16,6 +16,8 @@ namespace OrleansMl.Core.Learners;
 internal sealed class KeyRowReader
 {
     private const int MaxKnownNames = 2_000;
+    private const int MaxKnownNameBytes = 1_000;
+    private const int RememberedFields = 64;
     private const int MaxShown = 60;
     private const int FirstCompactDate = 1900_01_01;
     private const int LastCompactDate = 2099_12_31;
@@ -29,7 +31,7 @@ internal sealed class KeyRowReader
     > _byName;
 
     // Rows mostly list their fields in one order, which spares the lookup.
-    private readonly Field?[] _lastOrder = new Field?[64];
+    private readonly Field?[] _lastOrder = new Field?[RememberedFields];
     private readonly string? _time;
     private readonly TimeZoneInfo _zone;
     private readonly string[] _keyFields;
@@ -48,10 +50,8 @@ internal sealed class KeyRowReader
     )
     {
         _byName = _fields.GetAlternateLookup<ReadOnlySpan<byte>>();
-        (KeyField, ActualField) = (
-            spec.Online.PerKey,
-            spec.Anomalies?.Value ?? spec.Target ?? output!.Column
-        );
+        KeyField = spec.Online.PerKey;
+        ActualField = spec.Anomalies?.Value ?? spec.Target ?? output!.Column;
         _keyFields = KeyFields.Parse(KeyField);
         _time = LearnerSettings.TimeField(spec);
         _zone = LearnerSettings.RulesOf(spec)?.Zone ?? TimeZoneInfo.Utc;
@@ -192,14 +192,7 @@ internal sealed class KeyRowReader
             place++
         )
         {
-            var field = _lastOrder[place % _lastOrder.Length];
-            if (field is null || !reader.ValueSpan.SequenceEqual(field.Spelling))
-                field = _lastOrder[place % _lastOrder.Length] = _byName.TryGetValue(
-                    reader.ValueSpan,
-                    out var known
-                )
-                    ? known
-                    : Describe(ref reader);
+            var field = FindField(ref reader, place % RememberedFields);
             reader.Read();
             if (field.KeyIndex >= 0)
                 keys[field.KeyIndex] = ReadKey(ref reader, _keyFields[field.KeyIndex]);
@@ -254,6 +247,18 @@ internal sealed class KeyRowReader
         return row with { Key = key };
     }
 
+    private Field FindField(ref Utf8JsonReader reader, int place)
+    {
+        if (_lastOrder[place] is { } last && reader.ValueSpan.SequenceEqual(last.Spelling))
+            return last;
+
+        var field = _byName.TryGetValue(reader.ValueSpan, out var known)
+            ? known
+            : Describe(ref reader);
+        _lastOrder[place] = field;
+        return field;
+    }
+
     private Field Describe(ref Utf8JsonReader reader)
     {
         var name = reader.GetString()!;
@@ -268,7 +273,7 @@ internal sealed class KeyRowReader
                 ? Encoding.UTF8.GetBytes($",{JsonSerializer.Serialize(input)}:")
                 : null
         );
-        if (reader.ValueSpan.Length <= 1_000 && _fields.Count < MaxKnownNames)
+        if (reader.ValueSpan.Length <= MaxKnownNameBytes && _fields.Count < MaxKnownNames)
             _fields.TryAdd(field.Spelling, field);
         return field;
     }

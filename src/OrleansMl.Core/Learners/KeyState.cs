@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Learners.Detection;
@@ -119,7 +120,14 @@ internal sealed class KeyState
     public byte[] ToBytes()
     {
         using var stream = new MemoryStream(Bytes);
-        using var writer = new BinaryWriter(stream);
+        return ToBytes(stream);
+    }
+
+    /// <param name="buffer">Is overwritten, so that many keys can share it.</param>
+    public byte[] ToBytes(MemoryStream buffer)
+    {
+        buffer.SetLength(0);
+        using var writer = new BinaryWriter(buffer, Encoding.UTF8, leaveOpen: true);
         writer.Write(Format);
         writer.Write(Events);
         writer.Write(Gain);
@@ -131,7 +139,7 @@ internal sealed class KeyState
         if (Sums is not null)
             WriteExtension(writer);
         Timeline?.Write(writer);
-        return stream.ToArray();
+        return buffer.ToArray();
     }
 
     /// <summary>Copies a model's key.</summary>
@@ -311,7 +319,8 @@ internal sealed class KeyState
 
     private void Append(ReadOnlySpan<double> values)
     {
-        var at = (int)(Events++ % Capacity) * Width;
+        var at = (int)(Events % Capacity) * Width;
+        Events++;
         if (at == _recent.Length)
             Array.Resize(ref _recent, Math.Clamp(4 * at, 2 * Width, Capacity * Width));
         values.CopyTo(_recent.AsSpan(at));

@@ -8,9 +8,10 @@ namespace OrleansMl.Core.Learners;
 /// <summary>The primary metric of a learner's task, as a loss per event that can be summed.</summary>
 internal sealed class LearnerMetric
 {
-    private static readonly RegressionEvaluator Numbers = new();
-    private static readonly ScoredRow Exact = Numbers.Score([0], [0]);
-    private static readonly LearnerMetric Regression = new(Numbers, TaskEvaluator.SquaredError);
+    private static readonly LearnerMetric Regression = new(
+        new RegressionEvaluator(),
+        TaskEvaluator.SquaredError
+    );
     private static readonly LearnerMetric Binary = new(
         new ClassificationEvaluator(),
         MetricNames.LogLoss
@@ -35,7 +36,7 @@ internal sealed class LearnerMetric
     public double LossOf(double actual, double predicted) =>
         this == Binary
             ? ClassificationEvaluator.LogLossOf(actual > 0 ? predicted : 1 - predicted)
-            : Numbers.Compare(Exact, Numbers.Score([predicted], [actual])).Gain;
+            : (predicted - actual) * (predicted - actual);
 
     /// <summary>Computes the metric from summed losses; NaN without events.</summary>
     public double Compute(double losses, long events)

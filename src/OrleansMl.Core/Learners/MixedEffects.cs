@@ -131,7 +131,8 @@ internal sealed partial class MixedEffects
             Terms,
             stackalloc double[NormalEquations.CellsFor(Terms)]
         );
-        var sums = key.Sums ??= KeySums.Create(Terms);
+        key.Sums ??= KeySums.Create(Terms);
+        var sums = key.Sums;
         var averages = sums.AsSpan(Triangle + Terms);
 
         var score = KeyCorrection.ToScore(shared, Link);
@@ -233,17 +234,18 @@ internal sealed partial class MixedEffects
         double actual
     )
     {
-        var (deviation, sign) = (Math.Sqrt(variance), (2 * actual) - 1);
-        var (mass, first, second) = (0.0, 0.0, 0.0);
+        var deviation = Math.Sqrt(variance);
+        var sign = (2 * actual) - 1;
+        var mass = 0.0;
+        var first = 0.0;
+        var second = 0.0;
         foreach (var (node, density) in Nodes)
         {
             var weight =
                 density / (1 + Math.Exp(Math.Min(-sign * (score + (deviation * node)), 600)));
-            (mass, first, second) = (
-                mass + weight,
-                first + (weight * node),
-                second + (weight * node * node)
-            );
+            mass += weight;
+            first += weight * node;
+            second += weight * node * node;
         }
 
         var shift = first / mass;
@@ -330,9 +332,8 @@ internal sealed partial class MixedEffects
         NormalEquations equations
     )
     {
-        var (n, means) = (Terms, Means);
-        var responses = sums.AsSpan(Triangle, n);
-        Span<double> scales = stackalloc double[n];
+        var n = Terms;
+        Span<double> scales = stackalloc double[NormalEquations.StrideOf(n)];
         Span<double> precisions = stackalloc double[n];
         for (var j = 0; j < n; j++)
         {
@@ -341,23 +342,11 @@ internal sealed partial class MixedEffects
             precisions[j] = PriorPrecision(j, sums);
         }
 
-        for (var k = 0; k < n; k++)
+        KeySums.Standardize(sums, Means, scales, equations);
+        for (var k = 0; k < terms.Length; k++)
         {
-            var row = equations[k];
-            var (mean, scale) = (means[k], scales[k]);
-            var start = k * (k + 1) / 2;
-            var centered = sums[start] - (mean * sums[0]);
-            for (var j = k; j < n; start += ++j)
-                row[j] =
-                    (sums[start + k] - (mean * sums[start]) - (means[j] * centered))
-                    * scales[j]
-                    * scale;
-
-            row[n] = (responses[k] - (mean * responses[0])) * scale;
-            if (!terms.IsEmpty)
-                row[n + 1] =
-                    ((terms[k] = KeyCorrection.Limit(terms[k], mean, deviations[k])) - mean)
-                    * scale;
+            terms[k] = KeyCorrection.Limit(terms[k], Means[k], deviations[k]);
+            equations[k][n + 1] = (terms[k] - Means[k]) * scales[k];
         }
 
         return equations.Eliminate(precisions);
@@ -413,7 +402,8 @@ internal sealed partial class MixedEffects
         ReadOnlySpan<double> deviations
     )
     {
-        var retention = 1 - (1 / Window(Samples++, 5_000));
+        var retention = 1 - (1 / Window(Samples, 5_000));
+        Samples++;
         Span<double> weights = stackalloc double[Terms];
         equations.Solve(weights);
         for (var j = 0; j < Terms; j++)

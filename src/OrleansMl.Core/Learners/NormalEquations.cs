@@ -10,29 +10,41 @@ namespace OrleansMl.Core.Learners;
 /// </summary>
 internal readonly ref struct NormalEquations(int size, Span<double> cells)
 {
-    private readonly Span<double> _cells = cells;
+    private readonly Span<double> _cells = cells[..CellsFor(size)];
     private readonly int _stride = StrideOf(size);
+
+    private static int Pair => 2 * Vector<double>.Count;
 
     public static int CellsFor(int size) => (size + 1) * StrideOf(size);
 
     /// <summary>Returns a row. The one after the last is scratch space.</summary>
     public Span<double> this[int row] => _cells.Slice(row * _stride, _stride);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void SetColumn(int column, ReadOnlySpan<double> values)
+    {
+        var target = _cells[column..];
+        var stride = _stride;
+        for (var row = 0; row < values.Length; row++)
+            target[row * stride] = values[row];
+    }
+
     /// <summary>Adds the prior's precisions to the diagonal and eliminates. Afterwards, the diagonal holds the pivots' reciprocals.</summary>
     /// <returns>z·w, and z·A⁻¹·z.</returns>
     public (double Mean, double Variance) Eliminate(ReadOnlySpan<double> precisions)
     {
-        var (mean, variance) = (0.0, 0.0);
+        var mean = 0.0;
+        var variance = 0.0;
         for (var k = 0; k < size; k++)
         {
+            SubtractEarlierRows(k);
             var row = this[k];
 
             // Only rounding can make the pivot negative.
-            var reciprocal = row[k] = 1 / (Math.Max(row[k], 0) + precisions[k]);
+            var reciprocal = 1 / (Math.Max(row[k], 0) + precisions[k]);
+            row[k] = reciprocal;
             mean += row[size + 1] * row[size] * reciprocal;
             variance += row[size + 1] * row[size + 1] * reciprocal;
-            for (var j = k + 1; j < size; j++)
-                Subtract(this[j], row, row[j] * reciprocal, first: j);
         }
         return (mean, variance);
     }
@@ -68,8 +80,35 @@ internal readonly ref struct NormalEquations(int size, Span<double> cells)
         return variance;
     }
 
-    private static int StrideOf(int size) =>
-        (size + 1 + Vector<double>.Count) / Vector<double>.Count * Vector<double>.Count;
+    /// <summary>Returns the length of a row, which consists of whole pairs of vectors.</summary>
+    public static int StrideOf(int size) => (size + 1 + Pair) / Pair * Pair;
+
+    // Most of a key's arithmetic, so it keeps two sums in registers and skips bounds checks: the constructor has checked the size.
+    private void SubtractEarlierRows(int row)
+    {
+        ref var origin = ref MemoryMarshal.GetReference(_cells);
+        var stride = (nuint)_stride;
+        var lanes = (nuint)Vector<double>.Count;
+        var index = (nuint)row;
+        for (var column = (nuint)(row / Pair * Pair); column < stride; column += 2 * lanes)
+        {
+            ref var target = ref Unsafe.Add(ref origin, (index * stride) + column);
+            var low = Vector.LoadUnsafe(ref target);
+            var high = Vector.LoadUnsafe(ref target, lanes);
+            ref var earlier = ref origin;
+            for (nuint k = 0; k < index; k++)
+            {
+                var factor = Vector.Create(
+                    Unsafe.Add(ref earlier, index) * Unsafe.Add(ref earlier, k)
+                );
+                low -= Vector.LoadUnsafe(ref earlier, column) * factor;
+                high -= Vector.LoadUnsafe(ref earlier, column + lanes) * factor;
+                earlier = ref Unsafe.Add(ref earlier, stride);
+            }
+            low.StoreUnsafe(ref target);
+            high.StoreUnsafe(ref target, lanes);
+        }
+    }
 
     // It may also change cells before the first, which nothing reads any more.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

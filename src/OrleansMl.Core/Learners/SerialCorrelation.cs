@@ -38,7 +38,8 @@ internal sealed class SerialCorrelation
         for (var j = 0; j < Averages; j++)
         {
             var row = Curvatures.AsSpan(j * Averages, Averages);
-            var rest = Responses[j] = (Retention * Responses[j]) + (response * averages[j]);
+            Responses[j] = (Retention * Responses[j]) + (response * averages[j]);
+            var rest = Responses[j];
             for (var k = 0; k < Averages; k++)
             {
                 row[k] = (Retention * row[k]) + (curvature * averages[j] * averages[k]);

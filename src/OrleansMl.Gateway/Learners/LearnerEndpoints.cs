@@ -171,10 +171,8 @@ internal static class LearnerEndpoints
         );
 
         var json = JsonSerializer.SerializeToUtf8Bytes(predictions, ContractsJson.Options);
-        (context.Response.ContentType, context.Response.ContentLength) = (
-            "application/json",
-            json.Length
-        );
+        context.Response.ContentType = "application/json";
+        context.Response.ContentLength = json.Length;
         await context.Response.BodyWriter.WriteAsync(json, context.RequestAborted);
     }
 

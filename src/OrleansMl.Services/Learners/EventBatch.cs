@@ -21,7 +21,9 @@ internal sealed class EventBatch
     private EventBatch(IReadOnlyList<LoggedEvent> events)
     {
         _inputs = new(events.Sum(logged => logged.Message.Data.Length) + 1);
-        (_rows, _scored, Items) = (new(events.Count), new(events.Count), new(events.Count));
+        _rows = new(events.Count);
+        _scored = new(events.Count);
+        Items = new(events.Count);
     }
 
     public List<Item> Items { get; }
@@ -79,7 +81,8 @@ internal sealed class EventBatch
         Items.Add(item);
         try
         {
-            var (json, start) = (logged.Message.Data, _inputs.WrittenCount);
+            var json = logged.Message.Data;
+            var start = _inputs.WrittenCount;
             item.Row =
                 item.IsReset || partitions is null
                     ? reader.Read(json.Span, _inputs)
@@ -136,10 +139,10 @@ internal sealed class EventBatch
             response.Release();
 
             for (var i = 0; i < count; i++)
-                (_scored[first + i].Shared, _scored[first + i].Terms) = (
-                    shared[i],
-                    terms.AsMemory(i * model.Terms.Count, model.Terms.Count)
-                );
+            {
+                _scored[first + i].Shared = shared[i];
+                _scored[first + i].Terms = terms.AsMemory(i * model.Terms.Count, model.Terms.Count);
+            }
         }
         catch (InvalidInputException error) when (count == 1)
         {

@@ -15,6 +15,7 @@ internal sealed class KeyCache(RangeSession session, IKeyStore store, bool isEmp
     // Until the first eviction of a new range, a key that is not in memory does not exist.
     private bool _isComplete = isEmpty;
     private long _evictions;
+    private long _changes;
 
     public Lock Gate { get; } = new();
 
@@ -44,15 +45,20 @@ internal sealed class KeyCache(RangeSession session, IKeyStore store, bool isEmp
     public void Change(string key, KeyState state)
     {
         if (!_entries.TryGetValue(key, out var entry))
-            _entries[key] = entry = new(key) { UsedAt = Now };
+        {
+            entry = new(key) { UsedAt = Now };
+            _entries[key] = entry;
+        }
 
         var growth = state.Bytes - entry.Bytes;
-        (entry.State, entry.Bytes) = (state, state.Bytes);
+        entry.State = state;
+        entry.Bytes += growth;
         Bytes += growth;
         ChangedBytes += entry.IsChanged ? growth : entry.Bytes;
         if (!entry.IsChanged)
             _changed.Add(entry);
         entry.IsChanged = true;
+        _changes++;
     }
 
     /// <summary>Loads the keys that are not in memory, unless an eviction interferes. Call it without the lock.</summary>
@@ -61,10 +67,10 @@ internal sealed class KeyCache(RangeSession session, IKeyStore store, bool isEmp
         HashSet<string> missing;
         long evictions;
         lock (Gate)
-            (missing, evictions) = (
-                _isComplete ? [] : [.. keys.Where(key => !_entries.ContainsKey(key))],
-                _evictions
-            );
+        {
+            missing = _isComplete ? [] : [.. keys.Where(key => !_entries.ContainsKey(key))];
+            evictions = _evictions;
+        }
         if (missing.Count == 0)
             return;
 
@@ -84,21 +90,43 @@ internal sealed class KeyCache(RangeSession session, IKeyStore store, bool isEmp
             if (evictions != _evictions)
                 return;
 
-            foreach (var entry in loaded.Where(entry => _entries.TryAdd(entry.Key, entry)))
+            foreach (var entry in loaded)
             {
-                (entry.UsedAt, entry.Bytes) = (Now, entry.State.Bytes);
+                if (!_entries.TryAdd(entry.Key, entry))
+                    continue;
+
+                entry.UsedAt = Now;
+                entry.Bytes = entry.State.Bytes;
                 Bytes += entry.Bytes;
             }
         }
     }
 
-    /// <summary>Serializes the changed keys, sorted so that the database writes neighboring pages. The loop calls it without the lock.</summary>
-    public List<(StoredKey Row, byte[] State)> Serialize() =>
-        [
-            .. _changed
-                .OrderBy(entry => entry.Key, StringComparer.Ordinal)
-                .Select(entry => (entry.Row, entry.State.ToBytes())),
-        ];
+    /// <summary>Serializes the changed keys lazily, sorted so that the database writes neighboring pages. The loop calls it without the lock.</summary>
+    public IEnumerable<(StoredKey Row, byte[] State)> Serialize()
+    {
+        var changes = _changes;
+        var sorted = _changed.OrderBy(entry => entry.Key, StringComparer.Ordinal).ToList();
+        return Enumerate();
+
+        IEnumerable<(StoredKey, byte[])> Enumerate()
+        {
+            using var buffer = new MemoryStream();
+            foreach (var entry in sorted)
+                yield return SerializeOne(entry, buffer);
+        }
+
+        // An abandoned transaction may still run while the loop learns again, and must not store later events.
+        (StoredKey, byte[]) SerializeOne(Entry entry, MemoryStream buffer)
+        {
+            lock (Gate)
+                return changes == _changes
+                    ? (entry.Row, entry.State.ToBytes(buffer))
+                    : throw new InvalidOperationException(
+                        "The keys have changed since their checkpoint began."
+                    );
+        }
+    }
 
     public void MarkStored()
     {
@@ -121,7 +149,8 @@ internal sealed class KeyCache(RangeSession session, IKeyStore store, bool isEmp
 
             _entries.Remove(entry.Key);
             Bytes -= entry.Bytes;
-            (_isComplete, _evictions) = (false, _evictions + 1);
+            _isComplete = false;
+            _evictions++;
         }
 
         if (_entries.Count < _entries.Capacity / 8)

@@ -155,7 +155,11 @@ internal sealed partial class KeyRange(
             try
             {
                 await RunStepsAsync(
-                    () => (_problem, pause) = (null, _options.RetryDelay),
+                    () =>
+                    {
+                        _problem = null;
+                        pause = _options.RetryDelay;
+                    },
                     cancellationToken
                 );
             }
@@ -253,7 +257,8 @@ internal sealed partial class KeyRange(
             cancellationToken
         );
         _isReopening = false;
-        return _keys = new(opened, group, services);
+        _keys = new(opened, group, services);
+        return _keys;
     }
 
     private void End()

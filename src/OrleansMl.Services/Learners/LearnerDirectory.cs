@@ -57,7 +57,11 @@ internal sealed class LearnerDirectory(
             ) is
             { } found
         )
-            return _entries[learner] = new(found, started);
+        {
+            var entry = new LearnerEntry(found, started);
+            _entries[learner] = entry;
+            return entry;
+        }
 
         _entries.TryRemove(learner, out _);
         throw new NotFoundException(
@@ -75,7 +79,10 @@ internal sealed class LearnerDirectory(
         lock (_gate)
         {
             if (!_refreshes.TryGetValue(learner, out var running))
-                _refreshes[learner] = running = (Task.Run(RefreshAsync), time.GetTimestamp());
+            {
+                running = (Task.Run(RefreshAsync), time.GetTimestamp());
+                _refreshes[learner] = running;
+            }
             return running;
         }
 

@@ -24,13 +24,18 @@ internal sealed class LearnerEntry(ConsumerGroupSnapshot group, long readAt)
         int? version,
         ModelSignatures signatures,
         CancellationToken cancellationToken
-    ) =>
-        _bindings.TryGetValue(version ?? 0, out var binding)
-            ? binding
-            : _bindings[version ?? 0] = await LearnerBinding.CreateAsync(
-                Spec,
-                version,
-                signatures,
-                cancellationToken
-            );
+    )
+    {
+        if (_bindings.TryGetValue(version ?? 0, out var known))
+            return known;
+
+        var binding = await LearnerBinding.CreateAsync(
+            Spec,
+            version,
+            signatures,
+            cancellationToken
+        );
+        _bindings[version ?? 0] = binding;
+        return binding;
+    }
 }

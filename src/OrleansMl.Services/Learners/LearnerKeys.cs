@@ -138,10 +138,10 @@ internal sealed class LearnerKeys(
                 $"instances: expected 1 to {EventChecks.MaxBatch} rows, got {rows?.Count ?? 0}."
             );
 
-        var entry = await directory.GetAsync(learner, cancellationToken);
-        key = ToKey(key, entry.Spec);
-        (var view, entry) = await owners.ReadAsync(
-            entry,
+        var cached = await directory.GetAsync(learner, cancellationToken);
+        key = ToKey(key, cached.Spec);
+        var (view, entry) = await owners.ReadAsync(
+            cached,
             new(key, After: -1, WithState: false),
             cancellationToken
         );
@@ -337,7 +337,8 @@ internal sealed class LearnerKeys(
     )
     {
         EventChecks.Text(message.Id, 1, "id");
-        var (topic, key) = (entry.Group.Topic, message.Key!);
+        var topic = entry.Group.Topic;
+        var key = message.Key!;
         var receipt = (await services.Log.PublishAsync(topic, [message], cancellationToken))[0];
         if (receipt.Suppressed)
             return (receipt, new());

@@ -188,17 +188,23 @@ internal sealed partial class RangeKeys
 
         StoreFallbackUse();
 
+        // Only stored keys can be evicted. While all keys fit, storing them early would just write them more often.
+        var needsMemory = _cache.Bytes > maxBytes && _cache.ChangedBytes > maxBytes / 2;
+
         // The topic's backlog limit counts from the checkpoint, so that must stay well within it.
         if (
             UntilCheckpoint <= TimeSpan.Zero
-            || _cache.ChangedBytes > Math.Min(maxBytes / 2, MaxChangedBytes)
+            || needsMemory
+            || _cache.ChangedBytes > MaxChangedBytes
             || Position - _stored
                 > Math.Min(_topic.MaxBacklog / (2 * _topic.Partitions), MaxUnstoredEvents)
         )
             await CheckpointAsync(cancellationToken);
 
-        var (time, idle) = (_services.Time, _services.Options.Value.KeyIdleTime);
-        var now = _cache.Now = time.GetTimestamp();
+        var time = _services.Time;
+        var idle = _services.Options.Value.KeyIdleTime;
+        var now = time.GetTimestamp();
+        _cache.Now = now;
         if (_cache.Bytes <= maxBytes && time.GetElapsedTime(_sweptAt) < idle / 8)
             return;
 
@@ -239,7 +245,8 @@ internal sealed partial class RangeKeys
             _dead.Clear();
             _retried.Clear();
             _resets.Clear();
-            (_stored, _checkpointAt) = (Position, null);
+            _stored = Position;
+            _checkpointAt = null;
         }
 
         if (_monitor is not null)

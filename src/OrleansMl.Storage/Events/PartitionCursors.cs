@@ -61,11 +61,14 @@ internal sealed class PartitionCursors(Database database)
     {
         const string Select =
             "SELECT position, tries, fence FROM oml_event_cursor WHERE topic = @topic AND grp = @grp AND part = @part";
-        var found = await connection.QueryAsync(
-            locked ? database.LockRow(Select) : Select,
+        var found = await database.QueryAsync(
+            connection,
+            new SqlStatement(
+                locked ? database.LockRow(Select) : Select,
+                [.. GroupRows.Key(lease.Group), ("part", lease.Partition)]
+            ),
             row => (Position: row.GetInt64(0), Tries: row.GetInt32(1), Fence: row.GetInt64(2)),
-            token,
-            [.. GroupRows.Key(lease.Group), ("part", lease.Partition)]
+            token
         );
         if (found.Count == 0)
             throw new StaleAttemptException(
@@ -77,6 +80,25 @@ internal sealed class PartitionCursors(Database database)
                 $"The lease on partition {lease.Partition} of group '{lease.Group}' is no longer valid. Either another consumer took over, or the group's read position was changed. The lease has fencing token {lease.Fence}, but the current token is {fence}. Fetch the events again to get a new lease."
             );
         return (position, tries);
+    }
+
+    /// <summary>Returns whether a partition has neither events from a position on nor dead letters to retry.</summary>
+    public async Task<bool> IsIdleAsync(
+        DbConnection connection,
+        PartitionLease lease,
+        long position,
+        CancellationToken token
+    )
+    {
+        var select = new SqlStatement(
+            """
+            SELECT next_position FROM oml_event_partition WHERE topic = @topic AND part = @part
+            AND NOT EXISTS (SELECT 1 FROM oml_event_dead WHERE topic = @topic AND grp = @grp AND part = @part AND retrying)
+            """,
+            [.. GroupRows.Key(lease.Group), ("part", lease.Partition)]
+        );
+        var found = await database.QueryAsync(connection, select, row => row.GetInt64(0), token);
+        return found is [var end] && end <= position;
     }
 
     /// <summary>Moves a cursor to the next stored event, or else to the end of its partition.</summary>

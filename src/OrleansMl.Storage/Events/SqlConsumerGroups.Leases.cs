@@ -158,6 +158,11 @@ internal sealed partial class SqlConsumerGroups
             async (connection, token) =>
             {
                 var cursor = await _cursors.ReadAsync(connection, lease, locked: false, token);
+
+                // An event wakes the consumers of all partitions, so most fetches find nothing.
+                if (await _cursors.IsIdleAsync(connection, lease, cursor.Position, token))
+                    return new PartitionBatch(cursor.Position, cursor.Tries, [], []);
+
                 var retried = await connection.QueryAsync(
                     $"SELECT {EventRows.Columns} FROM oml_event_dead WHERE topic = @topic AND grp = @grp AND part = @part AND retrying = @yes ORDER BY position LIMIT @max",
                     EventRows.Read,

@@ -13,7 +13,9 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
 {
     private const string InRange = "topic = @topic AND grp = @grp AND part = @part";
     private const int MaxRetried = 200;
-    private const int KeysPerBatch = 1_000;
+
+    // Keeps a statement's arrays below PostgreSQL's work_mem, beyond which it copies them to a file.
+    private const int KeysPerBatch = 200;
 
     private readonly PartitionCursors _cursors = new(database);
 
@@ -100,7 +102,7 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
             async (connection, token) =>
             {
                 var lease = session.Lease;
-                var (_, end, hasRetries) = await RequireAsync(connection, session, token);
+                var (first, end, hasRetries) = await RequireAsync(connection, session, token);
                 if (hasRetries)
                 {
                     var retried = await connection.QueryAsync(
@@ -113,13 +115,15 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
                         return new RangePage(end, [], retried);
                 }
 
-                return new RangePage(
-                    end,
-                    end > from
-                        ? await ReadEventsAsync(connection, lease, from, max, withIds, token)
-                        : [],
-                    []
-                );
+                // Erased events can leave whole pages empty.
+                List<LoggedEvent> events = [];
+                for (
+                    var start = Math.Max(from, first);
+                    start < end && events.Count == 0;
+                    start += max
+                )
+                    events = await ReadEventsAsync(connection, lease, start, max, withIds, token);
+                return new RangePage(end, events, []);
             },
             cancellationToken
         );
@@ -133,16 +137,26 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
             "load a learner's keys",
             async (connection, token) =>
             {
-                var found = await connection.QueryAsync(
-                    $"SELECT entity, state FROM oml_learner_key WHERE {InRange} AND {database.InJsonArray("entity", "@keys")}",
-                    row => (row.GetString(0), row.GetFieldValue<byte[]>(1)),
-                    token,
-                    [.. RangeOf(session.Lease), ("keys", DatabaseText.Json(keys))]
-                );
+                // Unlike a join, the subquery uses the whole primary key even if the table's statistics are outdated.
+                Dictionary<string, byte[]> found = [];
+                var select = new SqlStatement(
+                    $"SELECT given.wanted, (SELECT state FROM oml_learner_key WHERE {InRange} AND entity = given.wanted) FROM @rows",
+                    RangeOf(session.Lease)
+                )
+                {
+                    Rows = [("wanted", keys.ToArray())],
+                    IsPlannedEachTime = true,
+                    OnRow = row =>
+                    {
+                        if (!row.IsDBNull(1))
+                            found[row.GetString(0)] = (byte[])row.GetValue(1);
+                    },
+                };
+                await database.RunBatchAsync(connection, [select], token);
 
                 // Checked afterwards: a later session's rows would contain events that this one has yet to learn.
                 await RequireAsync(connection, session, token);
-                return found.ToDictionary();
+                return found;
             },
             cancellationToken
         );
@@ -151,7 +165,7 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
         RangeSession session,
         EventCommit commit,
         string state,
-        IReadOnlyList<(StoredKey Row, byte[] State)> keys,
+        IEnumerable<(StoredKey Row, byte[] State)> keys,
         KeyResets? resets,
         CancellationToken cancellationToken
     ) =>
@@ -180,7 +194,7 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
                     await WriteAsync(connection, RangeOf(lease), batch, token);
                 if (resets is { Positions.Count: > 0 })
                     await ResetAsync(connection, lease, resets, token);
-                return keys.Count;
+                return commit.Next;
             },
             cancellationToken
         );
@@ -214,6 +228,7 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
         [.. GroupRows.Key(lease.Group), ("part", lease.Partition)];
 
     // Reading is a large part of a learner's CPU time, and grows with each column.
+    // With a LIMIT instead of the upper bound, outdated statistics could make each page sort the whole backlog.
     private static async Task<List<LoggedEvent>> ReadEventsAsync(
         DbConnection connection,
         PartitionLease lease,
@@ -224,11 +239,11 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
     )
     {
         await using var command = connection.CreateCommand(
-            $"SELECT position, published_ticks, payload, event_type{(withIds ? ", event_id" : "")} FROM oml_event WHERE topic = @topic AND part = @part AND position >= @position ORDER BY position LIMIT @max",
+            $"SELECT position, published_ticks, payload, event_type{(withIds ? ", event_id" : "")} FROM oml_event WHERE topic = @topic AND part = @part AND position >= @position AND position < @beyond ORDER BY position",
             ("topic", lease.Group.Topic),
             ("part", lease.Partition),
             ("position", from),
-            ("max", max)
+            ("beyond", from + max)
         );
         await using var row = await command.ExecuteReaderAsync(token);
 
@@ -280,7 +295,7 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
         return complete;
     }
 
-    private static async Task WriteAsync(
+    private async Task WriteAsync(
         DbConnection connection,
         (string, object?)[] range,
         (StoredKey Row, byte[] State)[] keys,
@@ -295,27 +310,27 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
             ],
             token
         );
-        await connection.RunManyAsync(
+
+        var kept = Array.FindAll(keys, key => key.Row.Events > 0);
+        var upsert = new SqlStatement(
             """
-            INSERT INTO oml_learner_key (topic, grp, part, entity, events, gain, arrival_ticks, state) VALUES (@topic, @grp, @part, @entity, @events, @gain, @arrival, @state)
+            INSERT INTO oml_learner_key (topic, grp, part, entity, events, gain, arrival_ticks, state)
+            SELECT @topic, @grp, @part, given.entity, given.events, given.gain, given.arrival, given.state FROM @rows WHERE true
             ON CONFLICT (topic, grp, part, entity) DO UPDATE SET events = excluded.events, gain = excluded.gain, arrival_ticks = excluded.arrival_ticks, state = excluded.state
             """,
+            range
+        )
+        {
+            Rows =
             [
-                .. keys.Where(key => key.Row.Events > 0)
-                    .Select(
-                        (string, object?)[] (key) =>
-                            [
-                                .. range,
-                                ("entity", key.Row.Key),
-                                ("events", key.Row.Events),
-                                ("gain", key.Row.Gain),
-                                ("arrival", key.Row.ArrivalTicks),
-                                ("state", key.State),
-                            ]
-                    ),
+                ("entity", Array.ConvertAll(kept, key => key.Row.Key)),
+                ("events", Array.ConvertAll(kept, key => key.Row.Events)),
+                ("gain", Array.ConvertAll(kept, key => key.Row.Gain)),
+                ("arrival", Array.ConvertAll(kept, key => key.Row.ArrivalTicks)),
+                ("state", Array.ConvertAll(kept, key => key.State)),
             ],
-            token
-        );
+        };
+        await database.RunBatchAsync(connection, [upsert], token);
     }
 
     // The update locks the range's row, so an erasure either sees this transaction's keys or makes it fail.
@@ -343,22 +358,25 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
         );
     }
 
-    private static async Task<(long First, long End, bool HasRetries)> RequireAsync(
+    private async Task<(long First, long End, bool HasRetries)> RequireAsync(
         DbConnection connection,
         RangeSession session,
         CancellationToken token
     ) =>
-        await connection.QueryAsync(
-            """
-            SELECT p.first_position, p.next_position, EXISTS (SELECT 1 FROM oml_event_dead d WHERE d.topic = c.topic AND d.grp = c.grp AND d.part = c.part AND d.retrying)
-            FROM oml_event_cursor c
-            JOIN oml_learner_range r ON r.topic = c.topic AND r.grp = c.grp AND r.part = c.part
-            JOIN oml_event_partition p ON p.topic = c.topic AND p.part = c.part
-            WHERE c.topic = @topic AND c.grp = @grp AND c.part = @part AND c.fence = @fence AND r.session = @session
-            """,
+        await database.QueryAsync(
+            connection,
+            new SqlStatement(
+                """
+                SELECT p.first_position, p.next_position, EXISTS (SELECT 1 FROM oml_event_dead d WHERE d.topic = c.topic AND d.grp = c.grp AND d.part = c.part AND d.retrying)
+                FROM oml_event_cursor c
+                JOIN oml_learner_range r ON r.topic = c.topic AND r.grp = c.grp AND r.part = c.part
+                JOIN oml_event_partition p ON p.topic = c.topic AND p.part = c.part
+                WHERE c.topic = @topic AND c.grp = @grp AND c.part = @part AND c.fence = @fence AND r.session = @session
+                """,
+                [.. RangeOf(session.Lease), ("fence", session.Lease.Fence), ("session", session.Id)]
+            ),
             row => (row.GetInt64(0), row.GetInt64(1), row.GetBoolean(2)),
-            token,
-            [.. RangeOf(session.Lease), ("fence", session.Lease.Fence), ("session", session.Id)]
+            token
         )
             is [var found]
             ? found

@@ -85,7 +85,10 @@ internal sealed class KeyCarrier(
     private VersionShift? ShiftOf(KeyFit fit)
     {
         if (!_shifts.TryGetValue(fit.Baseline, out var shift))
-            _shifts[fit.Baseline] = shift = history.Between(fit.Baseline, target.Id);
+        {
+            shift = history.Between(fit.Baseline, target.Id);
+            _shifts[fit.Baseline] = shift;
+        }
         return shift;
     }
 
