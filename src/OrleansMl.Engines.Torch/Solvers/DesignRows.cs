@@ -14,6 +14,9 @@ internal sealed class DesignRows
     /// <summary>Rows in memory at a time.</summary>
     public const int ChunkRows = 256;
 
+    private const long MaxCachedBytes = 16L << 20;
+
+    private readonly List<(double[] Values, int[] Marks)> _cached = [];
     private readonly SplitTable _table;
     private readonly List<(FeatureColumn Column, PixelConverter? Pixels, int Start)> _dense = [];
     private readonly List<(FeatureColumn.Category Column, int Start)> _marked = [];
@@ -114,6 +117,24 @@ internal sealed class DesignRows
             }
         }
         return LoadMarks(start);
+    }
+
+    /// <summary>Loads the next chunk of a pass over all rows. The first chunks are kept, because gathering their columns costs as much as the pass.</summary>
+    public int LoadCached(int start)
+    {
+        var chunk = start / ChunkRows;
+        if (chunk < _cached.Count)
+        {
+            _cached[chunk].Values.CopyTo(Values, 0);
+            _cached[chunk].Marks.CopyTo(Marks, 0);
+            return Math.Min(ChunkRows, Rows - start);
+        }
+
+        var count = Load(start);
+        var bytes = (Values.LongLength * sizeof(double)) + (Marks.LongLength * sizeof(int));
+        if (chunk == _cached.Count && Spill is null && (chunk + 1) * bytes <= MaxCachedBytes)
+            _cached.Add(([.. Values], [.. Marks]));
+        return count;
     }
 
     /// <summary>Loads only the <see cref="Marks"/> of the rows from <paramref name="start"/> on; returns the number of rows.</summary>

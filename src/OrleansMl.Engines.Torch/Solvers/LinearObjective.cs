@@ -19,9 +19,10 @@ internal sealed class LinearObjective
     private readonly RowLoss _loss;
     private readonly double _penalty;
     private readonly RowStore<double> _states;
-    private readonly double[][] _scores;
+    private readonly int _width;
+    private readonly double[] _scores;
     private readonly double[] _squares;
-    private readonly CategoryWeights? _categories;
+    private readonly InterleavedWeights? _interleaved;
     private BlockPreconditioner? _blocks;
 
     public LinearObjective(DesignRows rows, RowLoss loss, double penalty)
@@ -31,14 +32,10 @@ internal sealed class LinearObjective
         _penalty = penalty;
         Stride = rows.Places.Count + 1;
         _states = new RowStore<double>(rows.Rows, loss.Outputs, rows.Spill);
-        _scores =
-        [
-            .. Enumerable
-                .Range(0, BlockRows)
-                .Select(_ => new double[Kernels.WholeVectors(loss.Outputs)]),
-        ];
-        if (loss.Outputs > 1 && (rows.MarksOfRow > 0 || !rows.SparseColumns.IsEmpty))
-            _categories = new CategoryWeights(rows, loss.Outputs);
+        _width = Kernels.WholeVectors(loss.Outputs);
+        _scores = new double[BlockRows * _width];
+        if (loss.Outputs > 1)
+            _interleaved = new InterleavedWeights(rows, loss.Outputs);
         _squares = Squares();
     }
 
@@ -64,6 +61,7 @@ internal sealed class LinearObjective
         Pass(
             weights,
             gradient,
+            [MethodImpl(MethodImplOptions.AggressiveOptimization)]
             (row, scores) => sum += _loss.LossAndGradient(row, scores, _states[row])
         );
         return sum + (AddPenalty(weights, gradient) / 2);
@@ -76,6 +74,7 @@ internal sealed class LinearObjective
         Pass(
             direction,
             result,
+            [MethodImpl(MethodImplOptions.AggressiveOptimization)]
             (row, change) => _loss.HessianVectorProduct(row, change, _states[row])
         );
         AddPenalty(direction, result);
@@ -169,35 +168,45 @@ internal sealed class LinearObjective
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Pass(double[] weights, double[] gradient, ScoreStep step)
     {
-        _categories?.Begin(weights);
+        var isDense = _interleaved is { HasNumbers: true } || _rows.Sparse is null;
+        var categories = _rows.MarksOfRow > 0 ? _interleaved : null;
+        var sparseColumns = _rows.SparseColumns.IsEmpty ? null : _interleaved;
+        var outputs = _loss.Outputs;
+        _interleaved?.Begin(weights);
         for (var start = 0; start < Rows; start += DesignRows.ChunkRows)
         {
-            var count = _rows.Sparse is null ? _rows.Load(start) : _rows.LoadMarks(start);
+            var count = isDense ? _rows.LoadCached(start) : _rows.LoadMarks(start);
             for (var first = 0; first < count; first += BlockRows)
             {
                 var end = Math.Min(count, first + BlockRows);
                 Score(weights, start, first, end);
                 for (var i = first; i < end; i++)
                 {
-                    var scores = _scores[i - first];
-                    _categories?.AddTo(scores, MarksOf(i));
-                    _categories?.AddSparseTo(scores, start + i);
+                    var scores = _scores.AsSpan((i - first) * _width, _width);
+                    categories?.AddTo(scores, MarksOf(i));
+                    sparseColumns?.AddSparseTo(scores, start + i);
 
-                    step(start + i, scores.AsSpan(0, _loss.Outputs));
+                    step(start + i, scores[..outputs]);
 
-                    _categories?.Accumulate(scores, MarksOf(i));
-                    _categories?.AccumulateSparse(scores, start + i);
+                    categories?.Accumulate(scores, MarksOf(i));
+                    sparseColumns?.AccumulateSparse(scores, start + i);
                 }
                 Accumulate(gradient, start, first, end);
             }
         }
-        _categories?.End(gradient);
+        _interleaved?.End(gradient);
     }
 
     /// <summary>Scores a block of the chunk that begins at row <paramref name="start"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Score(double[] weights, int start, int first, int end)
     {
+        if (_interleaved is { HasNumbers: true })
+        {
+            _interleaved.ScoreNumbers(_rows.Values.AsSpan(first * _rows.Numbers), _scores);
+            return;
+        }
+
         for (var k = 0; k < _loss.Outputs; k++)
         {
             var own = weights.AsSpan(k * Stride, Stride);
@@ -205,13 +214,13 @@ internal sealed class LinearObjective
             {
                 var score =
                     own[^1] + (_rows.Sparse?.Dot(start + i, own) ?? Kernels.Dot(ValuesOf(i), own));
-                if (_categories is null)
+                if (_interleaved is null)
                 {
                     foreach (var mark in MarksOf(i))
                         score += own[mark];
                     score += _rows.SparseDot(start + i, own);
                 }
-                _scores[i - first][k] = score;
+                _scores[((i - first) * _width) + k] = score;
             }
         }
     }
@@ -220,18 +229,27 @@ internal sealed class LinearObjective
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Accumulate(double[] gradient, int start, int first, int end)
     {
+        if (_interleaved is { HasNumbers: true })
+        {
+            _interleaved.AccumulateNumbers(
+                _rows.Values.AsSpan(first * _rows.Numbers),
+                _scores.AsSpan(0, (end - first) * _width)
+            );
+            return;
+        }
+
         for (var k = 0; k < _loss.Outputs; k++)
         {
             var own = gradient.AsSpan(k * Stride, Stride);
             for (var i = first; i < end; i++)
             {
-                var score = _scores[i - first][k];
+                var score = _scores[((i - first) * _width) + k];
                 own[^1] += score;
                 if (_rows.Sparse is { } sparse)
                     sparse.Add(score, start + i, own);
                 else
                     Kernels.Add(score, ValuesOf(i), own);
-                if (_categories is not null)
+                if (_interleaved is not null)
                     continue;
 
                 foreach (var mark in MarksOf(i))

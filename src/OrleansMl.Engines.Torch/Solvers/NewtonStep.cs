@@ -16,6 +16,12 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
     /// <summary>The same with a vocabulary, as a fraction of the objective. Its weights are so uncertain that further digits would only cost passes.</summary>
     private const double VocabularyTolerance = 1e-4;
 
+    /// <summary>The fraction of the gradient that a direction may leave unsolved, far from the solution.</summary>
+    private const double RoughAccuracy = 0.1;
+
+    /// <summary>The same for a quadratic, which is solved in one step.</summary>
+    private const double ExactAccuracy = 1e-9;
+
     private const double SufficientShare = 1e-4;
     private const int MaxPasses = 1_000;
     private const int MaxHalvings = 40;
@@ -94,11 +100,7 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
         var scaled = new double[rest.Length];
         Precondition(_gradient, scaled);
         var slope = Math.Sqrt(Dot(_gradient, scaled));
-        // Tighten the tolerance near the solution; a quadratic is solved in one step.
-        var accuracy =
-            objective.HasVocabulary ? 0.1
-            : objective.IsQuadratic ? 1e-9
-            : Math.Min(0.1, slope / Math.Sqrt(objective.Rows));
+        var accuracy = AccuracyAt(slope);
 
         var conjugate = new double[rest.Length];
         Precondition(rest, conjugate);
@@ -136,6 +138,20 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
             preconditioner(result);
             objective.Center(result);
         }
+    }
+
+    /// <summary>Returns the relative residual at which conjugate gradients stop, given the preconditioned gradient's norm.</summary>
+    private double AccuracyAt(double slope)
+    {
+        if (objective.HasVocabulary)
+            return RoughAccuracy;
+        if (objective.IsQuadratic)
+            return ExactAccuracy;
+
+        // It tightens near the solution, but digits beyond the tolerance would only cost passes.
+        var distance = slope / Math.Sqrt(objective.Rows);
+        var sufficient = RoughAccuracy * Math.Sqrt(Tolerance) / distance;
+        return Math.Min(RoughAccuracy, Math.Max(Math.Sqrt(distance), sufficient));
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using OrleansMl.Core.Numerics;
+using System.Runtime.Intrinsics;
 
 namespace OrleansMl.Engines.Torch.Solvers;
 
@@ -21,16 +21,27 @@ internal sealed class SoftmaxLoss(int classes, Func<int, double[]> shares, Func<
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public override double LossAndGradient(int row, Span<double> scores, Span<double> state)
     {
-        var (share, total) = (shares(row), totals(row));
-        var normalizer = Logits.LogSumExp(scores);
+        var largest = scores[0];
+        foreach (var score in scores)
+            largest = double.MaxNative(largest, score);
+
+        var sum = 0.0;
+        for (var k = 0; k < scores.Length; k++)
+        {
+            state[k] = Math.Exp(scores[k] - largest);
+            sum += state[k];
+        }
+
+        var share = shares(row);
+        var total = totals(row);
+        var normalizer = largest + Math.Log(sum);
         var loss = 0.0;
         for (var k = 0; k < scores.Length; k++)
         {
             if (share[k] != 0)
                 loss += share[k] * (normalizer - scores[k]);
-            var probability = Math.Exp(scores[k] - normalizer);
-            state[k] = probability;
-            scores[k] = (total * probability) - share[k];
+            state[k] /= sum;
+            scores[k] = (total * state[k]) - share[k];
         }
         return loss;
     }
@@ -43,13 +54,21 @@ internal sealed class SoftmaxLoss(int classes, Func<int, double[]> shares, Func<
     )
     {
         var total = totals(row);
-        var mean = 0.0;
-        for (var k = 0; k < change.Length; k++)
+        var whole = change.Length - (change.Length % Kernels.Lanes);
+        var mean = Kernels.Dot(change[..whole], state);
+        for (var k = whole; k < change.Length; k++)
             mean += state[k] * change[k];
-        for (var k = 0; k < change.Length; k++)
+
+        for (var k = 0; k < whole; k += Kernels.Lanes)
+        {
+            var centered = Vector512.Create<double>(change[k..]) - Vector512.Create(mean);
+            (total * Vector512.Create(state[k..]) * centered).CopyTo(change[k..]);
+        }
+        for (var k = whole; k < change.Length; k++)
             change[k] = total * state[k] * (change[k] - mean);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public override void AddCurvature(int row, ReadOnlySpan<double> state, Span<double> sums)
     {
         var total = totals(row);

@@ -154,17 +154,19 @@ internal sealed class SolvedHead
 
         if (target is TargetColumn.Binary || _paired)
             return new LogisticLoss(SharesOf);
-        return new SoftmaxLoss(
-            classes.Length,
-            SharesOf,
-            row => target.Probabilities is null ? totals[ClassOf(row)] : SharesOf(row).Sum()
-        );
+        return new SoftmaxLoss(classes.Length, SharesOf, TotalOf);
 
+        [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+        double TotalOf(int row) =>
+            target.Probabilities is null ? totals[ClassOf(row)] : SharesOf(row).Sum();
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         int ClassOf(int row) =>
             target is TargetColumn.Category category
                 ? places[category.Classes[row][0]]
                 : (int)((TargetColumn.Binary)target).Flags[row][0];
 
+        [MethodImpl(MethodImplOptions.AggressiveOptimization)]
         double[] SharesOf(int row)
         {
             if (target.Probabilities is not { } labels)

@@ -17,7 +17,7 @@ namespace OrleansMl.Benchmarks.Training;
 /// What the smallest configuration reaches on tables: all columns as inputs, an output, nothing else. <c>--data</c> has a folder a seed with
 /// <c>NAME.train.csv</c> and <c>NAME.test.csv</c>, and <c>tables.tsv</c> with the columns name and target. <c>--reference</c> is
 /// a Markdown table with the columns table and linear: a linear model's scores on the same parts. <c>--more</c> is added to the
-/// configuration, to see what another one reaches: <c>'combiner: { hidden: [32] }'</c>.
+/// configuration, to see what another one reaches: <c>'combiner: { hidden: [32] }'</c>. Its parts are <c>accuracy</c> and <c>time</c>.
 /// </summary>
 internal static class TablesBench
 {
@@ -35,6 +35,26 @@ internal static class TablesBench
                 $"there is no {list}; name its folder with --data"
             );
         var tables = Columns(await File.ReadAllLinesAsync(list, cancellationToken), '\t');
+        if (options.Only is not (null or "accuracy" or "time"))
+            return BenchReport.Skipped(
+                "tables",
+                $"--only: expected accuracy or time, got '{options.Only}'"
+            );
+
+        List<BenchRow> rows = [];
+        if (options.Only is not "time")
+            rows.AddRange(await MeasureAccuracyAsync(tables, options, cancellationToken));
+        if (options.Only is not "accuracy")
+            rows.AddRange(await FitTimePart.RunAsync(tables, options, cancellationToken));
+        return new BenchReport(BenchReport.DescribeMachine(), rows);
+    }
+
+    private static async Task<List<BenchRow>> MeasureAccuracyAsync(
+        List<Dictionary<string, string>> tables,
+        BenchOptions options,
+        CancellationToken cancellationToken
+    )
+    {
         var references = References(options);
         var seeds = Seeds(options);
         var rows = new List<BenchRow>();
@@ -64,7 +84,7 @@ internal static class TablesBench
                 )
             );
         }
-        return new BenchReport(BenchReport.DescribeMachine(), rows);
+        return rows;
     }
 
     /// <summary>Other models' scores: the rows of the reference by table.</summary>
@@ -131,6 +151,16 @@ internal static class TablesBench
         string inputs,
         string more,
         CancellationToken cancellationToken
+    ) => (await TimeAsync(name, lines, target, inputs, [more], cancellationToken))[0].Outcome;
+
+    /// <summary>Imports the lines once, and trains each variant of the configuration. Its CPU time includes loading, evaluation and export.</summary>
+    internal static async Task<List<(TrainingOutcome Outcome, double Seconds)>> TimeAsync(
+        string name,
+        IEnumerable<string> lines,
+        string target,
+        string inputs,
+        IEnumerable<string> variants,
+        CancellationToken cancellationToken
     )
     {
         var scratch = Directory.CreateTempSubdirectory("oml-tables-");
@@ -169,20 +199,27 @@ internal static class TablesBench
                 Bytes = 0,
             };
             using var observer = new BenchObserver();
-            return new TorchTrainingEngine(
-                services.GetRequiredService<IDatasetReader>(),
-                TimeProvider.System
-            ).Train(
-                new TrainingJob
-                {
-                    Config = Smallest(manifest, target, inputs, more),
-                    Dataset = manifest,
-                    ShardPaths = [.. manifest.Shards.Select(s => artifacts.PathOf(s.Artifact))],
-                    ScratchDirectory = Path.Combine(scratch.FullName, "run"),
-                    Device = "cpu:0",
-                },
-                observer
-            );
+            List<(TrainingOutcome, double)> fits = [];
+            foreach (var more in variants)
+            {
+                var before = Environment.CpuUsage.TotalTime;
+                var outcome = new TorchTrainingEngine(
+                    services.GetRequiredService<IDatasetReader>(),
+                    TimeProvider.System
+                ).Train(
+                    new TrainingJob
+                    {
+                        Config = Smallest(manifest, target, inputs, more),
+                        Dataset = manifest,
+                        ShardPaths = [.. manifest.Shards.Select(s => artifacts.PathOf(s.Artifact))],
+                        ScratchDirectory = Path.Combine(scratch.FullName, $"run-{fits.Count}"),
+                        Device = "cpu:0",
+                    },
+                    observer
+                );
+                fits.Add((outcome, (Environment.CpuUsage.TotalTime - before).TotalSeconds));
+            }
+            return fits;
         }
         catch (InvalidInputException error)
         {

@@ -9,7 +9,7 @@ namespace OrleansMl.Engines.Torch.Tests.Solvers;
 /// <summary>Bounds the solver's work on correlated columns and unequal classes. Independent columns hide a poor preconditioner.</summary>
 public sealed class ConvergenceTests
 {
-    private const int Rows = 600;
+    private const int Rows = 603;
     private const int Factors = 3;
     private const int Classes = 6;
 
@@ -50,6 +50,53 @@ public sealed class ConvergenceTests
         var shifted = Fit("softmax", seed: 1, columns: 12, noise: 0.1, penalty: 1, start: 3);
 
         Assert.Equal(fromZero.Weights, shifted.Weights, (x, y) => Math.Abs(x - y) < 1e-6);
+    }
+
+    [Theory]
+    [InlineData(3, 5)]
+    [InlineData(26, 17)]
+    [InlineData(9, 130)]
+    public void The_multiclass_derivatives_match_finite_differences(int classes, int columns)
+    {
+        const double Step = 1e-5;
+        var random = new Random(1);
+        var loss = new SoftmaxLoss(
+            classes,
+            row => [.. Enumerable.Range(0, classes).Select(k => k == row % classes ? 1.0 : 0)],
+            _ => 1
+        );
+        var objective = new LinearObjective(
+            DesignOf(Draw(random, Rows), columns, noise: 0.5, random),
+            loss,
+            penalty: 1
+        );
+        double[] weights =
+        [
+            .. Enumerable.Range(0, objective.Length).Select(_ => Uniform(random) / columns),
+        ];
+        var direction = Array.ConvertAll(weights, _ => Uniform(random) / columns);
+
+        var before = Evaluate(-Step);
+        var after = Evaluate(Step);
+        var gradient = Evaluate(0).Gradient;
+        var product = new double[weights.Length];
+        objective.HessianVectorProduct(direction, product);
+
+        Assert.Equal((after.Value - before.Value) / (2 * Step), Dot(gradient, direction), 1e-4);
+        Assert.Equal(
+            after.Gradient.Zip(before.Gradient, (x, y) => (x - y) / (2 * Step)),
+            product,
+            (x, y) => Math.Abs(x - y) < 1e-4
+        );
+
+        (double Value, double[] Gradient) Evaluate(double length)
+        {
+            var slopes = new double[weights.Length];
+            return (
+                objective.Evaluate([.. weights.Zip(direction, (x, y) => x + (length * y))], slopes),
+                slopes
+            );
+        }
     }
 
     private static (int Steps, int Passes, double[] Weights) Fit(

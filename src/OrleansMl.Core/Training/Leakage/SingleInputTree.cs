@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace OrleansMl.Core.Training.Leakage;
 
 /// <summary>Fits a decision tree on one ordered input, which cuts its range into intervals.</summary>
@@ -28,6 +30,7 @@ internal sealed class SingleInputTree
         return tree._cuts;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Grow(ReadOnlySpan<int> rows, int depth)
     {
         if (depth == 0 || rows.Length < 2)
@@ -79,6 +82,7 @@ internal sealed class SingleInputTree
         /// <summary>The part of the sum of squares that the side's mean explains.</summary>
         public double Explained => _squaredSums / _weight;
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public void Add(int row, int sign)
         {
             var weight = sign * outcome.Weights[row];

@@ -12,15 +12,26 @@ namespace OrleansMl.Engines.Torch.Estimators.Trees;
 /// <summary>Translates a configuration to LightGBM parameters.</summary>
 internal static class TreeParameters
 {
+    /// <summary>The histograms of up to this many columns stay in the CPU's cache together.</summary>
+    private const int MaxRowWiseColumns = 32;
+
     /// <summary>Returns the binning and boosting parameters.</summary>
-    public static string Of(ModelPlan plan, TrainerConfig trainer, int threads)
+    /// <param name="isSmall">Whether a second copy of the bins takes little memory.</param>
+    public static string Of(ModelPlan plan, TrainerConfig trainer, int threads, bool isSmall)
     {
         var trees = plan.Trees!;
         var text = new StringBuilder();
         Add("num_threads", threads);
         Add("seed", trainer.Seed & int.MaxValue);
         // LightGBM would otherwise choose row-wise or column-wise histograms by timing, which changes the result's bits.
-        text.Append("deterministic=true force_col_wise=true verbosity=-1 ");
+        // On one thread, both add the rows in the same order.
+        var isRowWise =
+            threads == 1
+            && isSmall
+            && trees is { FeatureFraction: 1, BaggingFraction: 1 }
+            && plan.Inputs.Sum(input => input.Width) <= MaxRowWiseColumns;
+        text.Append(isRowWise ? "force_row_wise=true " : "force_col_wise=true ");
+        text.Append("deterministic=true verbosity=-1 ");
         // With few rows, no feature may be splittable. That should yield a single-leaf tree, not an error.
         text.Append("feature_pre_filter=false ");
         Add("learning_rate", trees.LearningRate);

@@ -50,7 +50,12 @@ internal sealed class TreeTrainer(
         if (plan.Model.Heads[0].Loss is LossKind.LambdaRank)
             rows = QueryRows.Gather(rows);
 
-        var parameters = TreeParameters.Of(plan.Model, plan.Trainer, threads);
+        var parameters = TreeParameters.Of(
+            plan.Model,
+            plan.Trainer,
+            threads,
+            NetworkTrainer.IsSmall(rows)
+        );
         var means = CompleteColumns.MeansOf(plan.Model, rows);
         var boosters = new List<Booster>();
         Done = state

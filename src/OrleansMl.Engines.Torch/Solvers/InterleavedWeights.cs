@@ -4,31 +4,72 @@ using System.Runtime.Intrinsics;
 namespace OrleansMl.Engines.Torch.Solvers;
 
 /// <summary>
-/// The weights of the category values and sparse columns, and their gradient during a pass, with all classes of a value side by side. One vector addition
-/// then serves eight classes. Every sum has the same order as without it.
+/// The weights, and their gradient during a pass, with all classes of a column side by side. One vector operation then serves eight classes.
 /// </summary>
 /// <param name="outputs">The number of classes.</param>
-internal sealed class CategoryWeights(DesignRows rows, int outputs)
+internal sealed class InterleavedWeights(DesignRows rows, int outputs)
 {
+    /// <summary>Wider rows fill their vectors better with columns than with classes, and may be sparse.</summary>
+    private const int MaxNumbers = 128;
+
     private readonly int _width = Kernels.WholeVectors(outputs);
+    private readonly int _stride = rows.Places.Count + 1;
     private readonly double[] _weights = new double[
-        rows.Places.Count * Kernels.WholeVectors(outputs)
+        (rows.Places.Count + 1) * Kernels.WholeVectors(outputs)
     ];
     private readonly double[] _gradient = new double[
-        rows.Places.Count * Kernels.WholeVectors(outputs)
+        (rows.Places.Count + 1) * Kernels.WholeVectors(outputs)
     ];
+
+    /// <summary>Whether it holds the weights of the numbers and the bias, in addition to those of categories and sparse columns.</summary>
+    public bool HasNumbers { get; } = rows.Numbers <= MaxNumbers;
+
+    private int FirstPlace => HasNumbers ? 0 : rows.Numbers;
+
+    private int EndPlace => HasNumbers ? _stride : _stride - 1;
 
     /// <summary>Begins a pass, with weights in the order of <see cref="LinearObjective"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Begin(double[] weights)
     {
         Array.Clear(_gradient);
-        var places = rows.Places.Count;
-        for (var place = rows.Numbers; place < places; place++)
+        for (var place = FirstPlace; place < EndPlace; place++)
         {
             for (var k = 0; k < outputs; k++)
-                _weights[(place * _width) + k] = weights[(k * (places + 1)) + place];
+                _weights[(place * _width) + k] = weights[(k * _stride) + place];
         }
+    }
+
+    /// <summary>Sets the padded scores of a block of rows to the bias plus their weighted numbers.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void ScoreNumbers(ReadOnlySpan<double> values, Span<double> scores)
+    {
+        for (var first = 0; first < scores.Length; first += _width)
+            _weights.AsSpan(^_width).CopyTo(scores[first..]);
+        Kernels.AddProduct(
+            values,
+            rows.Numbers,
+            1,
+            _weights.AsSpan(0, rows.Numbers * _width),
+            scores,
+            _width
+        );
+    }
+
+    /// <summary>Adds the padded slopes of a block of rows to the gradient of the bias and the numbers.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void AccumulateNumbers(ReadOnlySpan<double> values, ReadOnlySpan<double> slopes)
+    {
+        for (var first = 0; first < slopes.Length; first += _width)
+            Kernels.Add(1, slopes.Slice(first, _width), _gradient.AsSpan(^_width));
+        Kernels.AddProduct(
+            values,
+            1,
+            rows.Numbers,
+            slopes,
+            _gradient.AsSpan(0, rows.Numbers * _width),
+            _width
+        );
     }
 
     /// <summary>Adds the weights of a row's values to its scores, which are padded to whole vectors.</summary>
@@ -81,15 +122,14 @@ internal sealed class CategoryWeights(DesignRows rows, int outputs)
         }
     }
 
-    /// <summary>Ends a pass: writes the values' part of the gradient.</summary>
+    /// <summary>Ends a pass: writes its part of the gradient.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void End(double[] gradient)
     {
-        var places = rows.Places.Count;
-        for (var place = rows.Numbers; place < places; place++)
+        for (var place = FirstPlace; place < EndPlace; place++)
         {
             for (var k = 0; k < outputs; k++)
-                gradient[(k * (places + 1)) + place] = _gradient[(place * _width) + k];
+                gradient[(k * _stride) + place] = _gradient[(place * _width) + k];
         }
     }
 }
