@@ -69,7 +69,16 @@ internal static class Finalists
     public static SearchState NoteLate(SearchState state, SearchTrial best)
     {
         var note =
-            $"Trial {best.Number} ({best.Space}) scored best, so it is trained on all rows even if that exceeds the time budget.";
+            $"Trial {best.Number} ({best.Space}) is trained on all rows even if that exceeds the time budget.";
+        return state with { Notes = [.. state.Notes, note] };
+    }
+
+    /// <summary>Adds a note that the best trial was passed over to keep the budget.</summary>
+    public static SearchState NoteTooSlow(SearchState state, SearchTrial best, double seconds)
+    {
+        var note = FormattableString.Invariant(
+            $"Trial {best.Number} ({best.Space}) scored best, but its final training would take about {seconds:0} s, which the time budget does not allow. A faster model was chosen. Increase the budget to get the better one."
+        );
         return state with { Notes = [.. state.Notes, note] };
     }
 

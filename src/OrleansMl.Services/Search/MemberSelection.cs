@@ -20,6 +20,12 @@ internal sealed class MemberSelection(
     /// <summary>The largest fraction of the budget that is reserved for the final model.</summary>
     private const double MaxReservedFraction = 0.45;
 
+    /// <summary>The fraction of the budget by which a better model may be expected to overrun it.</summary>
+    private const double MaxOverrunFraction = 0.1;
+
+    /// <summary>The estimates are too rough to give up a better model for less.</summary>
+    private const double MinOverrunSeconds = 3;
+
     private const string PredictionsPrefix = "answers.";
 
     private readonly int _maxMembers =
@@ -69,8 +75,34 @@ internal sealed class MemberSelection(
                 return members;
         }
 
-        // A late model is better than a worse one.
+        // A slightly late model is better than a worse one.
         return [(finalists[0], 1)];
+    }
+
+    /// <summary>
+    /// Leaves out the finalists whose final training would end far beyond the budget. The first trial stays, because it is the safest model,
+    /// and so do the linear models of a text and trials with encoders, because no other model comes close to them.
+    /// </summary>
+    /// <param name="seconds">The time left for training.</param>
+    public List<SearchTrial> WithoutSlowTrials(
+        List<SearchTrial> finalists,
+        SearchState state,
+        double seconds
+    )
+    {
+        if (state.Encoders is not null)
+            return finalists;
+
+        var limit =
+            Math.Max(seconds, finalists.Min(SecondsOf))
+            + Math.Max(MinOverrunSeconds, MaxOverrunFraction * search.Budget.TotalSeconds);
+        return finalists.FindAll(trial =>
+            SecondsOf(trial) <= limit
+            || trial.Number == 1
+            || spaces.Single(space => space.Name == trial.Space).IsLeading
+        );
+
+        double SecondsOf(SearchTrial trial) => FinalSeconds([trial], folds: 1);
     }
 
     private async Task<List<(SearchTrial Trial, int Weight)>> SelectAsync(

@@ -47,8 +47,13 @@ public sealed class SearchFinalizer(
         var seconds =
             (left + (document.Budget * Tolerance)).TotalSeconds
             - FinalTrainingCost.OverheadSeconds(state, document.Budget);
+        var best = ranked[0];
+        ranked = selection.WithoutSlowTrials(ranked, state, seconds);
+        if (ranked[0] != best)
+            state = Finalists.NoteTooSlow(state, best, selection.FinalSeconds([best], folds: 1));
+
         var chosen = await selection.SelectInTimeAsync(ranked, state, seconds, cancellationToken);
-        if (chosen is [var (only, _)] && only != ranked[0])
+        if (chosen is [var (only, _)] && only != best && ranked[0] == best)
             state = Finalists.NoteUnselectedBestTrial(state, ranked[0], only);
         // The estimate is rough, so only a clear overrun is worth a note.
         if (

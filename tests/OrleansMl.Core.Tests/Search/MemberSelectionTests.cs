@@ -7,8 +7,18 @@ namespace OrleansMl.Core.Tests.Search;
 
 public sealed class MemberSelectionTests
 {
-    [Fact]
-    public async Task The_best_trial_becomes_the_model_even_if_only_a_worse_one_fits_in_the_time_left()
+    [Theory]
+    [InlineData(1, 15, false, 2, "exceeds the time budget")]
+    [InlineData(1, 25, false, 1, "A faster model was chosen")]
+    [InlineData(1, 25, true, 2, "exceeds the time budget")]
+    [InlineData(22, 25, false, 2, "exceeds the time budget")]
+    public async Task The_best_trial_becomes_the_model_unless_another_avoids_a_large_overrun(
+        double worseSeconds,
+        double bestSeconds,
+        bool isTextModel,
+        int expected,
+        string note
+    )
     {
         var document = new SearchDocument { Budget = TimeSpan.FromSeconds(30) };
         NamedSpace[] spaces =
@@ -19,7 +29,10 @@ public sealed class MemberSelectionTests
                     "{ model: m, dataset: d, input_features: all, output_features: [{ name: y, type: number }], cross_validation: 5 }"
                 ),
                 []
-            ),
+            )
+            {
+                IsLeading = isTextModel,
+            },
         ];
         var state = new SearchState
         {
@@ -29,7 +42,7 @@ public sealed class MemberSelectionTests
             Folds = 5,
             Rows = 1_000,
             Parallel = 1,
-            Trials = [Trial(1, rmse: 2, seconds: 1), Trial(2, rmse: 1, seconds: 25)],
+            Trials = [Trial(1, rmse: 2, worseSeconds), Trial(2, rmse: 1, bestSeconds)],
         };
         var trials = new SearchTrials(
             null!,
@@ -49,12 +62,8 @@ public sealed class MemberSelectionTests
             TestContext.Current.CancellationToken
         );
 
-        Assert.Equal([2], chosen.Chosen.Keys);
-        Assert.Contains(
-            "exceeds the time budget",
-            Assert.Single(chosen.Notes),
-            StringComparison.Ordinal
-        );
+        Assert.Equal([expected], chosen.Chosen.Keys);
+        Assert.Contains(note, Assert.Single(chosen.Notes), StringComparison.Ordinal);
     }
 
     private static SearchTrial Trial(int number, double rmse, double seconds) =>
