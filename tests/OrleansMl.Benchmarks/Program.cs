@@ -54,6 +54,7 @@ return await BenchCommand.RunAsync(
         ["pipelines"] = PipelinesBench.RunAsync,
         ["serving"] = ServingBench.RunAsync,
         ["typed"] = TypedBench.RunAsync,
+        ["scoring"] = ScoringBench.RunAsync,
         ["samples"] = SamplesBench.RunAsync,
         ["latency"] = LatencyBench.RunAsync,
         ["aggregation"] = AggregationBench.RunAsync,

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
 
@@ -60,8 +62,9 @@ internal sealed class ColumnAccumulator(
         AddValue(value, Difference(value, _first));
         _minInteger = Math.Min(_minInteger, value);
         _maxInteger = Math.Max(_maxInteger, value);
-        if (_integers.TryGetValue(value, out var count))
-            _integers[value] = count + 1;
+        ref var count = ref CollectionsMarshal.GetValueRefOrNullRef(_integers, value);
+        if (!Unsafe.IsNullRef(ref count))
+            count++;
         else if (_integers.Count < limits.DistinctValues && budget.TryTake(0))
             _integers.Add(value, 1);
         else
@@ -80,10 +83,15 @@ internal sealed class ColumnAccumulator(
     public void AddText(string value)
     {
         Count++;
+        ref var count = ref CollectionsMarshal.GetValueRefOrNullRef(_texts, value);
+        if (!Unsafe.IsNullRef(ref count))
+        {
+            count++;
+            return;
+        }
+
         _spanLabels = SpanLabels.Add(_spanLabels, value);
-        if (_texts.TryGetValue(value, out var count))
-            _texts[value] = count + 1;
-        else if (
+        if (
             _texts.Count < limits.DistinctValues
             && value.Length <= limits.ValueLength
             && budget.TryTake(value.Length)

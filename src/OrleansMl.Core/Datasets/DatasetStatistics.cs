@@ -212,11 +212,12 @@ public sealed class DatasetStatistics
     )
     {
         var width = column.Shape.Aggregate(1, (a, b) => a * b);
+        var sums = Array.ConvertAll(_splits, split => split[index]);
         for (var row = 0; row < batch.Rows; row++)
         {
             if (includes is not null && !includes(row))
                 continue;
-            var sum = _splits[batch.Splits[row]][index];
+            var sum = sums[batch.Splits[row]];
             var missing = values.Missing is { } flags && flags[row];
             switch (column.Kind)
             {

@@ -1,13 +1,15 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Datasets;
 
 /// <summary>
 /// A streaming quantile sketch (Greenwald and Khanna, 2001) that groups equal values. For n values, the rank error is at most ε·n with ε =
 /// 2/capacity, regardless of order or repetition. Up to <c>capacity</c> distinct values are exact, as are the minimum, maximum and count. A
-/// value that exceeds 2ε of the stream throughout is retained with its exact count. Stores about <c>capacity</c> values, at most the paper's
-/// (11/2ε)·log₂(2εn), plus a buffer of <c>capacity</c>. Deterministic. Not thread-safe.
+/// value that exceeds 2ε of the stream throughout is retained with its exact count. Stores about <c>capacity</c> values,
+/// plus a buffer of <c>capacity</c>. Deterministic. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// Each retained value has three counts. <c>equal</c>: stream values known to equal it. <c>below</c>: discarded values that on arrival were
@@ -17,6 +19,9 @@ namespace OrleansMl.Core.Datasets;
 /// </remarks>
 internal sealed class QuantileSketch(int capacity)
 {
+    /// <summary>After this many buffers, the retained values change so little that most new ones can be counted without sorting them.</summary>
+    private const int SettlingBuffers = 32;
+
     private double[] _values = [];
     private long[] _equal = [];
     private long[] _below = [];
@@ -25,14 +30,44 @@ internal sealed class QuantileSketch(int capacity)
     private long _total;
     private double[] _buffer = [];
     private int _buffered;
+    private bool _hasDiscarded;
+    private SortedIndex? _index;
 
     /// <summary>The number of retained values, excluding the buffer.</summary>
     public int Kept => _count;
 
     public void Add(double value)
     {
-        if (!double.IsFinite(value))
-            return;
+        if (double.IsFinite(value) && !TryCount(value))
+            AddToBuffer(value);
+    }
+
+    /// <summary>Counts a value under a retained one, if it equals that or the error bound allows discarding it.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool TryCount(double value)
+    {
+        if (
+            _total < (long)SettlingBuffers * capacity
+            || value < _values[0]
+            || value > _values[_count - 1]
+        )
+            return false;
+
+        _index ??= new SortedIndex(_values.AsSpan(0, _count));
+        var next = _index.CountBelow(value);
+        if (_values[next] == value)
+            _equal[next]++;
+        else if (_hasDiscarded && (_below[next] + _slack[next] + 1) * capacity <= 4 * _total)
+            _below[next]++;
+        else
+            return false;
+
+        _total++;
+        return true;
+    }
+
+    private void AddToBuffer(double value)
+    {
         if (_buffered == _buffer.Length)
         {
             if (_buffer.Length >= capacity)
@@ -66,38 +101,49 @@ internal sealed class QuantileSketch(int capacity)
         if (_buffered == 0)
             return;
         Array.Sort(_buffer, 0, _buffered);
-        var max = _count + _buffered;
-        var (values, equal) = (new double[max], new long[max]);
-        var (below, slack) = (new long[max], new long[max]);
-        var (merged, old, added) = (0, 0, 0);
-        while (old < _count || added < _buffered)
+        ShiftByBuffer(ref _values);
+        ShiftByBuffer(ref _equal);
+        ShiftByBuffer(ref _below);
+        ShiftByBuffer(ref _slack);
+
+        var end = _count + _buffered;
+        var old = _buffered;
+        var added = 0;
+        for (_count = 0; old < end || added < _buffered; _count++)
         {
-            if (old < _count && (added == _buffered || _values[old] <= _buffer[added]))
-            {
-                (values[merged], equal[merged]) = (_values[old], _equal[old]);
-                (below[merged], slack[merged]) = (_below[old], _slack[old]);
-                old++;
-            }
+            if (old < end && (added == _buffered || _values[old] <= _buffer[added]))
+                Move(old++, _count);
             else
             {
+                _values[_count] = _buffer[added++];
+                _equal[_count] = 1;
+                _below[_count] = 0;
                 // Some values discarded before the next retained one may be smaller than this one.
-                (values[merged], equal[merged]) = (_buffer[added++], 1);
-                slack[merged] = old < _count ? _below[old] + _slack[old] : 0;
+                _slack[_count] = old < end ? _below[old] + _slack[old] : 0;
             }
-            for (; added < _buffered && _buffer[added] == values[merged]; added++)
-                equal[merged]++;
-            merged++;
+            for (; added < _buffered && _buffer[added] == _values[_count]; added++)
+                _equal[_count]++;
         }
+
         _total += _buffered;
-        (_values, _equal, _below, _slack) = (values, equal, below, slack);
-        (_count, _buffered) = (merged, 0);
+        _buffered = 0;
+        _index = null;
         if (_count > capacity)
             Compress();
+    }
+
+    /// <summary>Moves the retained entries back, so that the buffer can be merged with them in place.</summary>
+    private void ShiftByBuffer<T>(ref T[] entries)
+    {
+        if (entries.Length < _count + _buffered)
+            Array.Resize(ref entries, _count + _buffered);
+        Array.Copy(entries, 0, entries, _buffered, _count);
     }
 
     /// <summary>Discards entries from right to left, each with its left neighbors in lower bands, if the next entry can absorb them. Keeps the minimum and maximum.</summary>
     private void Compress()
     {
+        _hasDiscarded = true;
         // 2εn
         var bound = 4 * _total / capacity;
         var kept = _count - 1;
@@ -125,6 +171,7 @@ internal sealed class QuantileSketch(int capacity)
             Move(kept + i, i);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Move(int from, int to)
     {
         (_values[to], _equal[to]) = (_values[from], _equal[from]);
@@ -132,6 +179,7 @@ internal sealed class QuantileSketch(int capacity)
     }
 
     /// <summary>Computes the paper's band: values inserted under a similar bound share a band, and older values have higher bands.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int Band(long slack, long bound)
     {
         if (slack == 0)
@@ -139,13 +187,8 @@ internal sealed class QuantileSketch(int capacity)
         if (slack >= bound)
             return 0;
         // bound − 2^band − (bound mod 2^band) < slack ≤ bound − 2^(band−1) − (bound mod 2^(band−1))
-        var band = BitOperations.Log2((ulong)(bound - slack)) + 1;
-        while (band > 1 && slack > bound - Step(band - 1, bound))
-            band--;
-        while (slack <= bound - Step(band, bound))
-            band++;
-        return band;
+        var band = BitOperations.Log2((ulong)(bound - slack));
+        var step = (1L << band) + (bound & ((1L << band) - 1));
+        return band + (slack <= bound - step ? 1 : 0);
     }
-
-    private static long Step(int band, long bound) => (1L << band) + (bound & ((1L << band) - 1));
 }

@@ -27,6 +27,21 @@ internal sealed record ScoredRows(
             ]
         );
 
+    /// <summary>Builds one batch from several. A batch is stored as a Parquet row group, and small groups are slow to write and to read.</summary>
+    public static DatasetBatch Join(IEnumerable<ScoredRows> parts, ScoringPlan plan)
+    {
+        var batches = parts.Select(part => part.ToBatch(plan)).ToList();
+        return new DatasetBatch(
+            batches.Sum(batch => batch.Rows),
+            [.. batches.SelectMany(batch => batch.Splits)],
+            [
+                .. plan.Schema.Select(
+                    (_, i) => ColumnBatch.Join(batches.ConvertAll(batch => batch.Columns[i]))
+                ),
+            ]
+        );
+    }
+
     private ColumnBatch[] IdColumns() =>
         Id is { } id
             ?
@@ -58,7 +73,7 @@ internal sealed record ScoredRows(
             return null;
         var taken = new T[Rows.Length * width];
         for (var i = 0; i < Rows.Length; i++)
-            Array.Copy(values, Rows[i] * width, taken, i * width, width);
+            values.AsSpan(Rows[i] * width, width).CopyTo(taken.AsSpan(i * width));
         return taken;
     }
 }

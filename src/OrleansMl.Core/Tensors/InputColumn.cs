@@ -15,6 +15,9 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
 {
     private const int MaxShown = 40;
 
+    /// <summary>Fewer rows do not repay encoding the whole vocabulary.</summary>
+    private const int ManyRows = 64;
+
     // Vectors are stored as FP32, where 2^24 + 1 becomes 2^24.
     private const float FirstRoundedInteger = 1 << 24;
 
@@ -32,6 +35,15 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
         is { Kind: ColumnKind.Image, Shape.Count: >= 2 }
         ? ImageLayouts.Find(input.Signature, column.Shape)
         : null;
+
+    private readonly Lazy<Dictionary<string, byte[]>> _categories = new(() =>
+        input
+            .Signature.Values.Distinct()
+            .ToDictionary(
+                category => category,
+                category => TensorValues.OfBytes([Encoding.UTF8.GetBytes(category)])
+            )
+    );
 
     public DatasetColumn Column => column;
 
@@ -108,6 +120,9 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
                     ),
                     ColumnKind.Vector => Elements(values.Vectors, rows, rejected),
                     ColumnKind.ImageFile => Files(values, rows, rejected, images),
+                    ColumnKind.Number
+                    or ColumnKind.Integer when TryReadSingles(values, rows) is { } singles =>
+                        singles,
                     _ => Cells(values, rows, rejected, unseen, imputed),
                 },
             };
@@ -125,6 +140,29 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
             : RowShapes.Fit([.. inner], column.Shape.Aggregate(1L, (product, d) => product * d))!;
     }
 
+    /// <summary>Converts numbers for an FP32 input. Returns null for another input, or if a cell must be rejected or imputed.</summary>
+    private byte[]? TryReadSingles(ColumnBatch values, ReadOnlySpan<int> rows)
+    {
+        if (input.Signature.Datatype != "FP32")
+            return null;
+
+        var takesMissing = input.Signature.AllowsMissing && _imputed is null;
+        var numbers = column.Kind is ColumnKind.Number ? values.Numbers : null;
+        var data = new byte[rows.Length * sizeof(float)];
+        var singles = MemoryMarshal.Cast<byte, float>(data.AsSpan());
+        for (var i = 0; i < rows.Length; i++)
+        {
+            var row = rows[i];
+            singles[i] = (float)(numbers is null ? IntegerOrNaN(values, row) : numbers[row]);
+            if (!float.IsFinite(singles[i]) && !(takesMissing && float.IsNaN(singles[i])))
+                return null;
+        }
+        return data;
+    }
+
+    private static double IntegerOrNaN(ColumnBatch values, int row) =>
+        values.Missing is { } missing && missing[row] ? double.NaN : values.Integers![row];
+
     private ReadOnlyMemory<byte> Cells(
         ColumnBatch values,
         ReadOnlySpan<int> rows,
@@ -135,8 +173,21 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
     {
         var data = new ArrayBufferWriter<byte>(Math.Max(1, rows.Length * Math.Max(input.Size, 16)));
         var text = new ArrayBufferWriter<byte>();
+        var isCategory = column.Kind is ColumnKind.Text && input is { Size: 0, KnowsValues: true };
+        var categories = isCategory && rows.Length >= ManyRows ? _categories.Value : null;
         foreach (var row in rows)
         {
+            if (
+                categories is not null
+                && values.Texts![row] is { } category
+                && categories.TryGetValue(category, out var element)
+            )
+            {
+                element.CopyTo(data.GetSpan(element.Length));
+                data.Advance(element.Length);
+                continue;
+            }
+
             text.ResetWrittenCount();
             var isMissing = IsMissing(values, row);
             if (isMissing && imputed is not null && TryImpute(data))

@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
 using ParquetSharp;
-using Utf8Encoding = System.Text.Encoding;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -14,6 +13,7 @@ internal sealed class ColumnEncoder
     private long[] _integers = [];
     private double[] _numbers = [];
     private bool[] _booleans = [];
+    private int[] _lengths = [];
     private ByteArray[] _texts = [];
     private FixedLenByteArray[] _fixed = [];
     private byte[] _utf8 = [];
@@ -62,7 +62,7 @@ internal sealed class ColumnEncoder
         _integers = new long[rows];
         _numbers = new double[rows];
         _booleans = new bool[rows];
-        _texts = new ByteArray[rows];
+        _lengths = new int[rows];
         _fixed = new FixedLenByteArray[rows];
     }
 
@@ -108,22 +108,30 @@ internal sealed class ColumnEncoder
     private unsafe long WriteTexts(ColumnWriter<ByteArray> writer, string?[] values, int rows)
     {
         var bytes = 0;
+        var count = 0;
         for (var row = 0; row < rows; row++)
-            bytes += values[row] is { } text ? Utf8Encoding.UTF8.GetByteCount(text) : 0;
-        if (_utf8.Length < bytes)
-            _utf8 = new byte[Math.Max(bytes, 1 << 16)];
+        {
+            _levels[row] = values[row] is null ? (short)0 : (short)1;
+            if (values[row] is not { } text)
+                continue;
+
+            var needed = checked(bytes + (text.Length * Utf8Cells.MaxBytesPerChar));
+            if (_utf8.Length < needed)
+                Array.Resize(ref _utf8, Math.Max(needed, 2 * _utf8.Length));
+            var length = Utf8Cells.Write(text, _utf8.AsSpan(bytes));
+            _lengths[count++] = length;
+            bytes += length;
+        }
+
+        if (_texts.Length < rows)
+            _texts = new ByteArray[rows];
         fixed (byte* start = _utf8)
         {
-            var at = 0;
-            var count = 0;
-            for (var row = 0; row < rows; row++)
+            var next = (IntPtr)start;
+            for (var i = 0; i < count; i++)
             {
-                _levels[row] = values[row] is null ? (short)0 : (short)1;
-                if (values[row] is not { } text)
-                    continue;
-                var length = Utf8Encoding.UTF8.GetBytes(text, _utf8.AsSpan(at));
-                _texts[count++] = new ByteArray((IntPtr)(start + at), length);
-                at += length;
+                _texts[i] = new ByteArray(next, _lengths[i]);
+                next += _lengths[i];
             }
             writer.WriteBatch(rows, _levels.AsSpan(0, rows), default, _texts);
         }

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using System.Text;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 
@@ -11,17 +11,19 @@ namespace OrleansMl.Data.Datasets;
 internal sealed class RowHasher(IReadOnlyList<DatasetColumn> schema)
 {
     private readonly int[] _widths = [.. schema.Select(ShardSchema.Width)];
+    private readonly ColumnKind[] _kinds = [.. schema.Select(column => column.Kind)];
     private byte[] _row = new byte[1024];
     private int _length;
 
-    public ulong Hash(IReadOnlyList<ColumnBatch> columns, int row)
+    public ulong Hash(ColumnBatch[] columns, int row)
     {
         _length = 0;
-        for (var i = 0; i < columns.Count; i++)
-            Append(columns[i], schema[i].Kind, _widths[i], row);
+        for (var i = 0; i < columns.Length; i++)
+            Append(columns[i], _kinds[i], _widths[i], row);
         return XxHash3.HashToUInt64(_row.AsSpan(0, _length));
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Append(ColumnBatch values, ColumnKind kind, int width, int row)
     {
         // Length prefixes distinguish ("ab", "c") from ("a", "bc"); -1 marks a missing value.
@@ -38,7 +40,7 @@ internal sealed class RowHasher(IReadOnlyList<DatasetColumn> schema)
                 Take(1)[0] = values.Booleans![row] ? (byte)1 : (byte)0;
                 break;
             case ColumnKind.Text or ColumnKind.ImageFile when values.Texts![row] is { } text:
-                Encoding.UTF8.GetBytes(text, Take(Encoding.UTF8.GetByteCount(text)));
+                AppendText(text);
                 break;
             case ColumnKind.Image:
                 values.Pixels.AsSpan(row * width, width).CopyTo(Take(width));
@@ -56,14 +58,28 @@ internal sealed class RowHasher(IReadOnlyList<DatasetColumn> schema)
         }
     }
 
+    private void AppendText(string text)
+    {
+        var free = Reserve(text.Length * Utf8Cells.MaxBytesPerChar);
+        Take(Utf8Cells.Write(text, free[sizeof(int)..]));
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private Span<byte> Take(int length)
     {
-        var needed = _length + sizeof(int) + Math.Max(0, length);
+        var free = Reserve(Math.Max(0, length));
+        BinaryPrimitives.WriteInt32LittleEndian(free, length);
+        _length += free.Length;
+        return free[sizeof(int)..];
+    }
+
+    /// <summary>Returns the place for a value and its length prefix.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private Span<byte> Reserve(int length)
+    {
+        var needed = _length + sizeof(int) + length;
         if (_row.Length < needed)
             Array.Resize(ref _row, Math.Max(needed, _row.Length * 2));
-        BinaryPrimitives.WriteInt32LittleEndian(_row.AsSpan(_length), length);
-        var span = _row.AsSpan(_length + sizeof(int), Math.Max(0, length));
-        _length = needed;
-        return span;
+        return _row.AsSpan(_length, sizeof(int) + length);
     }
 }

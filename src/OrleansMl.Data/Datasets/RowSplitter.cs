@@ -58,7 +58,7 @@ internal sealed class RowSplitter
     /// <summary>Returns one split per row, in an array that the next call reuses.</summary>
     /// <param name="batch">The source's rows.</param>
     /// <param name="columns">The batch's columns in dataset schema order.</param>
-    public byte[] Split(SourceBatch batch, IReadOnlyList<ColumnBatch> columns)
+    public byte[] Split(SourceBatch batch, ColumnBatch[] columns)
     {
         if (_splits.Length < batch.Rows)
             _splits = new byte[batch.Rows];

@@ -9,9 +9,12 @@ namespace OrleansMl.Data.Datasets;
 /// <summary>Scratch buffers for one read: definition levels, pointers and cached strings. Not thread-safe.</summary>
 internal sealed class ShardReadBuffers(int rows)
 {
+    /// <summary>More pointers would be a large object, which only a full garbage collection frees.</summary>
+    private const int MaxTextsPerRead = 2_048;
+
     private readonly short[] _levels = new short[rows];
     private readonly FixedLenByteArray[] _fixed = new FixedLenByteArray[rows];
-    private readonly ByteArray[] _texts = new ByteArray[rows];
+    private readonly ByteArray[] _texts = new ByteArray[Math.Min(rows, MaxTextsPerRead)];
     private readonly int[] _splits = new int[rows];
     private readonly TextCache _cache = new(rows);
 
@@ -98,12 +101,8 @@ internal sealed class ShardReadBuffers(int rows)
 
     private double[] ReadNumbers(ColumnReader<double> reader, int rows)
     {
-        var values = new double[rows];
-        var there = ReadSpread(reader, values, rows);
-        if (there < rows)
-            for (var row = 0; row < rows; row++)
-                if (_levels[row] == 0)
-                    values[row] = double.NaN;
+        var values = GC.AllocateUninitializedArray<double>(rows);
+        ReadSpread(reader, values, rows, double.NaN);
         return values;
     }
 
@@ -121,14 +120,14 @@ internal sealed class ShardReadBuffers(int rows)
     {
         var values = new T[rows];
         var missing = new bool[rows];
-        if (ReadSpread(reader, values, rows) < rows)
+        if (ReadSpread(reader, values, rows, default) < rows)
             for (var row = 0; row < rows; row++)
                 missing[row] = _levels[row] == 0;
         return (values, missing);
     }
 
     // Reads the non-null values densely, then moves them to their rows, last first.
-    private int ReadSpread<T>(ColumnReader<T> reader, T[] values, int rows)
+    private int ReadSpread<T>(ColumnReader<T> reader, T[] values, int rows, T missing)
         where T : unmanaged
     {
         var there = 0;
@@ -149,7 +148,7 @@ internal sealed class ShardReadBuffers(int rows)
             return rows;
         var from = there;
         for (var row = rows - 1; row >= 0; row--)
-            values[row] = _levels[row] == 0 ? default : values[--from];
+            values[row] = _levels[row] == 0 ? missing : values[--from];
         return there;
     }
 
@@ -192,15 +191,17 @@ internal sealed class ShardReadBuffers(int rows)
         where T : class
     {
         var values = new T?[rows];
+        var cells = values.AsSpan();
         for (var read = 0; read < rows; )
         {
+            var wanted = Math.Min(rows - read, _texts.Length);
             // The pointers are valid only until the next read, which may release their page.
             var got = Advance(
                 reader.ReadBatch(
-                    rows - read,
-                    _levels.AsSpan(0, rows - read),
+                    wanted,
+                    _levels.AsSpan(0, wanted),
                     default,
-                    _texts.AsSpan(0, rows - read),
+                    _texts.AsSpan(0, wanted),
                     out _
                 )
             );
@@ -209,7 +210,7 @@ internal sealed class ShardReadBuffers(int rows)
                 if (_levels[row] == 0)
                     continue;
                 var text = _texts[value++];
-                values[read + row] = decode(
+                cells[read + row] = decode(
                     new ReadOnlySpan<byte>((void*)text.Pointer, text.Length)
                 );
             }

@@ -41,7 +41,7 @@ internal sealed class ShardWriter : IDisposable
     public void Write(DatasetBatch batch)
     {
         if (_splits.Length < batch.Rows)
-            (_splits, _texts) = (new int[batch.Rows], new ByteArray[batch.Rows]);
+            _splits = new int[batch.Rows];
         using var group = _writer.AppendRowGroup();
         for (var i = 0; i < _schema.Count; i++)
         {
@@ -66,6 +66,8 @@ internal sealed class ShardWriter : IDisposable
     {
         using (var lines = (ColumnWriter<long>)group.NextColumn())
             lines.WriteBatch(batch.Lines.AsSpan(0, batch.Rows));
+        if (_texts.Length < batch.Rows)
+            _texts = new ByteArray[batch.Rows];
         var name = Utf8Encoding.UTF8.GetBytes(batch.File ?? "");
         fixed (byte* start = name)
         {

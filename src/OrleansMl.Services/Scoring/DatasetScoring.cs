@@ -197,10 +197,11 @@ public sealed class DatasetScoring(
         };
         if (scored.Count == 0)
             return chunk;
-        var batches = await ScoringCalls.OffPoolAsync(
-            () => scored.ConvertAll(part => part.ToBatch(plan)),
-            cancellationToken
-        );
+
+        // The store enumerates them on its own thread.
+        var batches = scored
+            .GroupBy(part => part.Batch)
+            .Select(parts => ScoredRows.Join(parts, plan));
         var stored = await shards.StoreAsync(plan.Schema, batches, cancellationToken);
         return chunk with { Artifact = stored.Artifact, Rows = stored.Rows, Bytes = stored.Bytes };
 

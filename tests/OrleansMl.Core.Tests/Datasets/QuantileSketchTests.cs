@@ -24,6 +24,8 @@ public sealed class QuantileSketchTests
     [InlineData(4)]
     [InlineData(5)]
     [InlineData(6)]
+    [InlineData(7)]
+    [InlineData(8)]
     public void A_million_values_keep_to_the_bounds_of_rank_and_memory(int shape)
     {
         var kept = Check(Stream(shape, 1_000_000, new Random(shape)), capacity: 256);
@@ -185,7 +187,7 @@ public sealed class QuantileSketchTests
         Assert.Equal(0, limits.QuantilesOf(2_000, DatasetSplits.Train));
     }
 
-    private const int Shapes = 7;
+    private const int Shapes = 9;
 
     private static double[] Stream(int shape, int count, Random random) =>
         [
@@ -202,6 +204,12 @@ public sealed class QuantileSketchTests
                         4 => i % 2 == 0 ? i : count * 2.0 - i,
                         // Half of it one value, in the middle of the others.
                         5 => random.NextDouble() < 0.5 ? 0.5 : random.NextDouble(),
+                        // A late shift into a narrow range, which overfills one gap.
+                        7 => i < count / 2
+                            ? random.NextDouble()
+                            : 0.5 + (random.NextDouble() * 1e-6),
+                        // Sorted runs over the same range.
+                        8 => (i % (1 + (count / 10))) + random.NextDouble(),
                         // Ever closer together.
                         _ => 1.0 / (i + 1) + random.NextDouble() * 1e-9,
                     }

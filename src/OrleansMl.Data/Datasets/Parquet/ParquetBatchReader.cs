@@ -12,13 +12,17 @@ internal sealed class ParquetBatchReader : IDisposable
 {
     private const double LargestExactDouble = 1L << 53;
 
+    /// <summary>The values that are decoded at a time. A whole batch of them would be a large object.</summary>
+    private const int ValuesPerRead = 1_024;
+
     private readonly ParquetFile _file;
     private readonly IReadOnlyList<ParquetColumn> _columns;
     private readonly TableBuffer _buffer;
     private readonly DataOptions _options;
     private readonly ParquetCells[] _cells;
     private readonly IEnumerator<string?>?[] _composed;
-    private readonly short[] _levels;
+    private readonly short[] _levels = new short[ValuesPerRead];
+    private readonly TextCache _texts;
     private readonly Dictionary<string, long> _rounded = [];
     private RowGroupReader? _group;
     private ColumnReader?[] _readers = [];
@@ -43,7 +47,7 @@ internal sealed class ParquetBatchReader : IDisposable
         _options = options;
         _cells = [.. columns.Select((c, i) => new ParquetCells(c, buffer.Columns[i]))];
         _composed = [.. columns.Select(c => c.Composed?.GetEnumerator())];
-        _levels = new short[buffer.Capacity];
+        _texts = new TextCache(buffer.Capacity);
     }
 
     /// <summary>Returns the receiver of a column's embedded images. Without one, they are read as missing values.</summary>
@@ -286,11 +290,12 @@ internal sealed class ParquetBatchReader : IDisposable
     {
         var cells = _cells[column];
         var there = _columns[column].MaxDefinitionLevel;
-        var got = new T[rows];
+        var got = new T[Math.Min(rows, ValuesPerRead)];
         for (var read = 0; read < rows; )
         {
-            var levels = there == 0 ? default : _levels.AsSpan(0, rows - read);
-            var count = Advance(reader.ReadBatch(rows - read, levels, default, got, out _));
+            var wanted = Math.Min(rows - read, ValuesPerRead);
+            var levels = there == 0 ? default : _levels.AsSpan(0, wanted);
+            var count = Advance(reader.ReadBatch(wanted, levels, default, got, out _));
             for (int i = 0, value = 0; i < count; i++)
                 if (levels.IsEmpty || levels[i] == there)
                     store(cells, got[value++], read + i);
@@ -371,16 +376,15 @@ internal sealed class ParquetBatchReader : IDisposable
 
     private string Text(ReadOnlySpan<byte> utf8, ParquetColumn column, int row)
     {
-        if (!Utf8.IsValid(utf8))
-            throw CreateError(column, row, $"has {utf8.Length} bytes that are not valid UTF-8");
-        if (utf8.Length > _options.MaxTextLength)
-            throw CreateError(
-                column,
-                row,
-                $"has a string of {utf8.Length} bytes, which exceeds the limit of {_options.MaxTextLength} (Data:{nameof(DataOptions.MaxTextLength)})"
-            );
-        return System.Text.Encoding.UTF8.GetString(utf8);
+        if (!Utf8.IsValid(utf8) || utf8.Length > _options.MaxTextLength)
+            throw CreateError(column, row, DescribeUnreadable(utf8));
+        return _texts.Get(utf8);
     }
+
+    private string DescribeUnreadable(ReadOnlySpan<byte> utf8) =>
+        Utf8.IsValid(utf8)
+            ? $"has a string of {utf8.Length} bytes, which exceeds the limit of {_options.MaxTextLength} (Data:{nameof(DataOptions.MaxTextLength)})"
+            : $"has {utf8.Length} bytes that are not valid UTF-8";
 
     private static unsafe ReadOnlySpan<byte> Bytes(IntPtr pointer, int length) =>
         new((void*)pointer, length);
