@@ -83,6 +83,10 @@ internal sealed class ScoringWork(
                 time,
                 stop
             );
+
+            if (await TakesLargeCallsAsync(job.Spec, stop))
+                batchRows *= LightJobs.BatchFactor;
+
             await using var slot = await compute.LoadAsync(work, [job.Spec.Model], stop);
             result = await datasets
                 .OnSlot(slot)
@@ -98,6 +102,26 @@ internal sealed class ScoringWork(
         }
 
         return new ScoringStep { Result = result.Result, Dataset = result.Dataset };
+    }
+
+    // Prediction IDs, monitoring and limits work call by call, so larger calls would change their results.
+    private async Task<bool> TakesLargeCallsAsync(
+        InferenceJobSpec spec,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            spec.PredictionIds
+            || !await compute.IsLightJobAsync(spec.Model, spec.Rows, cancellationToken)
+        )
+            return false;
+
+        var serving = await GrainRetry.CallAsync(
+            async () => await models.GetPolicyAsync(spec.Model.Name, cancellationToken),
+            time,
+            cancellationToken
+        );
+        return serving.Policy is { Watch: null, Limits: null };
     }
 
     private sealed class ChunkReporter(

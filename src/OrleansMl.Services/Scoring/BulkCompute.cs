@@ -61,6 +61,28 @@ public sealed class BulkCompute(
             );
     }
 
+    /// <summary>Returns whether a job gets the calls and chunks of <see cref="LightJobs"/>.</summary>
+    public async Task<bool> IsLightJobAsync(
+        ModelVersionId model,
+        long rows,
+        CancellationToken cancellationToken
+    )
+    {
+        if (rows < LightJobs.MinRows)
+            return false;
+
+        var versions = await GrainRetry.CallAsync(
+            () => FindAsync([model], cancellationToken),
+            time,
+            cancellationToken
+        );
+        if (versions[0].Pipeline is not null || !LightJobs.HasLightInputs(versions[0].Signature))
+            return false;
+
+        using var file = await artifacts.AcquireAsync(versions[0].Onnx, cancellationToken);
+        return new FileInfo(file.Path).Length <= LightJobs.MaxModelBytes;
+    }
+
     /// <summary>Loads versions on an attempt's compute slot. Returns null if it has none, so that the serving silos run them.</summary>
     public async Task<ISlotModels?> LoadAsync<TDocument, TResult>(
         WorkContext<TDocument, TResult> work,

@@ -132,20 +132,17 @@ public sealed class DatasetScoring(
         var spec = job.Spec;
         var ids = TableIds.Of(job);
         var before = place.Before + place.Skip;
-        List<ScoredRows> scored = [];
+        List<DatasetBatch> scored = [];
         var notes = plan.Inputs.Note is { } match ? new JobNotes { ColumnMatch = match } : null;
         using (var file = await artifacts.AcquireAsync(shard, cancellationToken))
         {
-            var read = await ScoringCalls.OffPoolAsync(
-                () =>
-                    shards
-                        .ReadRows(file.Path, plan.Read, place.Skip, place.Take, withLines: true)
-                        .ToList(),
-                cancellationToken
-            );
-
-            foreach (var batch in read)
+            using var read = shards
+                .ReadRows(file.Path, plan.Read, place.Skip, place.Take, withLines: true)
+                .GetEnumerator();
+            while (await ScoringCalls.OffPoolAsync(read.MoveNext, cancellationToken))
             {
+                var batch = read.Current;
+                List<ScoredRows> scoredParts = [];
                 var (parts, features) = await ConvertAsync(
                     plan,
                     spec.Split,
@@ -161,8 +158,9 @@ public sealed class DatasetScoring(
                 )
                 {
                     notes = RowNotes.Join(notes, PredictionNotes.Of(predicted, before, batch));
+                    hasScored |= predicted.Rows.Length > 0;
                     if (predicted.Rows.Length > 0)
-                        scored.Add(
+                        scoredParts.Add(
                             new ScoredRows(
                                 batch,
                                 predicted.Rows,
@@ -172,6 +170,15 @@ public sealed class DatasetScoring(
                         );
                 }
                 before += batch.Rows;
+
+                // Only the results are kept, so that the inputs die young.
+                if (scoredParts.Count > 0)
+                    scored.Add(
+                        await ScoringCalls.OffPoolAsync(
+                            () => ScoredRows.Join(scoredParts, plan),
+                            cancellationToken
+                        )
+                    );
 
                 // A recorded chunk is never scored again, so its predictions are stored first.
                 if (ids is not null)
@@ -198,14 +205,10 @@ public sealed class DatasetScoring(
         if (scored.Count == 0)
             return chunk;
 
-        // The store enumerates them on its own thread.
-        var batches = scored
-            .GroupBy(part => part.Batch)
-            .Select(parts => ScoredRows.Join(parts, plan));
-        var stored = await shards.StoreAsync(plan.Schema, batches, cancellationToken);
+        var stored = await shards.StoreAsync(plan.Schema, scored, cancellationToken);
         return chunk with { Artifact = stored.Artifact, Rows = stored.Rows, Bytes = stored.Bytes };
 
-        bool HasScored() => hasScored || scored.Count > 0;
+        bool HasScored() => hasScored;
 
         async Task<PredictedBatch> ScorePartAsync(Task<InputRows> part)
         {

@@ -17,7 +17,10 @@ public sealed class ScoringOptions
     [Range(0, 256)]
     public int Slots { get; set; } = 1;
 
-    /// <summary>Rows per model call. Larger batches need fewer calls, but make online requests wait longer. Default 256.</summary>
+    /// <summary>
+    /// Rows per model call. Larger batches need fewer calls, but make online requests wait longer. Large jobs of small tabular models use
+    /// eight times as many, unless the model is monitored or has limits. Default 256.
+    /// </summary>
     [Range(1, 65_536)]
     public int BatchRows { get; set; } = 256;
 

@@ -80,7 +80,13 @@ public sealed class ScoringPlanner(
         var width = plan
             .Read.Concat(plan.Schema)
             .Sum(column => 16 + (4L * column.Shape.Aggregate(1L, (a, b) => a * b)));
-        var fitting = (int)Math.Clamp(ChunkBytes / width, 64, DefaultChunkRows);
+        var isLight = await compute.IsLightJobAsync(model, rows, cancellationToken);
+        var fitting = (int)
+            Math.Clamp(
+                ChunkBytes / width,
+                64,
+                isLight ? LightJobs.ChunkRowsOf(rows) : DefaultChunkRows
+            );
         return new InferenceJobSpec
         {
             Model = model,
@@ -99,6 +105,8 @@ public sealed class ScoringPlanner(
             Output = request.Output,
             ChunkRows =
                 request.ChunkRows
+                // A resubmission keeps the chunks that an earlier release chose.
+                ?? (isLight ? known?.Spec.ChunkRows : null)
                 ?? (int)Math.Clamp(manifest.Rows / AimedChunks, fitting, 1_000_000),
             KeepFor = request.KeepFor,
             Rows = rows,
