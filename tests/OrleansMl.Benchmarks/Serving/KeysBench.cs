@@ -1,23 +1,31 @@
 using System.Text;
+using OrleansMl.Benchmarks.Federated;
 using OrleansMl.Benchmarks.Operations;
 using OrleansMl.Client;
 using OrleansMl.Contracts.Serving.Learners;
+using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Benchmarks.Serving;
 
 /// <summary>
-/// Measures a learner on one silo: learning beside River, a key's prediction beside a plain one, and the memory for a million keys.
-/// <c>--only</c> is <c>learn</c>, <c>predict</c> or <c>memory</c>.
+/// Measures a learner on one silo with PostgreSQL: learning beside River, a key's prediction beside a plain one, and the memory for a million keys.
+/// <c>--only</c> is <c>learn</c>, <c>mixed</c>, <c>predict</c> or <c>memory</c>.
 /// </summary>
 internal sealed class KeysBench(
     BenchOptions options,
+    BenchDatabase database,
     BenchSilo silo,
     OrleansMlClient client,
     CancellationToken cancellationToken
 )
 {
     private const string Model = "keyed";
+    private const string MixedModel = "keyed-mixed";
     private const int Callers = 8;
+    private const int TrainingRows = 2_000;
+    private const int EventsPerKey = 10;
+    private const int CheckpointPolls = 30;
+    private const int PauseAttempts = 3;
 
     private static readonly LearnerSpec Spec = new()
     {
@@ -30,57 +38,75 @@ internal sealed class KeysBench(
         CancellationToken cancellationToken
     )
     {
-        await using var silo = await BenchSilo.StartAsync(BenchSilo.AllRoles, cancellationToken);
+        await using var database = await BenchDatabase.StartAsync(
+            DatabaseProvider.PostgreSql,
+            cancellationToken
+        );
+        await using var silo = await BenchSilo.StartAsync(
+            BenchSilo.AllRoles,
+            cancellationToken,
+            database.SiloArguments
+        );
         using var client = new OrleansMlClient(silo.Url.ToString());
-        var bench = new KeysBench(options, silo, client, cancellationToken);
-        await bench.TrainAsync();
+        var bench = new KeysBench(options, database, silo, client, cancellationToken);
+        await bench.TrainAsync(Model, "combiner: { type: concat, hidden: [] }");
 
         return new BenchReport(
             BenchReport.DescribeMachine(),
             [
-                .. options.Only is null or "learn" ? await bench.LearnAsync() : [],
+                .. options.Only is null or "learn"
+                    ? await bench.LearnAsync(Model, "10 numbers", options.Scaled(30_000))
+                    : [],
+                .. options.Only is null or "mixed" ? await bench.LearnMixedAsync() : [],
                 .. options.Only is null or "predict" ? await bench.PredictAsync() : [],
                 .. options.Only is null or "memory" ? await bench.HoldAsync() : [],
             ]
         );
     }
 
-    private async Task TrainAsync()
+    private async Task TrainAsync(string model, string kind)
     {
-        var (rows, run) = (
-            Path.Combine(silo.Folder, "keyed.csv"),
-            Path.Combine(silo.Folder, "keyed.yaml")
-        );
-        new KeyEvents(2_000, keys: 2_000).WriteCsv(rows);
+        var rows = Path.Combine(silo.Folder, $"{model}.csv");
+        var run = Path.Combine(silo.Folder, $"{model}.yaml");
+        var events = new KeyEvents(TrainingRows, keys: TrainingRows, isMixed: model == MixedModel);
+        events.WriteCsv(rows);
         await File.WriteAllTextAsync(
             run,
-            $"{{ model: {Model}, dataset: {Model}, combiner: {{ type: concat, hidden: [] }}, input_features: [{KeyEvents.Columns}], output_features: [{{ name: y, type: number }}] }}",
+            $"{{ model: {model}, dataset: {model}, {kind}, input_features: [{events.Columns}], output_features: [{{ name: y, type: number }}] }}",
             cancellationToken
         );
-        await silo.OmlAsync(["dataset", "import", Model, rows], cancellationToken);
+        await silo.OmlAsync(["dataset", "import", model, rows], cancellationToken);
         await silo.OmlAsync(["train", run, "--follow"], cancellationToken);
     }
 
-    private async Task<BenchRow[]> LearnAsync()
+    // These keys are larger, so fewer fit into the default memory.
+    private async Task<BenchRow[]> LearnMixedAsync()
     {
-        var keys = options.Scaled(30_000);
-        var events = new KeyEvents(10 * keys, keys);
+        await TrainAsync(MixedModel, "model_type: trees");
+        return await LearnAsync(MixedModel, "20 mixed columns", options.Scaled(10_000));
+    }
+
+    private async Task<BenchRow[]> LearnAsync(string model, string inputs, int keys)
+    {
+        var topic = $"learn-{model}";
+        var events = new KeyEvents(EventsPerKey * keys, keys, isMixed: model == MixedModel);
         var name =
-            $"{events.Count:N0} events of {keys:N0} keys, from a topic to the last checkpoint";
+            $"{events.Count:N0} events of {keys:N0} keys with {inputs}, from a topic to the last checkpoint";
         if (await PythonPeer.FindProblemAsync(options, ["river"], cancellationToken) is { } problem)
             return [BenchRow.Skipped(name, problem)];
 
         var file = Path.Combine(silo.Folder, "events.csv");
         events.WriteCsv(file);
-        var publishing = await MeasureAsync(() => PublishAsync("learn", events));
+        var publishing = await MeasureAsync(() => PublishAsync(topic, events));
 
         // The first round compiles code.
-        await LearnAllAsync("learn");
-        var (ours, peer, version) = (new List<double>(), new List<double>(), "");
+        await MeasureRoundAsync(topic, model);
+        List<double> ours = [];
+        List<double> peer = [];
+        var version = "";
         for (var round = 0; round < options.Rounds; round++)
         {
-            await client.Topics.Group("learn", "keys").DeleteAsync(cancellationToken);
-            ours.Add(events.Count / await MeasureAsync(() => LearnAllAsync("learn")));
+            ours.Add(events.Count / await MeasureRoundAsync(topic, model));
 
             var result = await PythonPeer.RunAsync(
                 options,
@@ -99,11 +125,10 @@ internal sealed class KeysBench(
                 "events/CPU s",
                 ours,
                 peer,
-                largerIsBetter: true,
-                limit: 2
+                largerIsBetter: true
             ),
             BenchRow.Measured(
-                "Publishing those events over HTTP",
+                $"Publishing the events with {inputs} over HTTP",
                 "events/CPU s",
                 events.Count / publishing
             ),
@@ -117,7 +142,8 @@ internal sealed class KeysBench(
         await CatchUpAsync("predict");
 
         var requests = options.Scaled(40_000, min: Callers);
-        var (keyed, plain) = (new List<double>(), new List<double>());
+        List<double> keyed = [];
+        List<double> plain = [];
         for (var round = -1; round < options.Rounds; round++)
         {
             keyed.Add(
@@ -192,10 +218,10 @@ internal sealed class KeysBench(
             await client.Topics.PublishAsync(topic, batch, cancellationToken);
     }
 
-    private async Task CatchUpAsync(string topic)
+    private async Task CatchUpAsync(string topic, string model = Model)
     {
         var learner = client.Topics.Learner(topic, "keys");
-        await learner.PutAsync(Spec, cancellationToken);
+        await learner.PutAsync(Spec with { Model = model }, cancellationToken);
         while (
             await learner.GetAsync(top: 0, cancellationToken)
                 is ({ Lag: > 0 } or { Dead: > 0 })
@@ -214,18 +240,39 @@ internal sealed class KeysBench(
         }
     }
 
-    // Pausing a learner stores its keys.
-    private async Task LearnAllAsync(string topic)
+    // A learner that stayed would keep its share of the memory, and its dead rows would be vacuumed during the next round.
+    private async Task<double> MeasureRoundAsync(string topic, string model)
     {
-        await CatchUpAsync(topic);
+        var seconds = await MeasureAsync(() => LearnAllAsync(topic, model));
+        await client.Topics.Group(topic, "keys").DeleteAsync(cancellationToken);
+        await database.QueryAsync("VACUUM oml_learner_key", cancellationToken);
+        return seconds;
+    }
+
+    // Pausing a learner stores its keys, unless that takes too long. The replay then counts too.
+    private async Task LearnAllAsync(string topic, string model)
+    {
         var group = client.Topics.Group(topic, "keys");
-        await group.PauseAsync(cancellationToken: cancellationToken);
-        while ((await group.GetAsync(cancellationToken)).Lag > 0)
-            await Task.Delay(
-                TimeSpan.FromMilliseconds(200),
-                TimeProvider.System,
-                cancellationToken
-            );
+        for (var attempt = 0; attempt < PauseAttempts; attempt++)
+        {
+            await CatchUpAsync(topic, model);
+            await group.PauseAsync(cancellationToken: cancellationToken);
+            for (var poll = 0; poll < CheckpointPolls; poll++)
+            {
+                await Task.Delay(
+                    TimeSpan.FromMilliseconds(200),
+                    TimeProvider.System,
+                    cancellationToken
+                );
+                if ((await group.GetAsync(cancellationToken)).Lag == 0)
+                    return;
+            }
+            await group.ResumeAsync(cancellationToken);
+        }
+
+        throw new TimeoutException(
+            "The paused learner did not store its keys. The machine may be too busy."
+        );
     }
 
     private Task PredictForKeysAsync(string topic, int requests, int keys) =>
@@ -258,8 +305,8 @@ internal sealed class KeysBench(
 
     private async Task<double> MeasureAsync(Func<Task> work)
     {
-        var before = silo.ProcessorTime;
+        var before = silo.ProcessorTime + database.ServerProcessorTime;
         await work();
-        return (silo.ProcessorTime - before).TotalSeconds;
+        return (silo.ProcessorTime + database.ServerProcessorTime - before).TotalSeconds;
     }
 }

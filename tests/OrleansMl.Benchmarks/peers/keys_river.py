@@ -27,12 +27,15 @@ class Regression(linear_model.LinearRegression):
         return utils.VectorDict(x) * gradient, gradient
 
 
+def encode(row: dict[str, str]) -> dict[str, float]:
+    """One-hot encodes categories and omits missing values. This is not timed, which favors River."""
+    cells = ((name, cell) for name, cell in row.items() if cell)
+    return dict((f"{name}={cell}", 1.0) if cell[0].isalpha() else (name, float(cell)) for name, cell in cells)
+
+
 def main() -> None:
     with open(sys.argv[1], newline="") as file:
-        rows = [
-            (row.pop("key"), float(row.pop("y")), {name: float(value) for name, value in row.items()})
-            for row in csv.DictReader(file)
-        ]
+        rows = [(row.pop("key"), float(row.pop("y")), encode(row)) for row in csv.DictReader(file)]
 
     models = collections.defaultdict(Regression if river.__version__ == "0.13.0" else linear_model.LinearRegression)
     started = time.process_time()
