@@ -42,7 +42,7 @@ internal static class FeatureText
             );
         foreach (var note in published.Notes ?? [])
             session.Line($"note: {note.Text}");
-        if (view.Source.StartsWith("topic ", StringComparison.Ordinal))
+        if (view.GetSourceTopic() is not null)
             session.Line(
                 $"counts and notes exclude events received since this snapshot; to update them, run 'oml feature-view publish {view.Name}'"
             );

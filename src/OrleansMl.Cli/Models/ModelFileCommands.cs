@@ -135,24 +135,27 @@ internal static class ModelFileCommands
             );
             var version = await session.SpinAsync("importing and checking the model", import);
             session.Result(version, () => ModelText.Show(session, version));
-            if (Encoders.InputOf(version.Signature) is not null && !session.Json)
-                session.Line(
-                    $"note: to train on this model, give an input feature 'encoder: {{ type: pretrained, model: {version.Id.Name} }}'"
-                );
-            else if (
-                version.Signature.Task == "unknown"
-                && session.Get(task) is null
-                && !session.Json
-            )
-                session.Line("note: to record the model's task, import it with --task or --labels");
-            if (
-                version.Signature.Inputs is [{ Columns: null, Shape: [< 0, > 1 and var width] }]
-                && !session.Json
-            )
-                session.Line(
-                    $"note: the model has no column names, so a table must have exactly its {width} columns in training order; to match them by name, import it with --columns"
-                );
+            if (!session.Json)
+                ShowImportHints(session, version, session.Get(task));
         });
+    }
+
+    private static void ShowImportHints(
+        CliSession session,
+        ModelVersionSnapshot version,
+        string? task
+    )
+    {
+        if (Encoders.InputOf(version.Signature) is not null)
+            session.Line(
+                $"note: to train on this model, give an input feature 'encoder: {{ type: pretrained, model: {version.Id.Name} }}'"
+            );
+        else if (version.Signature.Task == "unknown" && task is null)
+            session.Line("note: to record the model's task, import it with --task or --labels");
+        if (version.Signature.Inputs is [{ Columns: null, Shape: [< 0, > 1 and var width] }])
+            session.Line(
+                $"note: the model has no column names, so a table must have exactly its {width} columns in training order; to match them by name, import it with --columns"
+            );
     }
 
     private static string[] Split(string? text) =>

@@ -164,18 +164,28 @@ internal static class AutoCommand
                 again: true,
                 cancellationToken: session.Stopping
             );
-            var ended = await SearchFollower.FollowAsync(session, work.Id);
-            var state = Leaderboard.Of(ended)?.State;
-            session.Result(ended, () => SearchText.Show(session, ended));
-            if (ended.Phase is not WorkPhase.Succeeded || state?.Version is not { } version)
-                return ExitCodes.Failed;
-            await EffectText.ShowAsync(session, version);
-            if (session.Get(save) is { } file)
-                await File.WriteAllTextAsync(file, state.Configuration, session.Stopping);
-            if (!session.Json)
-                PrintResult(session, dataset, state, version.ToString(), session.Get(save));
-            return ExitCodes.Done;
+            return await FollowAsync(session, work.Id, dataset, session.Get(save));
         });
+    }
+
+    private static async Task<int> FollowAsync(
+        CliSession session,
+        string search,
+        DatasetManifest dataset,
+        string? savePath
+    )
+    {
+        var ended = await SearchFollower.FollowAsync(session, search);
+        var state = Leaderboard.Of(ended)?.State;
+        session.Result(ended, () => SearchText.Show(session, ended));
+        if (ended.Phase is not WorkPhase.Succeeded || state?.Version is not { } version)
+            return ExitCodes.Failed;
+        await EffectText.ShowAsync(session, version);
+        if (savePath is not null)
+            await File.WriteAllTextAsync(savePath, state.Configuration, session.Stopping);
+        if (!session.Json)
+            PrintResult(session, dataset, state, version.ToString(), savePath);
+        return ExitCodes.Done;
     }
 
     private static bool IsTableFile(string source) =>

@@ -66,7 +66,8 @@ internal sealed class IdxFile(byte[] data, int start, IReadOnlyList<int> shape)
         {
             shape[i] = BinaryPrimitives.ReadInt32BigEndian(data.AsSpan(4 + 4 * i));
             // Stop before a product of absurd dimensions overflows.
-            if (shape[i] < 0 || (elements *= shape[i]) > data.Length)
+            elements *= shape[i];
+            if (shape[i] < 0 || elements > data.Length)
                 break;
         }
         expected += elements;

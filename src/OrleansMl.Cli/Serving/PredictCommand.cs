@@ -4,6 +4,7 @@ using OrleansMl.Cli.Models;
 using OrleansMl.Client;
 using OrleansMl.Client.Serving;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Core.Models.Outputs;
@@ -120,10 +121,7 @@ internal static class PredictCommand
             var explanation = session.Get(explain) is { } method
                 ? new ExplanationRequest
                 {
-                    Method =
-                        method == "occlusion" ? ExplanationMethod.Occlusion
-                        : method == "shapley" ? ExplanationMethod.Shapley
-                        : ExplanationMethod.ShapleySampling,
+                    Method = ParseMethod(method),
                     Class = session.Get(explainedClass),
                     Samples = session.Get(samples),
                     Baseline =
@@ -132,63 +130,92 @@ internal static class PredictCommand
                             : ExplanationBaseline.Mean,
                 }
                 : null;
-            IReadOnlyList<IReadOnlyDictionary<string, object?>> instances;
-            if (session.Get(file) is not { } source)
-            {
-                instances =
-                [
-                    await RowFiles.AttachAsync(session, client, Instances.Row(session.Get(row))),
-                ];
-            }
-            else
-            {
-                var text =
-                    source == "-"
-                        ? await session.Environment.In.ReadToEndAsync(session.Stopping)
-                        : null;
-                var isJson = text is null
-                    ? await TablePredictions.IsJsonAsync(source, session.Stopping)
-                    : TablePredictions.StartsLikeJson(text);
-                if (!isJson || session.Get(output) is not null)
-                {
-                    var code = await TablePredictions.RunAsync(
-                        session,
-                        explanation is null ? client : client.WithExplainedTables(explanation),
-                        source,
-                        text,
-                        table(session),
-                        session.Get(output)
-                    );
-                    if (explanation is not null && code == ExitCodes.Done)
-                        ExplanationText.NoteTable(session, explanation);
-                    return code;
-                }
-                instances = Instances.Parse(
-                    text ?? await File.ReadAllTextAsync(source, session.Stopping),
-                    source
+            if (session.Get(file) is { } source)
+                return await PredictFileAsync(
+                    session,
+                    client,
+                    source,
+                    table,
+                    session.Get(output),
+                    explanation
                 );
-            }
-            if (explanation is not null)
-            {
-                var explained = await client.ExplainAsync(instances, explanation, session.Stopping);
-                session.Result(explained, () => ExplanationText.Show(session, explained));
-                var isClassifier = explained.Predictions.Any(p => p.Probability is not null);
-                if (
-                    explanation.Method is ExplanationMethod.Shapley
-                    && isClassifier
-                    && !session.Json
-                )
-                    session.Line("Values are raw scores (log-odds for two classes).");
-                if (!session.Json)
-                    ShowPredictionId(session, explained);
-                if (explained.Features is { } features && !session.Json)
-                    session.Line($"{features}");
-                return ExitCodes.Done;
-            }
-            var response = await client.PredictAsync(instances, session.Stopping);
-            session.Result(response, () => Show(session, response));
-            return ExitCodes.Done;
+
+            var instance = await RowFiles.AttachAsync(
+                session,
+                client,
+                Instances.Row(session.Get(row))
+            );
+            return await PredictRowsAsync(session, client, [instance], explanation);
         });
+    }
+
+    private static ExplanationMethod ParseMethod(string method) =>
+        method switch
+        {
+            "occlusion" => ExplanationMethod.Occlusion,
+            "shapley" => ExplanationMethod.Shapley,
+            _ => ExplanationMethod.ShapleySampling,
+        };
+
+    private static async Task<int> PredictFileAsync(
+        CliSession session,
+        ModelClient client,
+        string source,
+        Func<CliSession, TableOptions?> table,
+        string? output,
+        ExplanationRequest? explanation
+    )
+    {
+        var text =
+            source == "-" ? await session.Environment.In.ReadToEndAsync(session.Stopping) : null;
+        var isJson = text is null
+            ? await TablePredictions.IsJsonAsync(source, session.Stopping)
+            : TablePredictions.StartsLikeJson(text);
+        if (!isJson || output is not null)
+        {
+            var code = await TablePredictions.RunAsync(
+                session,
+                explanation is null ? client : client.WithExplainedTables(explanation),
+                source,
+                text,
+                table(session),
+                output
+            );
+            if (explanation is not null && code == ExitCodes.Done)
+                ExplanationText.NoteTable(session, explanation);
+            return code;
+        }
+
+        var instances = Instances.Parse(
+            text ?? await File.ReadAllTextAsync(source, session.Stopping),
+            source
+        );
+        return await PredictRowsAsync(session, client, instances, explanation);
+    }
+
+    private static async Task<int> PredictRowsAsync(
+        CliSession session,
+        ModelClient client,
+        IReadOnlyList<IReadOnlyDictionary<string, object?>> instances,
+        ExplanationRequest? explanation
+    )
+    {
+        if (explanation is not null)
+        {
+            var explained = await client.ExplainAsync(instances, explanation, session.Stopping);
+            session.Result(explained, () => ExplanationText.Show(session, explained));
+            var isClassifier = explained.Predictions.Any(p => p.Probability is not null);
+            if (explanation.Method is ExplanationMethod.Shapley && isClassifier && !session.Json)
+                session.Line("Values are raw scores (log-odds for two classes).");
+            if (!session.Json)
+                ShowPredictionId(session, explained);
+            if (explained.Features is { } features && !session.Json)
+                session.Line($"{features}");
+            return ExitCodes.Done;
+        }
+        var response = await client.PredictAsync(instances, session.Stopping);
+        session.Result(response, () => Show(session, response));
+        return ExitCodes.Done;
     }
 
     private static async Task<int> ImagesAsync(

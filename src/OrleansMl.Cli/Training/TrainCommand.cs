@@ -98,35 +98,14 @@ internal static class TrainCommand
         });
         return command.Runs(async session =>
         {
-            var runs = session.Client.Runs;
             if (session.Get(template) is { } dataset)
-            {
-                var written = await runs.GetTemplateAsync(
-                    dataset,
-                    session.Get(target) ?? [],
-                    session.Stopping
-                );
-                session.Result(
-                    new { configuration = written },
-                    () => session.Environment.Out.Write(written)
-                );
-                return ExitCodes.Done;
-            }
+                return await PrintTemplateAsync(session, dataset, session.Get(target) ?? []);
+
             var yaml = await TextFiles.ReadAsync(session, session.Get(config)!);
             if (session.Get(check))
-            {
-                var found = await runs.CheckAsync(yaml, session.Stopping);
-                session.Result(found, () => CheckText.Show(session, found));
-                var promotion = TrainingConfigParser.TryParse(yaml, out var parsed, out _)
-                    ? parsed.Promotion
-                    : null;
-                await EffectText.ShowAsync(
-                    session,
-                    EffectText.PreviewNextAsync(session, found.Model, promotion?.Alias)
-                );
-                return ExitCodes.Done;
-            }
-            var run = await runs.SubmitAsync(
+                return await CheckAsync(session, yaml);
+
+            var run = await session.Client.Runs.SubmitAsync(
                 yaml,
                 new RunSubmitOptions
                 {
@@ -139,18 +118,7 @@ internal static class TrainCommand
             );
             if (session.Get(follow) || session.Get(sanity))
                 return await FollowAsync(session, run);
-            session.Result(
-                run,
-                () =>
-                {
-                    session.Line(
-                        $"{RunText.Status(run)}, on {run.Spec.Dataset} for model {run.Spec.Model}"
-                    );
-                    RunText.Waiting(session, run);
-                    RunText.Notes(session, run.Notes);
-                    session.Line($"watch it with: oml run watch {run.Id}");
-                }
-            );
+            session.Result(run, () => ShowSubmitted(session, run));
             return ExitCodes.Done;
         });
     }
@@ -164,5 +132,45 @@ internal static class TrainCommand
             RunText.Notes(session, run.Notes);
         }
         return RunFollower.FollowAsync(session, run.Id, eachEvent: false, reported: run.Notes);
+    }
+
+    private static async Task<int> PrintTemplateAsync(
+        CliSession session,
+        string dataset,
+        string[] targets
+    )
+    {
+        var written = await session.Client.Runs.GetTemplateAsync(
+            dataset,
+            targets,
+            session.Stopping
+        );
+        session.Result(
+            new { configuration = written },
+            () => session.Environment.Out.Write(written)
+        );
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> CheckAsync(CliSession session, string yaml)
+    {
+        var found = await session.Client.Runs.CheckAsync(yaml, session.Stopping);
+        session.Result(found, () => CheckText.Show(session, found));
+        var promotion = TrainingConfigParser.TryParse(yaml, out var parsed, out _)
+            ? parsed.Promotion
+            : null;
+        await EffectText.ShowAsync(
+            session,
+            EffectText.PreviewNextAsync(session, found.Model, promotion?.Alias)
+        );
+        return ExitCodes.Done;
+    }
+
+    private static void ShowSubmitted(CliSession session, TrainingRunSnapshot run)
+    {
+        session.Line($"{RunText.Status(run)}, on {run.Spec.Dataset} for model {run.Spec.Model}");
+        RunText.Waiting(session, run);
+        RunText.Notes(session, run.Notes);
+        session.Line($"watch it with: oml run watch {run.Id}");
     }
 }

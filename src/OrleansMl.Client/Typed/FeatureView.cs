@@ -12,8 +12,6 @@ namespace OrleansMl.Client.Typed;
 /// <inheritdoc cref="IFeatureView{TRow}"/>
 internal sealed class FeatureView<TRow>(IClusterCalls cluster, string name) : IFeatureView<TRow>
 {
-    private const string TopicSource = "topic ";
-
     private static readonly TimeSpan RefreshPeriod = TimeSpan.FromSeconds(10);
     private static readonly Func<object, object> Copy = typeof(object)
         .GetMethod(nameof(MemberwiseClone), BindingFlags.Instance | BindingFlags.NonPublic)!
@@ -56,7 +54,7 @@ internal sealed class FeatureView<TRow>(IClusterCalls cluster, string name) : IF
     {
         ArgumentNullException.ThrowIfNull(row);
         var view = await GetViewAsync(cancellationToken);
-        if (!view.Source.StartsWith(TopicSource, StringComparison.Ordinal))
+        if (view.GetSourceTopic() is not { } topic)
             throw new InvalidInputException(
                 $"Rows can be pushed only to a view of a topic, but the source of '{name}' is the {view.Source}."
             );
@@ -70,12 +68,7 @@ internal sealed class FeatureView<TRow>(IClusterCalls cluster, string name) : IF
                 $"{typeof(TRow).Name} has no property named exactly '{missing}', which is a key of the view '{name}'. Rename it with [JsonPropertyName]."
             );
 
-        await new Topic<TRow>(cluster, view.Source[TopicSource.Length..]).PublishAsync(
-            row,
-            id,
-            key: null,
-            cancellationToken
-        );
+        await new Topic<TRow>(cluster, topic).PublishAsync(row, id, key: null, cancellationToken);
     }
 
     private static object? Parse(string text, RowMember member)

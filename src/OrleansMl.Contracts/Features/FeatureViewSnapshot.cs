@@ -73,4 +73,7 @@ public sealed record FeatureViewSnapshot
     [Id(170)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ChangeEffect>? Effects { get; init; }
+
+    /// <summary>Returns the topic from which the view gets its values, or null if its source is of another kind.</summary>
+    public string? GetSourceTopic() => Source.Split(' ', 2) is ["topic", var topic] ? topic : null;
 }

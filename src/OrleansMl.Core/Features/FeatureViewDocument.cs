@@ -136,7 +136,7 @@ public sealed record FeatureViewDocument : IUsesResources
     [Form(typeof(DurationRule))]
     public TimeSpan? StaleAfter { get; init; }
 
-    /// <summary>A human-readable description of the source.</summary>
+    /// <summary>The source's kind and name. Released clients parse this format, so it must not change.</summary>
     public string Source =>
         Topic is not null ? $"topic {Topic}"
         : View is not null ? $"view {View}"

@@ -62,7 +62,10 @@ internal sealed class StepResultTruncation
                 .OrderBy(value => value.Size)
         )
         {
-            if (named.Exists(asked => StepValues.AreAlike(name, asked)) || (room -= size) >= 0)
+            var isNamed = named.Exists(asked => StepValues.AreAlike(name, asked));
+            if (!isNamed)
+                room -= size;
+            if (isNamed || room >= 0)
                 kept.Add(name);
         }
         return JsonSerializer.SerializeToElement(

@@ -16,6 +16,7 @@ public sealed class MlNetExport
     private const string Score = "Score.output";
     private const string Probability = "Probability.output";
     private const string Probabilities = "probabilities";
+    private const int HeaderBytes = 32;
 
     private readonly GraphProto _graph;
     private IReadOnlyList<string> _classes = [];
@@ -64,7 +65,7 @@ public sealed class MlNetExport
     private static OnnxModel? TryRead(Func<Stream> open)
     {
         // The producer's name follows the format's version, so other files need not be parsed.
-        Span<byte> head = stackalloc byte[32];
+        Span<byte> head = stackalloc byte[HeaderBytes];
         using (var file = open())
             head = head[..file.ReadAtLeast(head, head.Length, throwOnEndOfStream: false)];
 

@@ -3,6 +3,10 @@ namespace OrleansMl.Core.OnnxFiles;
 /// <summary>Reads a seekable stream at any position. Its buffer spares a call to the stream for each of a tree ensemble's millions of fields.</summary>
 internal sealed class FileWindow(Stream stream)
 {
+    private const int PayloadBits = 7;
+    private const int PayloadMask = 0x7F;
+    private const int ContinuationBit = 0x80;
+
     private readonly byte[] _buffer = new byte[4 << 10];
     private long _start;
     private int _count;
@@ -13,7 +17,7 @@ internal sealed class FileWindow(Stream stream)
     public long ReadVarint(ref long position, long end)
     {
         long value = 0;
-        for (var shift = 0; shift < 64; shift += 7)
+        for (var shift = 0; shift < 64; shift += PayloadBits)
         {
             if (position >= end)
                 throw new InvalidDataException($"it is truncated at byte {end:N0}.");
@@ -21,8 +25,8 @@ internal sealed class FileWindow(Stream stream)
             if ((ulong)(position - _start) >= (ulong)_count)
                 MoveTo(position);
             var part = _buffer[position++ - _start];
-            value |= (long)(part & 0x7F) << shift;
-            if (part < 0x80)
+            value |= (long)(part & PayloadMask) << shift;
+            if (part < ContinuationBit)
                 return value;
         }
 

@@ -12,6 +12,8 @@ public readonly struct OnnxField
 {
     private const int MaxDepth = 100;
     private const int MaxNumber = (1 << 29) - 1;
+    private const int WireTypeBits = 3;
+    private const int WireTypeMask = 7;
 
     private readonly FileWindow _file;
 
@@ -131,7 +133,7 @@ public readonly struct OnnxField
     {
         var position = start;
         var key = _file.ReadVarint(ref position, End);
-        var (number, wire) = (key >> 3, (WireType)(key & 7));
+        var (number, wire) = (key >> WireTypeBits, (WireType)(key & WireTypeMask));
         var length = (number is > 0 and <= MaxNumber, wire) switch
         {
             (true, WireType.Varint) => MeasureVarint(position),

@@ -144,7 +144,6 @@ public sealed record ChatTemplate(string Source, IReadOnlyDictionary<string, str
         catch (SystemException error)
             when (error
                     is InvalidCastException
-                        or NullReferenceException
                         or ArithmeticException
                         or InsufficientExecutionStackException
             )
@@ -212,9 +211,12 @@ public sealed record ChatTemplate(string Source, IReadOnlyDictionary<string, str
         scope["range"] = object? (TemplateArguments arguments) =>
         {
             var (start, stop) = arguments.Positional is [var only]
-                ? (0, (long)only!)
-                : ((long)arguments.Get(0)!, (long)arguments.Get(1)!);
-            var step = (long)arguments.Get(2, otherwise: 1L)!;
+                ? (0, TemplateValues.Require<long>(only))
+                : (
+                    TemplateValues.Require<long>(arguments.Get(0)),
+                    TemplateValues.Require<long>(arguments.Get(1))
+                );
+            var step = TemplateValues.Require<long>(arguments.Get(2, otherwise: 1L));
             var count = Math.Max(0, (stop - start + step - Math.Sign(step)) / step);
             scope.SpendOnItems(Math.Min(count, MaxRange));
             return count <= MaxRange

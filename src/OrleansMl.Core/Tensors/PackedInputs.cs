@@ -125,7 +125,8 @@ public static class PackedInputs
         var size = TensorDatatypes.SizeOf(columns[0].Datatype) ?? 0;
         var data = new byte[columns.Sum(column => column.Data.Length)];
         var read = new int[columns.Count];
-        for (var (written, i) = (0, 0); written < data.Length; i = (i + 1) % read.Length)
+        var written = 0;
+        for (var i = 0; written < data.Length; i = (i + 1) % read.Length)
         {
             var rest = columns[i].Data.Span[read[i]..];
             var length = LengthOfFirst(rest, size);

@@ -320,13 +320,8 @@ internal static class ModelEndpoints
         var import = await ModelImportQuery.ReadAsync(model, context);
         using var slot = await slots.TakeAsync(context.RequestAborted);
         using var folder = spool.CreateFolder();
-        var upload = await ModelUploads.ReadAsync(
-            context,
-            import.Source,
-            spool,
-            folder,
-            context.Options
-        );
+        var reader = new ModelUploadReader(context, spool, folder, context.Options);
+        var upload = await reader.ReadAsync(import.Source);
         var version = await imports.ImportAsync(
             model,
             upload,
@@ -354,13 +349,8 @@ internal static class ModelEndpoints
         var import = await ModelImportQuery.ReadAsync(model, context);
         using var slot = await slots.TakeAsync(context.RequestAborted);
         using var folder = spool.CreateFolder();
-        var upload = await ModelUploads.ReadAsync(
-            context,
-            import.Source,
-            spool,
-            folder,
-            context.Options
-        );
+        var reader = new ModelUploadReader(context, spool, folder, context.Options);
+        var upload = await reader.ReadAsync(import.Source);
 
         var predictions = await imports.CheckAsync(
             model,

@@ -48,13 +48,8 @@ internal static class TrainingStepEndpoint
         var import = await ModelImportQuery.ReadAsync(model, context);
         using var slot = await slots.TakeAsync(context.RequestAborted);
         using var folder = spool.CreateFolder();
-        var upload = await ModelUploads.ReadAsync(
-            context,
-            import.Source,
-            spool,
-            folder,
-            context.Options
-        );
+        var reader = new ModelUploadReader(context, spool, folder, context.Options);
+        var upload = await reader.ReadAsync(import.Source);
 
         var step = await imports.DeriveTrainingStepAsync(
             model,

@@ -53,7 +53,8 @@ public sealed partial class ClockJumps(
     private async Task WakeAsync<TGrain>(string kind, CancellationToken cancellationToken)
         where TGrain : IGrainWithStringKey
     {
-        for (var (offset, count) = (0, PageSize); count == PageSize; offset += count)
+        var count = PageSize;
+        for (var offset = 0; count == PageSize; offset += count)
         {
             var rows = await catalog.ListAsync(
                 new CatalogQuery(kind, [], Offset: offset, Limit: PageSize),

@@ -47,10 +47,10 @@ internal sealed class ConfigurationReader(IConfiguration configuration)
         var read = new Dictionary<PropertyInfo, IConfigurationSection>();
         foreach (var child in section.GetChildren())
         {
-            if (
-                !properties.TryGetValue(child.Key, out var property)
-                && (property = FindRenamed(properties.Values, child.Key)) is null
-            )
+            var property =
+                properties.GetValueOrDefault(child.Key)
+                ?? FindRenamed(properties.Values, child.Key);
+            if (property is null)
                 _errors.Add(Unknown(child.Path, child.Key, properties.Keys));
             else if (
                 TryRead(child, property.PropertyType, property.GetValue(options), out var value)

@@ -131,25 +131,7 @@ public sealed class ModelComparer(
             RequireFit(sides[0], whole.Metrics, whole.Rows);
             RequireFit(sides[^1], whole.Against, whole.Rows);
         }
-        var warnings = models
-            .Select(version => UnseenRows.Warn(version, dataset))
-            .Prepend(await BlockedRows.FindWarningAsync(grains, dataset.Id, cancellationToken))
-            .Concat(sides.Select(side => side.DescribeRejected()))
-            .OfType<string>()
-            .Concat(sides.SelectMany(side => side.DescribeUnknownLabels()))
-            .ToList();
-        foreach (var (version, side) in models.Zip(sides))
-        {
-            var units = await TrainingDatasets.CompareUnitsAsync(
-                grains,
-                artifacts,
-                version,
-                dataset,
-                side.ColumnNames,
-                cancellationToken
-            );
-            warnings.AddRange(units.Select(difference => $"For {version.Id}, {difference}."));
-        }
+        var warnings = await FindWarningsAsync(models, sides, dataset, cancellationToken);
         if (unanswered == 0 && !first.HasScored && first.DescribeRejected() is { } rejection)
             throw new InvalidInputException(rejection);
 
@@ -175,6 +157,35 @@ public sealed class ModelComparer(
             ),
             LabelNote = ProbabilisticLabels.Describe(weakLabels, document.Split),
         };
+    }
+
+    private async Task<List<string>> FindWarningsAsync(
+        ModelVersionSnapshot[] models,
+        List<ComparedSide> sides,
+        DatasetManifest dataset,
+        CancellationToken cancellationToken
+    )
+    {
+        var warnings = models
+            .Select(version => UnseenRows.Warn(version, dataset))
+            .Prepend(await BlockedRows.FindWarningAsync(grains, dataset.Id, cancellationToken))
+            .Concat(sides.Select(side => side.DescribeRejected()))
+            .OfType<string>()
+            .Concat(sides.SelectMany(side => side.DescribeUnknownLabels()))
+            .ToList();
+        foreach (var (version, side) in models.Zip(sides))
+        {
+            var units = await TrainingDatasets.CompareUnitsAsync(
+                grains,
+                artifacts,
+                version,
+                dataset,
+                side.ColumnNames,
+                cancellationToken
+            );
+            warnings.AddRange(units.Select(difference => $"For {version.Id}, {difference}."));
+        }
+        return warnings;
     }
 
     /// <summary>Checks that versions can be compared on a dataset, and returns the lineage names of the feature views and tables that they would read.</summary>

@@ -18,6 +18,8 @@ internal sealed class RunTasks(
     TimeProvider time
 )
 {
+    private const int HashDigits = 24;
+
     // Well below a client's timeout for one attempt.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(4);
 
@@ -41,7 +43,7 @@ internal sealed class RunTasks(
     {
         var hash = Derivations.HashOf($"{run.Id}", $"{run.Version}", key);
         var grain = grains.GetGrain<IWorkGrain>(
-            projects.Qualify(projects.OwnerOf(run.Spec.Model), $"{kind}-{hash[..24]}")
+            projects.Qualify(projects.OwnerOf(run.Spec.Model), $"{kind}-{hash[..HashDigits]}")
         );
         var spec = new WorkSpec
         {

@@ -175,10 +175,14 @@ internal sealed partial class LinkMonitor(
                 _tracker.StartRound(sentAt, calls.EndPeriod()),
                 _tracker.Eviction
             );
-            if (eviction is not null && (epoch = _tracker.EpochOf(eviction.Silo)) > 0)
-                LogSuspending(_tracker.Describe(eviction).Description, eviction.Silo);
-            else if (eviction is not null)
-                LogEvicting(_tracker.Describe(eviction).Description, eviction.Silo);
+            if (eviction is not null)
+            {
+                epoch = _tracker.EpochOf(eviction.Silo);
+                if (epoch > 0)
+                    LogSuspending(_tracker.Describe(eviction).Description, eviction.Silo);
+                else
+                    LogEvicting(_tracker.Describe(eviction).Description, eviction.Silo);
+            }
         }
 
         _probeRequests.Writer.TryWrite(0);

@@ -52,6 +52,9 @@ public static class MeasurementLayout
     /// <summary>In a model: the confusion matrix and the score histograms, or a numeric target's moments.</summary>
     public const int Outcomes = 5;
 
+    /// <summary>Keeps rounding errors from triggering the clipping.</summary>
+    private const double RoundingMargin = 1.0001;
+
     /// <summary>Returns the factor that keeps a product of two sums below a quarter of the example limit.</summary>
     public static double ProductScale(int maxExamples) => 0.25 / maxExamples;
 
@@ -86,8 +89,7 @@ public static class MeasurementLayout
             squares += scoring.Compared is null ? model : (2 * model) + 1;
         }
 
-        // The margin keeps rounding errors from triggering the clipping.
-        return 1.0001
+        return RoundingMargin
             * Math.Sqrt((squares * measurement.MaxExamples * measurement.MaxExamples) + 1);
     }
 }

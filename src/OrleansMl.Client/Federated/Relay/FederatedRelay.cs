@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using System.Web;
 using OrleansMl.Contracts;
@@ -99,7 +100,7 @@ public static class FederatedRelay
             case ("GET", ["tasks", var task, "steps", var step]):
                 return await device.WaitStepAsync(task, step, token) is { } input
                     ? RelayResponse.Bytes(input)
-                    : RelayResponse.Json(new { retryAfterSeconds = 0 }, 202);
+                    : RelayResponse.Json(new { retryAfterSeconds = 0 }, HttpStatusCode.Accepted);
             case ("PUT", ["tasks", var task, "steps", var step]):
                 await device.SendStepAsync(
                     task,
@@ -169,35 +170,35 @@ public static class FederatedRelay
         error switch
         {
             DeviceRejectedException e => RelayResponse.Error(
-                e.Status,
+                (HttpStatusCode)e.Status,
                 e.Code,
                 e.Message,
                 e.Reason,
                 e.RetryAfter
             ),
             InvalidInputException => RelayResponse.Error(
-                400,
+                HttpStatusCode.BadRequest,
                 OrleansMlErrorCodes.InvalidInput,
                 error.Message
             ),
             NotFoundException => RelayResponse.Error(
-                404,
+                HttpStatusCode.NotFound,
                 OrleansMlErrorCodes.NotFound,
                 error.Message
             ),
             ConflictException => RelayResponse.Error(
-                409,
+                HttpStatusCode.Conflict,
                 OrleansMlErrorCodes.Conflict,
                 error.Message
             ),
             OverloadedException e => RelayResponse.Error(
-                429,
+                HttpStatusCode.TooManyRequests,
                 OrleansMlErrorCodes.Overloaded,
                 e.Message,
                 retryAfter: e.RetryAfter ?? FailoverDelay
             ),
             UnavailableException e => RelayResponse.Error(
-                503,
+                HttpStatusCode.ServiceUnavailable,
                 OrleansMlErrorCodes.Unavailable,
                 e.Message,
                 retryAfter: e.RetryAfter ?? FailoverDelay
@@ -205,7 +206,7 @@ public static class FederatedRelay
             // Orleans' messages name silos, which are none of a device's business.
             OrleansException or TimeoutException or OperationCanceledException =>
                 RelayResponse.Error(
-                    503,
+                    HttpStatusCode.ServiceUnavailable,
                     OrleansMlErrorCodes.Unavailable,
                     "The cluster is failing over. Send the request again.",
                     retryAfter: FailoverDelay

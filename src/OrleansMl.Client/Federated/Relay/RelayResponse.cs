@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Operations;
@@ -17,13 +18,13 @@ public sealed class RelayResponse
     private Func<Stream, CancellationToken, Task> _write;
 
     internal RelayResponse(
-        int status,
+        HttpStatusCode status,
         string type,
         long length,
         Func<Stream, CancellationToken, Task> write
     )
     {
-        (Status, _write) = (status, write);
+        (Status, _write) = ((int)status, write);
         With("Content-Type", type).With("Content-Length", length);
     }
 
@@ -39,7 +40,7 @@ public sealed class RelayResponse
 
     internal static RelayResponse Bytes(
         byte[] content,
-        int status = 200,
+        HttpStatusCode status = HttpStatusCode.OK,
         string type = BinaryType
     ) =>
         new(
@@ -53,7 +54,7 @@ public sealed class RelayResponse
             }
         );
 
-    internal static RelayResponse Json<T>(T value, int status = 200) =>
+    internal static RelayResponse Json<T>(T value, HttpStatusCode status = HttpStatusCode.OK) =>
         Bytes(
             JsonSerializer.SerializeToUtf8Bytes(value, ContractsJson.Options),
             status,
@@ -61,7 +62,7 @@ public sealed class RelayResponse
         );
 
     internal static RelayResponse Error(
-        int status,
+        HttpStatusCode status,
         string code,
         string message,
         string? reason = null,

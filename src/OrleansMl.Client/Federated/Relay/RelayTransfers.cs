@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Net.Http.Headers;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
@@ -34,13 +35,13 @@ internal sealed class RelayTransfers(RelayRequest request, CancellationToken can
         var end = Math.Min(limit, first.TotalBytes);
         if (range is not null && start >= end)
             return RelayResponse.Error(
-                416,
+                HttpStatusCode.RequestedRangeNotSatisfiable,
                 NotSatisfiable,
                 $"The range starts at {start}, but the file has {first.TotalBytes} bytes."
             );
 
         var response = new RelayResponse(
-            range is null ? 200 : 206,
+            range is null ? HttpStatusCode.OK : HttpStatusCode.PartialContent,
             RelayResponse.BinaryType,
             end - start,
             WriteAsync
@@ -102,7 +103,7 @@ internal sealed class RelayTransfers(RelayRequest request, CancellationToken can
             if (upload.Received != offset && isPart)
                 return RelayResponse
                     .Error(
-                        416,
+                        HttpStatusCode.RequestedRangeNotSatisfiable,
                         NotSatisfiable,
                         $"{upload.Received} bytes of the update have been received. Resume from that offset."
                     )
@@ -113,7 +114,9 @@ internal sealed class RelayTransfers(RelayRequest request, CancellationToken can
                 );
         } while (offset < end);
 
-        return RelayResponse.Json(new { received = offset }, 202).With(Received, offset);
+        return RelayResponse
+            .Json(new { received = offset }, HttpStatusCode.Accepted)
+            .With(Received, offset);
     }
 
     /// <exception cref="InvalidInputException">The body is longer than the limit.</exception>

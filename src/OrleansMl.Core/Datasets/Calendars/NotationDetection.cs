@@ -20,6 +20,11 @@ public static class NotationDetection
 
     private const int FirstIntegerYear = 1800;
     private const int LastIntegerYear = 2199;
+    private const int Century = 100;
+    private const int WeeksPerYear = 52;
+    private const int WeeksPerLongYear = 53;
+    private const int FourWeekPeriods = 13;
+    private const double MaxAdjacentSteps = 1.5;
 
     /// <summary>Returns the notation; null if the values are no times, or their order of day and month is ambiguous.</summary>
     /// <param name="values">The distinct values.</param>
@@ -120,11 +125,11 @@ public static class NotationDetection
                 {
                     WeekStart = day,
                 };
-            yield return Numbered('W', 52);
-            yield return Numbered('W', 53);
+            yield return Numbered('W', WeeksPerYear);
+            yield return Numbered('W', WeeksPerLongYear);
         }
         else if (fields.Has('M') && !fields.Has('D'))
-            yield return Numbered('M', 13);
+            yield return Numbered('M', FourWeekPeriods);
 
         TimeNotation Numbered(char letter, int count) =>
             new(TimePattern.Rename(pattern, letter, 'P'))
@@ -139,9 +144,11 @@ public static class NotationDetection
     {
         const int EarliestPastYear = 35;
         var (first, gap) = years
-            .Select((year, i) => (Year: year, Gap: year - (i > 0 ? years[i - 1] : years[^1] - 100)))
+            .Select(
+                (year, i) => (Year: year, Gap: year - (i > 0 ? years[i - 1] : years[^1] - Century))
+            )
             .MaxBy(each => each.Gap);
-        var isPast = first + 100 - gap >= EarliestPastYear;
+        var isPast = first + Century - gap >= EarliestPastYear;
         return (isPast ? 1900 : 2000) + first - (gap / 3);
     }
 
@@ -171,7 +178,7 @@ public static class NotationDetection
         if (kind is ColumnKind.Integer && IsCount(notation, times, texts))
             return null;
 
-        var longestStep = 1.5 * notation.Resolution.Length;
+        var longestStep = MaxAdjacentSteps * notation.Resolution.Length;
         var gaps = times.Zip(times.Skip(1)).Count(pair => pair.Second - pair.First > longestStep);
         return gaps
             + (UnreadCost * unread)

@@ -29,6 +29,9 @@ public sealed record TimeNotation(string Pattern)
     /// <summary>Two decimals of a year miss a month's start by up to this fraction of a month.</summary>
     private const double DecimalTolerance = 0.061;
 
+    private const int MonthsPerYear = 12;
+    private const int Century = 100;
+
     /// <summary>The earliest year that two digits stand for; null for 1950.</summary>
     public int? FirstYear { get; init; }
 
@@ -103,14 +106,14 @@ public sealed record TimeNotation(string Pattern)
         )
             return null;
 
-        var months = (int)Math.Round(12 * year);
-        return Math.Abs((12 * year) - months) <= DecimalTolerance
-            ? DayOf(months / 12, (months % 12) + 1, 1)
+        var months = (int)Math.Round(MonthsPerYear * year);
+        return Math.Abs((MonthsPerYear * year) - months) <= DecimalTolerance
+            ? DayOf(months / MonthsPerYear, (months % MonthsPerYear) + 1, 1)
             : null;
     }
 
     private static long? DayOf(int year, int month, int day) =>
-        month is >= 1 and <= 12 && day >= 1 && day <= DateTime.DaysInMonth(year, month)
+        month is >= 1 and <= MonthsPerYear && day >= 1 && day <= DateTime.DaysInMonth(year, month)
             ? DatasetDates.Of(new DateTime(year, month, day, 0, 0, 0, DateTimeKind.Utc))
             : null;
 
@@ -122,7 +125,8 @@ public sealed record TimeNotation(string Pattern)
     private long? TimeOf(Dictionary<char, string> fields)
     {
         var firstYear = FirstYear ?? UsualFirstYear;
-        var year = Get('Y') ?? firstYear + ((Get('y')!.Value + 100 - (firstYear % 100)) % 100);
+        var year =
+            Get('Y') ?? firstYear + ((Get('y')!.Value + Century - (firstYear % Century)) % Century);
         if (year is < MinYear or > MaxYear || Get('h') > 24 || Get('m') > 59 || Get('s') > 59)
             return null;
         if ((Get('W') ?? Get('P')) is { } number)
@@ -158,7 +162,7 @@ public sealed record TimeNotation(string Pattern)
                 letter switch
                 {
                     'Y' => year,
-                    'y' => year % 100,
+                    'y' => year % Century,
                     'H' => (date.Month + 5) / 6,
                     'Q' => (date.Month + 2) / 3,
                     'M' => date.Month,

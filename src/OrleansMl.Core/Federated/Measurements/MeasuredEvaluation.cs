@@ -22,6 +22,8 @@ public sealed record MeasuredEvaluation(
     /// <summary>With fewer devices, their variance is too uncertain for the intervals to be reliable.</summary>
     private const int MinDevices = 20;
 
+    private const double MinR2 = -1e6;
+
     /// <summary>Lists the metrics that an evaluation reports.</summary>
     public static IReadOnlyList<string> NamesOf(DeviceScoring scoring)
     {
@@ -94,7 +96,7 @@ public sealed record MeasuredEvaluation(
 
     private static (double Min, double Max) RangeOf(string metric, DeviceScoring scoring) =>
         metric == MetricNames.R2
-            ? (-1e6, 1)
+            ? (MinR2, 1)
             : (0, MeasuredModel.IsError(metric) ? scoring.Max - scoring.Min : 1);
 
     /// <summary>Only the score's gain is paired by example. The others assume independent errors, which overstates their intervals.</summary>

@@ -18,6 +18,8 @@ public sealed record MeasuredSums(
     /// <summary>The normal distribution's quantile for a 95% interval.</summary>
     internal const double Z = 1.96;
 
+    private const int MinSignalToNoise = 10;
+
     public double Examples => Values[MeasurementLayout.Examples];
 
     internal static ConfidenceInterval Interval(
@@ -44,7 +46,7 @@ public sealed record MeasuredSums(
         else if (Values[MeasurementLayout.Capped] is > 0.5 and var capped)
             yield return $"{capped:N0} of {Devices:N0} devices have more than {Plan.MaxExamples:N0} examples ({section}.max_examples), and counted only that many.";
 
-        if (Examples < 10 * Noise)
+        if (Examples < MinSignalToNoise * Noise)
             yield return $"The privacy noise is too large for the {section} to be meaningful. Raise cohort.size or privacy.epsilon, or lower {section}.max_examples to what a typical device has.";
     }
 }

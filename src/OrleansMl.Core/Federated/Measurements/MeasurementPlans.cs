@@ -18,9 +18,18 @@ public static class MeasurementPlans
     public const int MaxStatisticsLength = 20_000;
 
     private const int MaxClasses = 200;
+    private const int ExampleLimit = 10_000;
+    private const int PrivateExampleLimit = 20;
+    private const int ColumnBins = 200;
+    private const int PrivateColumnBins = 20;
+    private const int ScoreBins = 2_048;
+    private const int PrivateScoreBins = 32;
+    private const int MaxLogLoss = 36;
+    private const int PrivateMaxLogLoss = 8;
 
     /// <summary>Returns the example limit for a job that sets none. Privacy noise grows in proportion to it.</summary>
-    public static int DefaultMaxExamples(PrivacySpec? privacy) => privacy is null ? 10_000 : 20;
+    public static int DefaultMaxExamples(PrivacySpec? privacy) =>
+        privacy is null ? ExampleLimit : PrivateExampleLimit;
 
     /// <summary>Returns <see cref="Evaluation"/>, <see cref="Statistics"/>, or null for a training round.</summary>
     public static string? NameOf(DeviceMeasurement? measurement) =>
@@ -41,7 +50,7 @@ public static class MeasurementPlans
                 {
                     Bins = column.Min is null
                         ? null
-                        : column.Bins ?? (spec.Privacy is null ? 200 : 20),
+                        : column.Bins ?? (spec.Privacy is null ? ColumnBins : PrivateColumnBins),
                     Values = [.. column.Values.Select(Normalize)],
                 }
             ),
@@ -103,9 +112,9 @@ public static class MeasurementPlans
             },
             Bins =
                 classes.Count > 2 ? 0
-                : spec.Privacy is null ? 2_048
-                : 32,
-            Max = spec.Privacy is null ? 36 : 8,
+                : spec.Privacy is null ? ScoreBins
+                : PrivateScoreBins,
+            Max = spec.Privacy is null ? MaxLogLoss : PrivateMaxLogLoss,
         };
     }
 

@@ -11,6 +11,7 @@ namespace OrleansMl.Core.Federated.Measurements;
 internal sealed class MetricUncertainty(MeasuredSums sums, MeasuredModel model)
 {
     private const int Replicates = 400;
+    private const double MarginQuantile = 0.96;
 
     private SplitMix64 _random = new(1);
 
@@ -63,7 +64,7 @@ internal sealed class MetricUncertainty(MeasuredSums sums, MeasuredModel model)
                                 : distance
                         )
                         .Order()
-                        .ElementAt((int)(0.96 * Replicates))
+                        .ElementAt((int)(MarginQuantile * Replicates))
             ),
         ];
 

@@ -17,6 +17,8 @@ public static class SyntheticRows
     /// <summary>However sparse a column is, this many rows show its distribution.</summary>
     private const int MinPresent = 200;
 
+    private const double MinCount = 1e-9;
+
     /// <summary>Returns the rows as JSON Lines. Equal statistics give equal rows.</summary>
     /// <exception cref="InvalidInputException">A number has no values.</exception>
     public static string ToJsonLines(FederatedStatistics statistics)
@@ -82,7 +84,7 @@ public static class SyntheticRows
     private static JsonNode[] Categories(FederatedColumn column, int count)
     {
         var names = column.Column.Values;
-        var counts = column.Counts.Select(each => Math.Max(1e-9, each)).ToList();
+        var counts = column.Counts.Select(each => Math.Max(MinCount, each)).ToList();
         var (free, total) = (count - (MinRowsPerValue * names.Count), counts.Sum());
 
         List<JsonNode> values = [];

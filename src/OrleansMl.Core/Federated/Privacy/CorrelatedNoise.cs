@@ -14,6 +14,12 @@ public static class CorrelatedNoise
     /// <summary>Longer jobs use the matrix for this many rounds, which is just as private and nearly as accurate.</summary>
     private const int MaxOptimizedRounds = 5_000;
 
+    private const double MinSearchStep = 0.02;
+    private const int MaxPassesPerStep = 20;
+
+    /// <summary>A pass counts as progress if it reduces the error below this fraction.</summary>
+    private const double ImprovementRatio = 0.9999;
+
     /// <summary>Returns the largest norm of Cx for one device whose updates have the norm 1.</summary>
     /// <param name="separation">The smallest distance between two rounds of one device; 1 allows consecutive rounds.</param>
     /// <remarks>The coefficients are positive and do not increase, so joining as early as possible is the worst case (Kalinin and Lampert 2024, theorem 2).</remarks>
@@ -42,9 +48,9 @@ public static class CorrelatedNoise
         // The decays' logits, followed by the scales' logarithms.
         double[] point = [0, 2, 4, -1, -1.5, -3];
         var least = Error(ToMatrix(point), rounds, separation);
-        for (var step = 1.0; step > 0.02; step /= 2)
+        for (var step = 1.0; step > MinSearchStep; step /= 2)
         {
-            for (var pass = 0; pass < 20 && Improve(step); pass++) { }
+            for (var pass = 0; pass < MaxPassesPerStep && Improve(step); pass++) { }
         }
         return ToMatrix(point);
 
@@ -58,7 +64,7 @@ public static class CorrelatedNoise
                 if (Error(ToMatrix(next), rounds, separation) is var error && error < least)
                     (point, least) = (next, error);
             }
-            return least < 0.9999 * before;
+            return least < ImprovementRatio * before;
         }
     }
 

@@ -67,12 +67,15 @@ public sealed class CohortLottery(ReadOnlyMemory<byte> key, double rate)
         Span<byte> hash = stackalloc byte[SHA512.HashSizeInBytes];
         key.Span.CopyTo(input);
         BinaryPrimitives.WriteInt64LittleEndian(input[KeyBytes..], devices);
-        BinaryPrimitives.WriteInt64LittleEndian(input[(KeyBytes + 8)..], draws);
+        BinaryPrimitives.WriteInt64LittleEndian(input[(KeyBytes + sizeof(long))..], draws);
 
         var elapsed = 0.0;
         for (var block = 0L; ; block++)
         {
-            BinaryPrimitives.WriteInt64LittleEndian(input[(KeyBytes + 16)..], block);
+            BinaryPrimitives.WriteInt64LittleEndian(
+                input[(KeyBytes + (2 * sizeof(long)))..],
+                block
+            );
             SHA512.HashData(input, hash);
             for (var at = 0; at < hash.Length; at += sizeof(ulong))
             {

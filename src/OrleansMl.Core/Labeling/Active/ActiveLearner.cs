@@ -53,9 +53,9 @@ public sealed class ActiveLearner
     {
         var (first, second) = (0f, 0f);
         foreach (var probability in Predict(row))
-            (first, second) = (
-                Math.Max(first, probability),
-                Math.Max(second, Math.Min(first, probability))
+            (second, first) = (
+                Math.Max(second, Math.Min(first, probability)),
+                Math.Max(first, probability)
             );
         return first - second;
     }

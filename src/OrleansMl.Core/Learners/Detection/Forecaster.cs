@@ -20,8 +20,41 @@ internal sealed class Forecaster
     /// <summary>The number of consecutive outliers on one side that are a level shift.</summary>
     private const int ShiftLength = 8;
 
-    private readonly SeasonalProfile _daily = new(Day, 48);
-    private readonly SeasonalProfile _weekly = new(7 * Day, 168);
+    private const int DaysPerWeek = 7;
+    private const int DailyKnots = 48;
+    private const int WeeklyKnots = 168;
+
+    /// <summary>The fraction of the clipping limit beyond which an error counts towards a level shift.</summary>
+    private const double ShiftThreshold = 0.75;
+
+    /// <summary>The largest loss of a member for one event, in units of the clipping limit.</summary>
+    private const double MaxLoss = 3;
+
+    /// <summary>The largest error that the noise learns from, in units of the clipping limit.</summary>
+    private const double MaxNoiseError = 1.5;
+
+    /// <summary>The number of events that the initial level counts as.</summary>
+    private const int StartWeight = 4;
+
+    /// <summary>The count at which all rates have reached their minimums.</summary>
+    private const int MaxCountedEvents = 1000;
+
+    /// <summary>The long-run smoothing rate of the losses and the noise.</summary>
+    private const double MinErrorRate = 0.003;
+
+    private const double MinHourlyFactor = 0.1;
+    private const double MaxHourlyFactor = 20;
+    private const double MaxHourlyRate = 0.01;
+    private const double HourlyMemoryDays = 5.0;
+    private const double MinNoisePerStep = 0.25;
+    private const double MinRelativeNoise = 1e-14;
+    private const double MinNoise = 1e-30;
+
+    /// <summary>Keeps the ratio of two losses defined if both are 0.</summary>
+    private const double LossEpsilon = 1e-35;
+
+    private readonly SeasonalProfile _daily = new(Day, DailyKnots);
+    private readonly SeasonalProfile _weekly = new(DaysPerWeek * Day, WeeklyKnots);
     private readonly double[] _levels = new double[Members];
     private readonly float[] _losses = new float[Members];
 
@@ -48,7 +81,7 @@ internal sealed class Forecaster
         Array.Fill(_levels, level);
         Array.Fill(_losses, (float)noise);
         Array.Fill(_hourlyNoise, 1);
-        (_previous, _noise, _baselineNoise, _sinceShift) = (level, noise, noise, 4);
+        (_previous, _noise, _baselineNoise, _sinceShift) = (level, noise, noise, StartWeight);
     }
 
     /// <param name="distance">The number of typical intervals between the time and the previous event.</param>
@@ -101,8 +134,8 @@ internal sealed class Forecaster
             weeklyWeight += weights[2 * Speeds + speed];
         }
         // The weekly profile contains the daily pattern, which is its mean over the days.
-        for (var day = 0; day < 7; day++)
-            sameTimeOfDay += _weekly.At(time % Day + day * Day) / 7;
+        for (var day = 0; day < DaysPerWeek; day++)
+            sameTimeOfDay += _weekly.At(time % Day + day * Day) / DaysPerWeek;
         var daily =
             dailyWeight * (forecast.Daily - _daily.Mean())
             + weeklyWeight * (sameTimeOfDay - _weekly.Mean());
@@ -148,22 +181,22 @@ internal sealed class Forecaster
         var error = value - forecast.Expected;
         var limit = Outlier * forecast.Noise;
         var clipped = forecast.Expected + Math.Clamp(error, -limit, limit);
-        var side = Math.Abs(error) > 0.75 * limit ? Math.Sign(error) : 0;
+        var side = Math.Abs(error) > ShiftThreshold * limit ? Math.Sign(error) : 0;
         _run = side * _run > 0 ? _run + side : side;
         var isShift = Math.Abs(_run) >= ShiftLength;
         if (isShift)
             (_run, _sinceShift) = (0, 0);
-        _events = Math.Min(_events + 1, 1000);
-        _sinceShift = Math.Min(_sinceShift + 1, 1000);
+        _events = Math.Min(_events + 1, MaxCountedEvents);
+        _sinceShift = Math.Min(_sinceShift + 1, MaxCountedEvents);
 
         ReadOnlySpan<double> patterns = [0, forecast.Daily, forecast.Weekly];
-        var lossRate = Math.Max(0.003, 2.0 / (_events + 8));
-        var (startRate, shiftRate) = (1.0 / (_events + 4), 1.0 / _sinceShift);
+        var errorRate = Math.Max(MinErrorRate, 2.0 / (_events + 2 * StartWeight));
+        var (startRate, shiftRate) = (1.0 / (_events + StartWeight), 1.0 / _sinceShift);
         for (var member = 0; member < Members; member++)
         {
             var predicted = _levels[member] + patterns[member / Speeds];
-            var loss = Math.Min(Math.Abs(value - predicted), 3 * limit);
-            _losses[member] += (float)(lossRate * (loss - _losses[member]));
+            var loss = Math.Min(Math.Abs(value - predicted), MaxLoss * limit);
+            _losses[member] += (float)(errorRate * (loss - _losses[member]));
             // The slowest members do not jump at a shift: they remain the baseline from which it departs.
             var rate = Math.Max(
                 Rates[member % Speeds],
@@ -172,13 +205,19 @@ internal sealed class Forecaster
             _levels[member] += rate * ((isShift ? value : clipped) - predicted);
         }
 
-        var size = Math.Min(Math.Abs(error), 1.5 * limit) / forecast.Widening;
+        var size = Math.Min(Math.Abs(error), MaxNoiseError * limit) / forecast.Widening;
         ref var hourly = ref _hourlyNoise[HourOf(time)];
-        var ratio = Math.Clamp(size / Floored(_noise, forecast.Expected), 0.1, 20);
-        hourly += (float)(Math.Min(0.01, interval / (5.0 * Hour)) * (ratio - hourly));
-        var noiseRate = Math.Max(0.003, 2.0 / (_events + 8));
-        _noise += noiseRate * (size - _noise);
-        _baselineNoise += noiseRate * (Math.Abs(clipped - forecast.Baseline) - _baselineNoise);
+        var ratio = Math.Clamp(
+            size / Floored(_noise, forecast.Expected),
+            MinHourlyFactor,
+            MaxHourlyFactor
+        );
+        hourly += (float)(
+            Math.Min(MaxHourlyRate, interval / (HourlyMemoryDays * Hour)) * (ratio - hourly)
+        );
+
+        _noise += errorRate * (size - _noise);
+        _baselineNoise += errorRate * (Math.Abs(clipped - forecast.Baseline) - _baselineNoise);
         if (value != _previous)
             _steps.Add((float)Math.Abs(value - _previous));
         _previous = value;
@@ -233,8 +272,8 @@ internal sealed class Forecaster
     /// <remarks>Up to four steps can be two outliers in a constant series.</remarks>
     private double Floored(double noise, double level) =>
         Math.Max(
-            Math.Max(noise, _steps.Count > 4 ? 0.25 * _steps.Value : 0),
-            1e-14 * Math.Abs(level) + 1e-30
+            Math.Max(noise, _steps.Count > 4 ? MinNoisePerStep * _steps.Value : 0),
+            MinRelativeNoise * Math.Abs(level) + MinNoise
         );
 
     /// <summary>Computes the members' weights, which add up to 1, and returns the best member.</summary>
@@ -247,7 +286,7 @@ internal sealed class Forecaster
         for (var member = 0; member < Members; member++)
         {
             // The 16th power halves the weight for every 4% of additional loss.
-            var weight = (_losses[best] + 1e-35) / (_losses[member] + 1e-35);
+            var weight = (_losses[best] + LossEpsilon) / (_losses[member] + LossEpsilon);
             for (var squarings = 0; squarings < 4; squarings++)
                 weight *= weight;
             sum += weights[member] = weight;

@@ -15,6 +15,8 @@ internal sealed class RateCalibration
     /// <summary>The largest factor by which a probability is corrected.</summary>
     private const double Limit = 4;
 
+    private const float NegligibleCount = 1e-6f;
+
     private readonly float[] _exceedances = new float[Levels];
     private readonly double[] _corrected = [.. References];
     private float _events;
@@ -40,8 +42,8 @@ internal sealed class RateCalibration
         _events *= retention;
         for (var level = 0; level < Levels; level++)
         {
-            var count = _exceedances[level] =
-                _exceedances[level] < 1e-6f ? 0 : _exceedances[level] * retention;
+            var count = _exceedances[level] < NegligibleCount ? 0 : _exceedances[level] * retention;
+            _exceedances[level] = count;
             var bias = (count + Prior) / (_events * Math.Exp(-References[level]) + Prior);
             _corrected[level] = References[level] - Math.Log(Math.Clamp(bias, 1 / Limit, Limit));
         }

@@ -55,6 +55,9 @@ internal sealed class Scorer
     /// <summary>See <see cref="Remainder"/>.</summary>
     private const double ReducedRate = 0.5;
 
+    private const double MinProbability = 1e-300;
+    private const double NegligibleFraction = 0.015;
+
     // The weights add up to more than 1/2 per side, because the statistics often exceed their thresholds together.
     private static readonly TailSettings[] Settings =
     [
@@ -300,7 +303,10 @@ internal sealed class Scorer
 
     private static double ToSurprise(double perBlock, in TailSettings settings) =>
         perBlock < 1
-            ? Math.Max(0, -Math.Log(Math.Max(perBlock / (BlockLength * settings.Weight), 1e-300)))
+            ? Math.Max(
+                0,
+                -Math.Log(Math.Max(perBlock / (BlockLength * settings.Weight), MinProbability))
+            )
             : 0;
 
     private double Usual(int tail, in Assessment seen)
@@ -375,7 +381,8 @@ internal sealed class Scorer
     private double Tolerance(int statistic) =>
         statistic == Error
             ? 0
-            : 0.015 * (_tails[2 * statistic].Largest + _tails[2 * statistic + 1].Largest);
+            : NegligibleFraction
+                * (_tails[2 * statistic].Largest + _tails[2 * statistic + 1].Largest);
 
     /// <summary>Returns a statistic as a function of the error: its value for no error, and its slope.</summary>
     private (double Center, double Slope) Line(int statistic, in Forecast forecast)

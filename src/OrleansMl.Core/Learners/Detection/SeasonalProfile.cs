@@ -8,6 +8,14 @@ internal sealed class SeasonalProfile(long period, int knots)
     /// <summary>The number of periods that a knot averages.</summary>
     private const double Memory = 5;
 
+    private const double MaxBaseRate = 0.2;
+
+    /// <summary>How many times more slowly the deviation adapts than the base.</summary>
+    private const int DeviationSlowdown = 8;
+
+    private const double MinKnotsPerEvent = 0.9;
+    private const int BitsPerByte = 8;
+
     private readonly float[] _offsets = new float[knots];
     private readonly float[] _weights = new float[knots];
 
@@ -60,15 +68,15 @@ internal sealed class SeasonalProfile(long period, int knots)
             _deviation = noise;
             return;
         }
-        var rate = Math.Min(0.2, 4 * Math.Min(elapsed, 4 * interval) / period);
+        var rate = Math.Min(MaxBaseRate, 4 * Math.Min(elapsed, 4 * interval) / period);
         _base += rate * error;
-        _deviation += rate / 8 * (Math.Min(Math.Abs(error), limit) - _deviation);
+        _deviation += rate / DeviationSlowdown * (Math.Min(Math.Abs(error), limit) - _deviation);
     }
 
     /// <summary>Moves the pattern at a time at once, unless events are so dense that one does not represent a knot.</summary>
     public void Move(long time, double change, double interval)
     {
-        if (interval * knots < 0.9 * period)
+        if (interval * knots < MinKnotsPerEvent * period)
             return;
 
         var (left, right, fraction) = Locate(time);
@@ -84,16 +92,16 @@ internal sealed class SeasonalProfile(long period, int knots)
         writer.WriteAll<double>([_base, _deviation, _age]);
         // Most weights repeat the previous one: 0 in a young key, and the capacity in a mature one.
         var previous = 0f;
-        for (var first = 0; first < knots; first += 8)
+        for (var first = 0; first < knots; first += BitsPerByte)
         {
             var changes = 0;
-            for (var bit = 0; bit < 8; bit++)
+            for (var bit = 0; bit < BitsPerByte; bit++)
             {
                 changes |= _weights[first + bit] == previous ? 0 : 1 << bit;
                 previous = _weights[first + bit];
             }
             writer.Write((byte)changes);
-            for (var bit = 0; bit < 8; bit++)
+            for (var bit = 0; bit < BitsPerByte; bit++)
             {
                 if ((changes & (1 << bit)) != 0)
                     writer.Write(_weights[first + bit]);
@@ -107,10 +115,10 @@ internal sealed class SeasonalProfile(long period, int knots)
     {
         (_base, _deviation, _age) = (reader.ReadDouble(), reader.ReadDouble(), reader.ReadDouble());
         var weight = 0f;
-        for (var first = 0; first < knots; first += 8)
+        for (var first = 0; first < knots; first += BitsPerByte)
         {
             var changes = reader.ReadByte();
-            for (var bit = 0; bit < 8; bit++)
+            for (var bit = 0; bit < BitsPerByte; bit++)
             {
                 if ((changes & (1 << bit)) != 0)
                     weight = reader.ReadSingle();

@@ -22,6 +22,9 @@ public sealed class SeriesDetector
     /// <summary>The surprise of a stuck value, which corresponds to a probability below the lowest false alarm rate.</summary>
     private const double StuckSurprise = 9.3;
 
+    /// <summary>The ratio of the mean absolute deviation of a normal distribution to the median one.</summary>
+    private const double MeanPerMedianDeviation = 1.18;
+
     /// <summary>The surprise that corresponds to the default false alarm rate.</summary>
     private static readonly double UsualSurprise = Math.Log(1000);
 
@@ -383,8 +386,7 @@ public sealed class SeriesDetector
         foreach (ref var value in values)
             value = Math.Abs(value - median);
         values.Sort();
-        // For a normal distribution, the mean absolute deviation is 1.18 times the median one.
-        return (median, 1.18 * values[values.Length / 2]);
+        return (median, MeanPerMedianDeviation * values[values.Length / 2]);
     }
 
     private void StartModel(DetectorRules rules)

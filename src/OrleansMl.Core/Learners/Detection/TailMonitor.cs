@@ -12,6 +12,10 @@ internal struct TailMonitor
     /// <summary>The fraction of blocks with a new maximum beyond which the statistic has a trend.</summary>
     private const double Trend = 0.12;
 
+    private const float MinRecordRate = 1e-6f;
+    private const float RecordSmoothing = 0.02f;
+    private const int CautionPriorBlocks = 10;
+
     private TailSketch _tail;
     private double _blockMaximum;
 
@@ -50,7 +54,10 @@ internal struct TailMonitor
     {
         var isRecord = !_tail.IsEmpty && _blockMaximum > Largest;
         // The lower limit avoids slow arithmetic with subnormal numbers.
-        _recordRate = Math.Max(1e-6f, _recordRate + 0.02f * ((isRecord ? 1 : 0) - _recordRate));
+        _recordRate = Math.Max(
+            MinRecordRate,
+            _recordRate + RecordSmoothing * ((isRecord ? 1 : 0) - _recordRate)
+        );
         _tail.Add(
             isRecord
                 ? Math.Min(_blockMaximum, Largest + settings.Reach * (double)_scale)
@@ -59,7 +66,10 @@ internal struct TailMonitor
         );
         var scale = Math.Max(_tail.MeanExcess(), settings.Resolution * unit);
         _scale = (float)
-            Math.Min(scale * (1 + settings.Caution / (_tail.Total + 10)), float.MaxValue);
+            Math.Min(
+                scale * (1 + settings.Caution / (_tail.Total + CautionPriorBlocks)),
+                float.MaxValue
+            );
     }
 
     public readonly void Write(BinaryWriter writer)

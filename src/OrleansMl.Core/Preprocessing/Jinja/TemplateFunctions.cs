@@ -95,7 +95,7 @@ internal static class TemplateFunctions
             "number" => value is long or double or bool,
             "mapping" => value is Mapping,
             "iterable" or "sequence" => value is Items or Mapping or string || value == Undefined,
-            "odd" or "even" => long.IsOddInteger((long)value!) == (name is "odd"),
+            "odd" or "even" => long.IsOddInteger(Require<long>(value)) == (name is "odd"),
             "equalto" or "eq" or "==" or "sameas" => Apply(scope, "==", value, arguments.Get(0))
                 is true,
             "ne" or "!=" => Apply(scope, "!=", value, arguments.Get(0)) is true,

@@ -178,7 +178,7 @@ internal sealed class TemplateStatements
             if (member is null)
                 scope[name] = result;
             else
-                ((Mapping)scope[name]!)[ToKey(scope, member)] = result;
+                Require<Mapping>(scope[name])[ToKey(scope, member)] = result;
         });
     }
 

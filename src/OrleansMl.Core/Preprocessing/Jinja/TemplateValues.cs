@@ -34,6 +34,13 @@ internal static class TemplateValues
         return mapping;
     }
 
+    /// <summary>Casts a value that must not be <c>none</c>.</summary>
+    /// <exception cref="InvalidCastException">The value is of another type.</exception>
+    public static T Require<T>(object? value) =>
+        value is T typed
+            ? typed
+            : throw new InvalidCastException($"Expected {typeof(T).Name}, got {Describe(value)}.");
+
     public static bool IsTrue(object? value) =>
         value != Undefined
         && value

@@ -18,6 +18,7 @@ public sealed class NextSteps
     private const int MaxHistory = 100_000;
 
     private const int MaxNamedSteps = 3;
+    private const int MaxQuotedLength = 60;
 
     private readonly ForecastPlan _plan;
     private readonly ModelSignature _signature;
@@ -233,7 +234,7 @@ public sealed class NextSteps
             .Select(key => ToTensor("series", key, Enumerable.Repeat(SeriesValueOf(key), rows)));
 
     private static string Quote(string? value) =>
-        value is null ? "no value" : $"'{value[..Math.Min(value.Length, 60)]}'";
+        value is null ? "no value" : $"'{value[..Math.Min(value.Length, MaxQuotedLength)]}'";
 
     private static string ColumnOf(TensorSignature input) => input.Column ?? input.Name;
 

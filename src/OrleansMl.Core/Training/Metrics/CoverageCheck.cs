@@ -7,6 +7,8 @@ namespace OrleansMl.Core.Training.Metrics;
 public static class CoverageCheck
 {
     private const double StandardErrors = 3;
+    private const double MinTolerance = 0.02;
+    private const double MaxTolerance = 0.1;
 
     private static readonly string[] HeldOutSplits = ["test", "cross_validation", "validation"];
 
@@ -42,7 +44,7 @@ public static class CoverageCheck
     internal static bool IsFarOff(double covered, double level, long rows) =>
         Math.Abs(covered - level)
         > Math.Max(
-            Math.Clamp(Math.Min(level, 1 - level) / 2, 0.02, 0.1),
+            Math.Clamp(Math.Min(level, 1 - level) / 2, MinTolerance, MaxTolerance),
             StandardErrors * Math.Sqrt(level * (1 - level) / rows)
         );
 }

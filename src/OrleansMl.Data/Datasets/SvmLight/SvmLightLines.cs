@@ -14,6 +14,7 @@ internal sealed class SvmLightLines(TextReader text, string name, int longest) :
     private const int MaxIndex = 2_000;
 
     private const string QueryPrefix = "qid:";
+    private const int MaxQuotedLength = 60;
 
     private readonly RecordReader _reader = new(text, name, RecordReader.None, longest)
     {
@@ -97,6 +98,6 @@ internal sealed class SvmLightLines(TextReader text, string name, int longest) :
 
     private InvalidInputException Expected(string expected, string got) =>
         new(
-            $"{name}, line {Line}: expected {expected} in the SVMlight format, got '{got[..Math.Min(got.Length, 60)]}'."
+            $"{name}, line {Line}: expected {expected} in the SVMlight format, got '{got[..Math.Min(got.Length, MaxQuotedLength)]}'."
         );
 }

@@ -28,6 +28,7 @@ internal sealed class AnomalyTrainer(
 
     private const int MinRows = 10;
     private const int RowsPerPulse = 1_024;
+    private const float GapAboveAllScores = 1e-4f;
 
     private readonly TrainingClock _clock = new(context.Time, 0);
     private readonly TrainingTables _rows = tables.LoadAll(
@@ -149,7 +150,10 @@ internal sealed class AnomalyTrainer(
 
         // Halfway between two scores, the serving engine's rounding flags the same rows.
         var highest = scores[^((int)(Rate * scores.Length) + 1)];
-        return (highest + scores.FirstOrDefault(score => score > highest, highest + 1e-4f)) / 2;
+        return (
+                highest
+                + scores.FirstOrDefault(score => score > highest, highest + GapAboveAllScores)
+            ) / 2;
     }
 
     private void CrossValidate()

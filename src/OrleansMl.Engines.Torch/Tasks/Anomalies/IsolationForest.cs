@@ -21,6 +21,7 @@ internal sealed class IsolationForest
     // LightGBM's decision_type of a numeric split, by the side that missing values take.
     private const int MissingRight = 8;
     private const int MissingLeft = 10;
+    private const double EulerGamma = 0.5772156649;
 
     private readonly int[] _inputOf;
     private readonly List<Leaf> _leaves = [];
@@ -83,9 +84,7 @@ internal sealed class IsolationForest
 
     /// <summary>Returns the mean path length in a tree that is grown until each of some rows is alone.</summary>
     private static double MeanLength(int rows) =>
-        rows <= 2
-            ? rows - 1
-            : (2 * (Math.Log(rows - 1) + 0.5772156649)) - (2.0 * (rows - 1) / rows);
+        rows <= 2 ? rows - 1 : (2 * (Math.Log(rows - 1) + EulerGamma)) - (2.0 * (rows - 1) / rows);
 
     private float[] Read(SplitTable table, int row)
     {

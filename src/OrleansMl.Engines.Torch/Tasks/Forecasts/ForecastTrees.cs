@@ -44,6 +44,11 @@ internal sealed class ForecastTrees(
     private const float HuberDelta = 0.5f;
     private const int ChunkRows = 16_384;
 
+    /// <summary>Origins are sampled at random, so there may be more rows than wanted.</summary>
+    private const double CapacityFactor = 1.1;
+
+    private const int SpareRows = 1_000;
+
     private readonly int _covariates = plan.Model.Inputs.Sum(input => input.Width);
     private readonly int _features = SeriesWindow.CountFeatures(forecast);
 
@@ -97,7 +102,7 @@ internal sealed class ForecastTrees(
         var steps = Math.Min(StepsPerOrigin, forecast.Horizon);
         var share = (double)wanted / steps / Math.Max(1, values);
 
-        var table = Allocate((int)(1.1 * wanted) + 1_000);
+        var table = Allocate((int)(CapacityFactor * wanted) + SpareRows);
         var random = SplitMix64.For(plan.Trainer.Seed, RandomPurpose.Origins, 0);
         var rows = 0;
         foreach (var (each, length) in series)

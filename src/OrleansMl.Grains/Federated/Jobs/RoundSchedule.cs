@@ -10,6 +10,8 @@ internal static class RoundSchedule
     /// <summary>Devices that stay connected finish rounds early. The timetable follows them once it is this many periods ahead.</summary>
     private const int MaxPeriodsAhead = 2;
 
+    private const int DeadlineToAggregationRatio = 20;
+
     /// <summary>Returns the state with a round whose deadline counts from the time when its devices are due.</summary>
     /// <param name="rate">The rate of a job that needs a timetable, or null.</param>
     /// <param name="idleSeconds">The mean time that devices sleep while they know of no round.</param>
@@ -71,7 +73,10 @@ internal static class RoundSchedule
 
     /// <summary>The time from a deadline until the next devices are due: the job's pause, and an allowance for aggregating the round.</summary>
     private static TimeSpan Gap(CohortSpec cohort) =>
-        cohort.Pause + TimeSpan.FromSeconds(Math.Max(1, cohort.Deadline.TotalSeconds / 20));
+        cohort.Pause
+        + TimeSpan.FromSeconds(
+            Math.Max(1, cohort.Deadline.TotalSeconds / DeadlineToAggregationRatio)
+        );
 
     private static DateTimeOffset Clamp(
         DateTimeOffset time,

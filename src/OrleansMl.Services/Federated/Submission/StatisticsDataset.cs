@@ -12,6 +12,8 @@ namespace OrleansMl.Services.Federated.Submission;
 /// <summary>Imports the synthetic rows of a job's statistics, in the way that an application would.</summary>
 internal static class StatisticsDataset
 {
+    private const int CommandIdLength = 32;
+
     /// <summary>Submits the import unless it exists. Returns the new version, or null while it is importing.</summary>
     /// <param name="task">The import's ID from an earlier call, or null.</param>
     public static async Task<(string Task, DatasetVersionId? Version)> AdvanceAsync(
@@ -50,7 +52,7 @@ internal static class StatisticsDataset
         {
             CommandId = Convert.ToHexStringLower(
                 SHA256.HashData([.. Encoding.UTF8.GetBytes(job), .. rows])
-            )[..32],
+            )[..CommandIdLength],
             ColumnKinds = statistics.Columns.ToDictionary(
                 static each => each.Column.Name,
                 static each => KindOf(each.Column)

@@ -111,12 +111,15 @@ internal sealed class SliceTest
         Array.Sort(sorted, order);
 
         var ranks = new double[errors.Length];
-        for (var (start, end) = (0, 1); start < order.Length; (start, end) = (end, end + 1))
+        var start = 0;
+        while (start < order.Length)
         {
+            var end = start + 1;
             while (end < order.Length && sorted[end] == sorted[start])
                 end++;
             foreach (var row in order.AsSpan(start..end))
                 ranks[row] = (start + end) / 2.0;
+            start = end;
         }
         return ranks;
     }

@@ -35,49 +35,8 @@ internal static class AllInputs
                     $"{dataset.Id} has no column '{except[i]}'{NearestName.Hint(except[i], [.. dataset.Schema.Select(c => c.Name)])}"
                 );
         }
-        var reserved = config.Outputs.SelectMany(output => ModelOutputs.ReservedNames(output.Name));
-        var choices = ColumnChooser.Choose(
-            dataset,
-            [
-                .. except,
-                .. config
-                    .Outputs.SelectMany(output =>
-                        new[] { output.Column, output.SampleWeight, output.Exposure }
-                    )
-                    .OfType<string>(),
-            ],
-            reserved,
-            config.InputFeatures.Text
-                || config.Encoders.Any(encoder => encoder.InputType() is FeatureType.Text),
-            inherited,
-            config.UsesRevisedDefaults,
-            config.UsesTextVocabulary,
-            config.DefaultsRevision,
-            keepsConstantNumbers: config.Outputs is [{ Type: FeatureType.Anomaly }]
-                && config.DefaultsRevision >= DefaultsRevisions.ConstantAnomalyInputs
-        );
-        if (inheritedTypes is not null)
-            choices = [.. choices.Select(choice => Inherit(choice, dataset, inheritedTypes))];
-        if (
-            config.InputFeatures.KeepNgrams
-            && config.InputFeatures.Encoders.Any(name =>
-                config.FindEncoder(name)?.InputType() is FeatureType.Text
-            )
-        )
-            choices = ColumnChooser.AddNgrams(choices, reserved);
-        if (config.LearnsRepresentation)
-            choices =
-            [
-                .. choices.Select(choice =>
-                    choice.Type is null or FeatureType.Image
-                        ? choice
-                        : new ColumnChoice(
-                            choice.Column,
-                            null,
-                            "is not an image column (representation learning supports only images)"
-                        )
-                ),
-            ];
+
+        var choices = Choose(config, dataset, except, inherited, inheritedTypes);
         var left = choices.Where(choice => choice.Type is null).ToList();
         if (left.Count == choices.Count)
         {
@@ -137,6 +96,60 @@ internal static class AllInputs
                 new(line, column, key, Quoted: false),
                 new ScalarNode(line, column, value, Quoted: true)
             );
+    }
+
+    private static IReadOnlyList<ColumnChoice> Choose(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        IReadOnlyList<string> except,
+        IReadOnlyDictionary<string, string>? inherited,
+        IReadOnlyDictionary<string, FeatureType>? inheritedTypes
+    )
+    {
+        var reserved = config.Outputs.SelectMany(output => ModelOutputs.ReservedNames(output.Name));
+        var choices = ColumnChooser.Choose(
+            dataset,
+            [
+                .. except,
+                .. config
+                    .Outputs.SelectMany(output =>
+                        new[] { output.Column, output.SampleWeight, output.Exposure }
+                    )
+                    .OfType<string>(),
+            ],
+            reserved,
+            config.InputFeatures.Text
+                || config.Encoders.Any(encoder => encoder.InputType() is FeatureType.Text),
+            inherited,
+            config.UsesRevisedDefaults,
+            config.UsesTextVocabulary,
+            config.DefaultsRevision,
+            keepsConstantNumbers: config.Outputs is [{ Type: FeatureType.Anomaly }]
+                && config.DefaultsRevision >= DefaultsRevisions.ConstantAnomalyInputs
+        );
+        if (inheritedTypes is not null)
+            choices = [.. choices.Select(choice => Inherit(choice, dataset, inheritedTypes))];
+        if (
+            config.InputFeatures.KeepNgrams
+            && config.InputFeatures.Encoders.Any(name =>
+                config.FindEncoder(name)?.InputType() is FeatureType.Text
+            )
+        )
+            choices = ColumnChooser.AddNgrams(choices, reserved);
+        if (config.LearnsRepresentation)
+            choices =
+            [
+                .. choices.Select(choice =>
+                    choice.Type is null or FeatureType.Image
+                        ? choice
+                        : new ColumnChoice(
+                            choice.Column,
+                            null,
+                            "is not an image column (representation learning supports only images)"
+                        )
+                ),
+            ];
+        return choices;
     }
 
     private static IEnumerable<string> Warn(

@@ -12,6 +12,8 @@ public sealed class BacktestWindows
 
     private const double MaxFraction = 0.3;
     private const int MaxPoints = 1_000_000;
+    private const int MinPerSeries = 3;
+    private const int MaxPerSeries = 20;
 
     private readonly ForecastPlan _plan;
     private readonly IReadOnlyList<(TimeSeries Series, int Length)> _series;
@@ -30,7 +32,10 @@ public sealed class BacktestWindows
             plan.Backtests
             ?? Math.Max(
                 1,
-                Math.Min((int)affordable, Math.Clamp(WantedWindows / series.Count, 3, 20))
+                Math.Min(
+                    (int)affordable,
+                    Math.Clamp(WantedWindows / series.Count, MinPerSeries, MaxPerSeries)
+                )
             );
 
         var stride = (int)Math.Ceiling((double)series.Count * Count * plan.Horizon / MaxPoints);

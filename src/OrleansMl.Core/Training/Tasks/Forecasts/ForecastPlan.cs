@@ -15,6 +15,11 @@ namespace OrleansMl.Core.Training.Tasks.Forecasts;
 public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Target, int Horizon)
     : TaskPlan
 {
+    private const int MinRecentLags = 8;
+    private const int MaxRecentLags = 24;
+    private const int SeasonalLags = 7;
+    private const int DaysPerYear = 365;
+
     /// <summary>The nominal coverage of the interval.</summary>
     public required double Interval { get; init; }
 
@@ -138,7 +143,7 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
     {
         var seasons = Seasons.Count > 0 ? Seasons : SeasonDetection.Find(series, grid);
         var longest = series.Max(values => values.Length);
-        var first = Enumerable.Range(1, Math.Clamp(2 * seasons[0], 8, 24));
+        var first = Enumerable.Range(1, Math.Clamp(2 * seasons[0], MinRecentLags, MaxRecentLags));
         return this with
         {
             Grid = grid,
@@ -146,7 +151,12 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
             Lags =
                 Lags.Count > 0
                     ? Lags
-                    : [.. first.Union(Enumerable.Range(1, 7).Select(cycle => cycle * seasons[0]))],
+                    :
+                    [
+                        .. first.Union(
+                            Enumerable.Range(1, SeasonalLags).Select(cycle => cycle * seasons[0])
+                        ),
+                    ],
             HasYearlySeason =
                 AdjustsSeries
                 && YearlySeason.AppliesTo(grid)
@@ -154,7 +164,7 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
             HasYears =
                 AdjustsSeries && YearlySeason.AppliesTo(grid)
                     ? longest >= YearlySeason.MinYears * YearlySeason.CountSteps(grid)
-                    : longest * grid.Length() >= 2 * 365 * TimeGrid.Day,
+                    : longest * grid.Length() >= 2 * DaysPerYear * TimeGrid.Day,
         };
     }
 

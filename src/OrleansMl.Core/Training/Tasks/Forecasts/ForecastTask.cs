@@ -19,6 +19,9 @@ namespace OrleansMl.Core.Training.Tasks.Forecasts;
 internal sealed class ForecastTask : TableTask
 {
     private const int MaxListed = 10;
+    private const double LagFeatureFraction = 0.4;
+    private const int DefaultIterations = 300;
+    private const int DefaultMaxBin = 63;
 
     public static MetricInfo Mase { get; } = MetricInfo.Error("mase", "MASE");
 
@@ -314,12 +317,12 @@ internal sealed class ForecastTask : TableTask
 
         // Neighboring lags are so alike that fewer features and bins save most of the time, and hardly change the backtests.
         // A covariate has no such substitute, so every tree must see it.
-        var fraction = plan.Model.Inputs.Count > 0 ? 1 : 0.4;
+        var fraction = plan.Model.Inputs.Count > 0 ? 1 : LagFeatureFraction;
         trees = trees with
         {
-            NumIterations = Choose("num_iterations", trees.NumIterations, 300),
+            NumIterations = Choose("num_iterations", trees.NumIterations, DefaultIterations),
             FeatureFraction = Choose("feature_fraction", trees.FeatureFraction, fraction),
-            MaxBin = Choose("max_bin", trees.MaxBin, 63),
+            MaxBin = Choose("max_bin", trees.MaxBin, DefaultMaxBin),
         };
         return plan with
         {

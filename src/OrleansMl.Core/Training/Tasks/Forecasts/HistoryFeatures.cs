@@ -27,6 +27,7 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
     public const int Spread = 2;
 
     private const int FirstForecast = 3;
+    private const int MinHistorySteps = 8;
 
     private readonly TimeGrid _grid = plan.Grid!;
 
@@ -217,7 +218,7 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
 
     private Remark RemarkOn(TimeSeries? own, long origin, long index) =>
         own is null ? Remark.New
-        : origin - own.First + 1 < Math.Max(2 * plan.Seasons[0], 8) ? Remark.Short
+        : origin - own.First + 1 < Math.Max(2 * plan.Seasons[0], MinHistorySteps) ? Remark.Short
         : origin > own.Last ? Remark.Stale
         : index <= own.Last ? Remark.Past
         : plan.HasYearlySeason

@@ -17,6 +17,7 @@ internal static class SeasonDetection
     // A calendar's cycle needs little evidence, because few are tried.
     private const double CalendarRatio = 0.98;
     private const double CountedRatio = 0.85;
+    private const double ContrastTolerance = 1.1;
 
     /// <summary>Returns one or two periods, the shorter first; [1] if there is no season.</summary>
     /// <param name="series">The series' values.</param>
@@ -58,7 +59,7 @@ internal static class SeasonDetection
             .ToList();
         var limit = Math.Min(
             CountedRatio,
-            1.1 * contrasts.Select(each => each.Value).DefaultIfEmpty().Min()
+            ContrastTolerance * contrasts.Select(each => each.Value).DefaultIfEmpty().Min()
         );
 
         // Multiples of a period score about as well as the period, and its neighbors nearly so.

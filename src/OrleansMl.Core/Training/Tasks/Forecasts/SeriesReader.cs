@@ -263,7 +263,7 @@ public sealed class SeriesReader(ForecastPlan plan)
             if (grid.IndexOf(time) is not { } index)
                 return $"has a row at {grid.Format(time)}, but the other times are {grid.Describe()} apart, such as {grid.Format(grid.Anchor)}. Set 'step' (--step) to sum the rows per day, week or month.";
 
-            (previous, repeats) = (index, index == previous ? repeats + 1 : 0);
+            (repeats, previous) = (index == previous ? repeats + 1 : 0, index);
             if (
                 repeats > 0
                 && plan.Duplicates is DuplicateRule.Reject
@@ -335,7 +335,7 @@ public sealed class SeriesReader(ForecastPlan plan)
         foreach (var (time, value, place, _) in rows)
         {
             var step = grid.IndexOf(time)!.Value - first;
-            (previous, count) = (step, step == previous ? count + 1 : 1);
+            (count, previous) = (step == previous ? count + 1 : 1, step);
             values[step] = count == 1 ? value : Merge(values[step], value, count);
             _gaps -= count == 1 ? 1 : 0;
             if (places.Length > 0)

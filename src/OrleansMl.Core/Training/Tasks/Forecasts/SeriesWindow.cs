@@ -19,6 +19,9 @@ public sealed class SeriesWindow
     /// <summary>In so large a unit, intermittent demand stays where the trees' Huber loss is quadratic, so that they learn its mean.</summary>
     private const int DemandSizesPerScale = 6;
 
+    private const int MinRecentSteps = 28;
+    private const double RelativeRoundingError = 1e-12;
+
     private readonly ForecastPlan _plan;
     private readonly ReadOnlyMemory<double> _history;
     private readonly long _origin;
@@ -41,14 +44,14 @@ public sealed class SeriesWindow
         var observed = history.Span[..(SeriesMath.LastObserved(history.Span) + 1)];
         var length = Math.Max(
             Math.Max(LongCycles * plan.Seasons[^1], SpreadCycles * _season),
-            Math.Max(2 * plan.Horizon, 28)
+            Math.Max(2 * plan.Horizon, MinRecentSteps)
         );
         var recent = observed[^Math.Min(length, observed.Length)..];
 
         _last = observed[^1];
         _level = SeriesMath.Mean(recent);
         _deviation = SeriesMath.MeanDistance(recent, _level);
-        if (_deviation <= 1e-12 * Math.Abs(_level))
+        if (_deviation <= RelativeRoundingError * Math.Abs(_level))
             _deviation = SeriesMath.MeanDistance(observed, _last);
         _change = SeriesMath.MeanChange(recent, _season) is > 0 and var change
             ? change

@@ -20,9 +20,12 @@ public sealed record TimeGrid(TimeUnit Unit, long Step, long Anchor)
     /// <summary>The last working day of a month is at most this many days before its end.</summary>
     internal const int MonthEndDays = 5;
 
-    private const int WeeksPerYear = 52;
+    internal const int WeeksPerYear = 52;
     internal const double MeanMonth = 30.436875 * Day;
     private const double MaxIndex = 1e15;
+    internal const int MaxYear = 9999;
+    internal const int MonthsPerYear = 12;
+    private const int BusinessDaysPerWeek = 5;
 
     /// <summary>Whether monthly times are the months' last days.</summary>
     public bool IsMonthEnd { get; init; }
@@ -164,7 +167,7 @@ public sealed record TimeGrid(TimeUnit Unit, long Step, long Anchor)
 
     /// <summary>Returns a number of steps that spans at least a year; 0 if the times are not dates.</summary>
     public double StepsPerYear() =>
-        Unit is TimeUnit.Count ? 0 : Math.Ceiling(12 * MeanMonth / Length());
+        Unit is TimeUnit.Count ? 0 : Math.Ceiling(MonthsPerYear * MeanMonth / Length());
 
     /// <summary>Returns the mean length of a step, in the unit of the times.</summary>
     internal double Length() =>
@@ -179,8 +182,10 @@ public sealed record TimeGrid(TimeUnit Unit, long Step, long Anchor)
     internal IEnumerable<int> CalendarCycles() =>
         Unit switch
         {
-            TimeUnit.Month => 12 % Step == 0 && Step < 12 ? [(int)(12 / Step)] : [],
-            TimeUnit.BusinessDay => [5],
+            TimeUnit.Month => MonthsPerYear % Step == 0 && Step < MonthsPerYear
+                ? [(int)(MonthsPerYear / Step)]
+                : [],
+            TimeUnit.BusinessDay => [BusinessDaysPerWeek],
             _ when Notation?.PeriodsPerYear is { } count => [count],
             TimeUnit.Microsecond when Step is Week or 4 * Week or 13 * Week =>
             [
@@ -206,8 +211,13 @@ public sealed record TimeGrid(TimeUnit Unit, long Step, long Anchor)
     {
         var anchor = DateOf(Anchor);
         var (year, month) = Math.DivRem(
-            (int)Math.Clamp((anchor.Year * 12) + anchor.Month - 1 + months, 12, (9999 * 12) + 11),
-            12
+            (int)
+                Math.Clamp(
+                    (anchor.Year * MonthsPerYear) + anchor.Month - 1 + months,
+                    MonthsPerYear,
+                    ((MaxYear + 1) * MonthsPerYear) - 1
+                ),
+            MonthsPerYear
         );
         var days = DateTime.DaysInMonth(year, month + 1);
         var date = new DateTime(

@@ -32,7 +32,7 @@ public sealed record FiscalCycle(IReadOnlyList<int> Weeks, IReadOnlyList<long> L
         if (cycle is null)
             return null;
 
-        var months = (long)Math.Round(cycle.Weeks.Average() * 12 / 52);
+        var months = (long)Math.Round(cycle.Weeks.Average() * MonthsPerYear / WeeksPerYear);
         return cycle.Weeks is [4]
             ? new(TimeUnit.Microsecond, 4 * Week, times[^1]) { Fiscal = cycle }
             : new(TimeUnit.Month, months, times[^1]) { Fiscal = cycle };

@@ -23,6 +23,7 @@ internal sealed class GridDetection(
     private const double MinMidnights = 0.9;
 
     private const int CheckedSteps = 4;
+    private const double MaxAdjacentSteps = 1.5;
 
     private readonly bool _areDates = notation is not null || plan.Keys[0].Kind is ColumnKind.Date;
     private readonly string _column = plan.Columns()[0];
@@ -139,7 +140,7 @@ internal sealed class GridDetection(
 
         var adjacent = times
             .Zip(times.Skip(1))
-            .Count(pair => pair.Second - pair.First < 1.5 * grid.Step);
+            .Count(pair => pair.Second - pair.First < MaxAdjacentSteps * grid.Step);
         var isSparseSum =
             plan.Duplicates is DuplicateRule.Sum
             && grid.Step <= Minute

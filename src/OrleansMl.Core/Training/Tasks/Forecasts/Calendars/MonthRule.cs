@@ -26,7 +26,7 @@ public sealed record MonthRule(int Day, DayOfWeek? Weekday, int Direction)
     // The search for a weekday may have left the month.
     internal bool Gives(DateTime date) =>
         DateIn(date) == date
-        || (date.Year is > 1 and < 9999 && DateIn(date.AddMonths(-Direction)) == date);
+        || (date.Year is > 1 and < TimeGrid.MaxYear && DateIn(date.AddMonths(-Direction)) == date);
 
     /// <summary>Moves a date to the rule's day of its month.</summary>
     internal DateTime DateIn(DateTime month)
@@ -34,7 +34,7 @@ public sealed record MonthRule(int Day, DayOfWeek? Weekday, int Direction)
         var date = month.AddDays(
             Math.Min(Day, DateTime.DaysInMonth(month.Year, month.Month)) - month.Day
         );
-        while (!Permits(date.DayOfWeek) && date.Year is > 1 and < 9999)
+        while (!Permits(date.DayOfWeek) && date.Year is > 1 and < TimeGrid.MaxYear)
             date = date.AddDays(Direction);
         return date;
     }

@@ -43,7 +43,7 @@ internal static partial class StepSetting
             "week" => Fixed(Week),
             "month" => Months(1),
             "quarter" => Months(3),
-            "year" => Months(12),
+            "year" => Months(MonthsPerYear),
             _ => null,
         };
 

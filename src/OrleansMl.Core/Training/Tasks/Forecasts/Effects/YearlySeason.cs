@@ -32,6 +32,11 @@ internal sealed class YearlySeason
     /// <summary>A season that explains less of the variance around the trend is not worth its estimation error.</summary>
     private const double MinExplained = 0.05;
 
+    private const int DaysPerWeek = 7;
+    private const int MaxWeeksPerMonth = 5;
+    private const int LastWeekIndex = 51;
+    private const int LastDayIndex = 365;
+
     private readonly TimeGrid _grid;
     private readonly Link _link;
     private readonly DateTime[] _dates;
@@ -93,10 +98,12 @@ internal sealed class YearlySeason
 
     /// <summary>Numbers days such as the fourth Thursday of November.</summary>
     private static int WeekdayOf(DateTime date) =>
-        ((((date.Month - 1) * 5) + ((date.Day - 1) / 7)) * 7) + (int)date.DayOfWeek;
+        ((((date.Month - 1) * MaxWeeksPerMonth) + ((date.Day - 1) / DaysPerWeek)) * DaysPerWeek)
+        + (int)date.DayOfWeek;
 
     /// <summary>Counts back from the year's end, where the sharpest peaks are, and adds the odd days to the first week.</summary>
-    private static int WeekOf(DateTime date) => Math.Min(51, (365 - DayOf(date)) / 7);
+    private static int WeekOf(DateTime date) =>
+        Math.Min(LastWeekIndex, (LastDayIndex - DayOf(date)) / DaysPerWeek);
 
     /// <summary>Returns the mean of the surrounding year, continued in a straight line where that year is incomplete.</summary>
     private static double[] TrendOf(double[] values, int reach)
