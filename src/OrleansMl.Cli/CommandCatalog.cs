@@ -47,7 +47,7 @@ internal static class CommandCatalog
                     FeatureCommand.Build,
                     "Features shared by training and serving"
                 ),
-                new("labeling", LabelCommand.Build, "Label rows with functions and by hand"),
+                new("labeling", LabelingCommand.Build, "Label rows with functions and by hand"),
                 new("lineage", LineageCommand.Build, "Where a model or dataset came from"),
             ]
         ),

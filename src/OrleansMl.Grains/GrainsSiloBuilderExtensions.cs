@@ -294,7 +294,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton(p => new Lazy<SeriesHistories>(
             p.GetRequiredService<SeriesHistories>
         ));
-        services.AddSingleton<Forecaster>();
+        services.AddSingleton<ForecastService>();
         services.AddSingleton<TreeExplainer>();
         services.AddSingleton<InputSplitters>();
         services.AddSingleton<ModelExplainer>();

@@ -41,7 +41,7 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
     /// <summary>The first <see cref="OutcomeReport"/> of each prediction, by its ID.</summary>
     public IReadOnlyDictionary<string, OutcomeReport> Reports => _reports;
 
-    private RowCheck Checks =>
+    private TypedRowCheck Checks =>
         field ??= new(typeof(TRow), typeof(TLabel), [.. Ignore.Select(RowType.Select)]);
 
     /// <inheritdoc/>

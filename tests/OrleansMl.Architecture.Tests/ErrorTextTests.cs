@@ -29,7 +29,7 @@ public sealed partial class ErrorTextTests
         ["Storage/StorageDiagnostics.cs"] = 1, // SQLite
 
         // Fixed markers that released versions store or send without a code.
-        ["Core/Work/AcceleratorErrors.cs"] = 1, // a stored attempt
+        ["Core/Work/AcceleratorAttempts.cs"] = 1, // a stored attempt
         ["Core/Work/WorkStateMachine.cs"] = 2, // the end of an attempt on an older silo
         ["Services/Membership/DuplicateActivations.cs"] = 1, // a rejection by an older silo
         ["Services/Search/SearchWork.cs"] = 1, // a checkpoint of release 0.2.0

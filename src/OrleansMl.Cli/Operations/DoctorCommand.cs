@@ -26,7 +26,7 @@ internal static class DoctorCommand
         );
         var report = command.Option<string?>(
             "--report FILE",
-            $"The report of --gpu, in Markdown. Default: '{GpuReport.DefaultFile}'."
+            $"The report of --gpu, in Markdown. Default: '{GpuDoctorReport.DefaultFile}'."
         );
         var rest = command.Argument<string[]>(
             "SILO-ARGUMENTS",
@@ -56,7 +56,7 @@ internal static class DoctorCommand
     private static string? ReportPath(bool gpu, string? file)
     {
         if (gpu)
-            return Path.GetFullPath(file ?? GpuReport.DefaultFile);
+            return Path.GetFullPath(file ?? GpuDoctorReport.DefaultFile);
         return file is null ? null : throw new InvalidInputException("--report needs --gpu.");
     }
 
@@ -109,7 +109,8 @@ internal static class DoctorCommand
 
         var checks = JsonSerializer.Deserialize<NodeCheck[]>(output, ContractsJson.Options)!;
         Print(session, silo, checks);
-        var isSaved = report is null || await GpuReport.TryWriteAsync(session, report, checks);
+        var isSaved =
+            report is null || await GpuDoctorReport.TryWriteAsync(session, report, checks);
         return isSaved && checks.All(check => check.Passed) ? ExitCodes.Done : ExitCodes.Failed;
     }
 

@@ -67,7 +67,7 @@ internal static class ReportCommand
                     report,
                     await GetAsync(session, request with { Model = reference }, session.Get(again))
                 );
-                session.Result(comparison, () => ComparisonText.Show(session, comparison));
+                session.Result(comparison, () => ReportComparisonText.Show(session, comparison));
                 return ExitCodes.Done;
             }
 

@@ -9,7 +9,7 @@ namespace OrleansMl.Cli.Serving;
 /// <summary>Reads the group and the time of evaluated rows, from the columns that the version's training knew.</summary>
 internal sealed class ExampleKeys(Evaluation? training)
 {
-    private readonly RowKeys _keys = new();
+    private readonly RowGroupsAndTimes _keys = new();
 
     /// <summary>The distinct times as written, in order of appearance, each with its value if it can be parsed.</summary>
     private readonly OrderedDictionary<string, double?> _times = [];

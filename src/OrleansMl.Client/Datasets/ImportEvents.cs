@@ -13,7 +13,7 @@ internal static class ImportEvents
         CancellationToken cancellationToken
     )
     {
-        var events = EventStream.FollowAsync(
+        var events = ServerSentEventReader.FollowAsync(
             transport,
             call with
             {

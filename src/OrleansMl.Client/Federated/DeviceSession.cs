@@ -265,7 +265,7 @@ public sealed class DeviceSession
     {
         try
         {
-            var work = await RoundWork.BeginAsync(
+            var work = await RoundWeights.BeginAsync(
                 response,
                 response.Plan!,
                 await getWeights(response),

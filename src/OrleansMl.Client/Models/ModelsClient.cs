@@ -207,7 +207,7 @@ public sealed partial class ModelsClient : IModelsClient
         if (path.StartsWith(HuggingFaceHub.Scheme, StringComparison.Ordinal))
             return DownloadAndImportAsync();
 
-        var upload = new ModelUpload(path, options, sent);
+        var upload = new ModelUploadContent(path, options, sent);
         var target = Path(model).Add("import");
         foreach (var input in options.Missing)
             target.With("missing", input);

@@ -124,7 +124,7 @@ public sealed class InferenceClient : IInferenceClient
         _transport.Dispose();
     }
 
-    private InferenceCall Call(
+    private ResilientCall Call(
         string model,
         InferenceRequest? request,
         InferenceCallOptions? options,
@@ -142,7 +142,7 @@ public sealed class InferenceClient : IInferenceClient
             throw new InvalidInputException(
                 $"{nameof(options.Timeout)} must be above 0 and at most a day, got {limit}."
             );
-        return new InferenceCall(
+        return new ResilientCall(
             model,
             request,
             options,

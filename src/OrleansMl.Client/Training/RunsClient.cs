@@ -188,7 +188,7 @@ public sealed partial class RunsClient : IRunsClient
     )
     {
         var sequence = 0L;
-        var events = EventStream.FollowAsync(
+        var events = ServerSentEventReader.FollowAsync(
             _transport,
             Path(run).Add("events").Get(),
             resumes: true,

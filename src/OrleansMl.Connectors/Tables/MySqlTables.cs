@@ -40,7 +40,7 @@ internal sealed class MySqlTables : TableDialect
     public override string CreateStage(string table, string selection) =>
         $"CREATE TEMPORARY TABLE {Stage} (PRIMARY KEY (oml_row)) AS SELECT {selection}, {long.MaxValue} AS oml_row FROM (SELECT 1) one LEFT JOIN {table} t ON FALSE LIMIT 0";
 
-    public override string AsText(TargetColumn column) => $"CAST({column.Name} AS CHAR)";
+    public override string AsText(DestinationColumn column) => $"CAST({column.Name} AS CHAR)";
 
     public override string Update(
         string table,

@@ -39,7 +39,7 @@ internal sealed class PostgreSqlTables : TableDialect
     public override string CreateStage(string table, string selection) =>
         $"CREATE TEMPORARY TABLE {Stage} ON COMMIT DROP AS SELECT {selection}, 0::bigint AS oml_row FROM {table} t WITH NO DATA";
 
-    public override string AsText(TargetColumn column) => $"{column.Name}::text";
+    public override string AsText(DestinationColumn column) => $"{column.Name}::text";
 
     // Autovacuum never analyzes temporary tables, and the join's plan depends on their size.
     public override string Update(
@@ -53,7 +53,7 @@ internal sealed class PostgreSqlTables : TableDialect
     // COPY parses each value as the column's own type, whatever that is.
     public override async Task StageAsync(
         TableSession session,
-        IReadOnlyList<TargetColumn> columns,
+        IReadOnlyList<DestinationColumn> columns,
         IReadOnlyList<object?[]> rows
     )
     {

@@ -44,7 +44,7 @@ internal sealed class SqlServerTables : TableDialect
         $"SELECT TOP 0 {selection}, CAST(0 AS bigint) AS oml_row INTO {Stage} FROM (SELECT 1 AS n) one LEFT JOIN {table} t ON 1 = 0";
 
     // Style 3 is the lossless one for floats, and 126 for dates and money.
-    public override string AsText(TargetColumn column) =>
+    public override string AsText(DestinationColumn column) =>
         $"CONVERT(nvarchar(max), {column.Name}, {(column.Type is "float" or "real" ? 3 : 126)})";
 
     public override string Update(
@@ -54,7 +54,7 @@ internal sealed class SqlServerTables : TableDialect
         IEnumerable<string> assignments
     ) => $"UPDATE t SET {string.Join(", ", assignments)} FROM {table} t JOIN {staged} s ON {match}";
 
-    protected override void SetValue(DbParameter parameter, object value, TargetColumn? column)
+    protected override void SetValue(DbParameter parameter, object value, DestinationColumn? column)
     {
         if (value is DateTime)
             parameter.DbType = DbType.DateTime2;

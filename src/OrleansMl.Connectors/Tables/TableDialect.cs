@@ -47,7 +47,7 @@ internal abstract class TableDialect
     /// <summary>Creates <see cref="Stage"/> with the types of the selected columns, followed by the 64-bit <c>oml_row</c>.</summary>
     public abstract string CreateStage(string table, string selection);
 
-    public abstract string AsText(TargetColumn column);
+    public abstract string AsText(DestinationColumn column);
 
     public abstract string Update(
         string table,
@@ -58,7 +58,7 @@ internal abstract class TableDialect
 
     public virtual async Task StageAsync(
         TableSession session,
-        IReadOnlyList<TargetColumn> columns,
+        IReadOnlyList<DestinationColumn> columns,
         IReadOnlyList<object?[]> rows
     )
     {
@@ -85,10 +85,13 @@ internal abstract class TableDialect
         }
     }
 
-    protected virtual void SetValue(DbParameter parameter, object value, TargetColumn? column) =>
-        parameter.Value = value;
+    protected virtual void SetValue(
+        DbParameter parameter,
+        object value,
+        DestinationColumn? column
+    ) => parameter.Value = value;
 
-    private string Bind(DbCommand command, object? value, TargetColumn? column)
+    private string Bind(DbCommand command, object? value, DestinationColumn? column)
     {
         if (value is null)
             return "NULL";

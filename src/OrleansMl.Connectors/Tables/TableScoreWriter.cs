@@ -79,7 +79,7 @@ internal sealed class TableScoreWriter(
 
     private async IAsyncEnumerable<object?[][]> ReadAsync(
         DatasetManifest scores,
-        List<TargetColumn> columns,
+        List<DestinationColumn> columns,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {

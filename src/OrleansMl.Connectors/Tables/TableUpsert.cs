@@ -11,13 +11,13 @@ internal sealed class TableUpsert(
     TableSession session,
     TargetTable table,
     ScoringDestination destination,
-    IReadOnlyList<TargetColumn> columns
+    IReadOnlyList<DestinationColumn> columns
 )
 {
     private readonly TableDialect _dialect = table.Dialect;
 
     // The key columns come first.
-    private readonly List<TargetColumn> _key = [.. columns.Take(destination.Key.Count)];
+    private readonly List<DestinationColumn> _key = [.. columns.Take(destination.Key.Count)];
 
     private string StagedKey => List(_key, column => column.Name);
 
@@ -45,8 +45,8 @@ internal sealed class TableUpsert(
         });
 
     private static string List(
-        IEnumerable<TargetColumn> columns,
-        Func<TargetColumn, string> format
+        IEnumerable<DestinationColumn> columns,
+        Func<DestinationColumn, string> format
     ) => string.Join(", ", columns.Select(format));
 
     private void RequireKeys(object?[][] rows)
@@ -77,7 +77,7 @@ internal sealed class TableUpsert(
             await staged.ReadAsync(session.CancellationToken);
             for (var i = 0; i < _key.Count; i++)
             {
-                if (!TargetColumn.IsPreserved(row[i]!, staged.GetValue(i)))
+                if (!DestinationColumn.IsPreserved(row[i]!, staged.GetValue(i)))
                     throw new InvalidInputException(
                         $"write_to.key: the table's type {_key[i].Type} cannot store '{_key[i].Source.Name}' of result row {row[^1]} exactly. No rows were written."
                     );

@@ -25,7 +25,9 @@ internal sealed class TargetTable(
 
     /// <summary>Matches the result's columns with the table's; null if the table does not exist.</summary>
     /// <exception cref="InvalidInputException">A name is invalid, or the table cannot hold a column.</exception>
-    public async Task<List<TargetColumn>?> FindColumnsAsync(IReadOnlyList<DatasetColumn> result)
+    public async Task<List<DestinationColumn>?> FindColumnsAsync(
+        IReadOnlyList<DatasetColumn> result
+    )
     {
         // PostgreSQL would silently truncate a long name.
         var names = _path.Concat(result.Select(column => column.Name));
@@ -61,7 +63,7 @@ internal sealed class TargetTable(
     }
 
     /// <summary>Creates the table in a transaction of its own, because MySQL commits at every CREATE TABLE.</summary>
-    public async Task<List<TargetColumn>> CreateAsync(IReadOnlyList<DatasetColumn> result)
+    public async Task<List<DestinationColumn>> CreateAsync(IReadOnlyList<DatasetColumn> result)
     {
         var key = string.Join(", ", destination.Key.Select(_sql.Quote));
         var definition = string.Join(", ", result.Select(Define).Append($"PRIMARY KEY ({key})"));
@@ -103,7 +105,7 @@ internal sealed class TargetTable(
         return $"{_sql.Quote(column.Name)} {columnType} {(isKey ? "NOT NULL" : "NULL")}";
     }
 
-    private TargetColumn Match(DatasetColumn column, DbDataReader table)
+    private DestinationColumn Match(DatasetColumn column, DbDataReader table)
     {
         var names = Enumerable.Range(0, table.FieldCount).Select(table.GetName).ToList();
         var similar = names.FindAll(name =>
@@ -125,7 +127,7 @@ internal sealed class TargetTable(
                 $"write_to: column '{names[ordinal]}' of table '{destination.Table}' must have a floating-point or decimal type, got {columnType}."
             );
 
-        return new TargetColumn(column, _sql.Quote(names[ordinal]), columnType)
+        return new DestinationColumn(column, _sql.Quote(names[ordinal]), columnType)
         {
             IsBinary = Dialect.IsBinary(table, ordinal),
         };

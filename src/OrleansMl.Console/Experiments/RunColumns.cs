@@ -77,10 +77,12 @@ internal static class RunColumns
     private static RunColumn? ColumnOf(SearchField field) =>
         field switch
         {
-            { Kind: FieldKind.Metric } => RunColumn.Metric(field.Key),
-            { Kind: FieldKind.Param } => RunColumn.Param(field.Key),
-            { Kind: FieldKind.Tag, Key: not (MirroredRun.KindTag or TrackingTags.ParentRunId) } =>
-                RunColumn.Tag(field.Key),
+            { Kind: SearchFieldKind.Metric } => RunColumn.Metric(field.Key),
+            { Kind: SearchFieldKind.Param } => RunColumn.Param(field.Key),
+            {
+                Kind: SearchFieldKind.Tag,
+                Key: not (MirroredRun.KindTag or TrackingTags.ParentRunId)
+            } => RunColumn.Tag(field.Key),
             _ => null,
         };
 }

@@ -28,11 +28,11 @@ internal static class FederatedPages
             FederatedForms.StartAsync
         );
         pages.MapAction("/enroll-devices", OperationAccess.EnrollDevices, FederatedForms.Enroll);
-        foreach (var command in Enum.GetValues<JobCommand>())
+        foreach (var command in Enum.GetValues<FederatedJobAction>())
             MapCommand(pages, command);
     }
 
-    private static void MapCommand(RouteGroupBuilder pages, JobCommand command)
+    private static void MapCommand(RouteGroupBuilder pages, FederatedJobAction command)
     {
         var name = command.ToString().ToLowerInvariant();
         pages
@@ -59,7 +59,7 @@ internal static class FederatedPages
 
     private static async Task ChangeAsync(
         string name,
-        JobCommand command,
+        FederatedJobAction command,
         FederatedReader jobs,
         HttpContext context
     )

@@ -64,15 +64,15 @@ internal sealed class FederatedReader(
 
     public Task<FederatedJobSnapshot> ChangeAsync(
         string name,
-        JobCommand command,
+        FederatedJobAction command,
         CancellationToken cancellationToken
     )
     {
         var job = grains.GetGrain<IFederatedJobGrain>(name);
         return command switch
         {
-            JobCommand.Pause => job.PauseAsync(cancellationToken),
-            JobCommand.Resume => job.ResumeAsync(cancellationToken),
+            FederatedJobAction.Pause => job.PauseAsync(cancellationToken),
+            FederatedJobAction.Resume => job.ResumeAsync(cancellationToken),
             _ => job.CancelAsync(cancellationToken),
         };
     }

@@ -59,7 +59,7 @@ internal static class LearningCurves
         {
             { CrossValidation: not null } => point.Series == Folds,
             // The final scores are stored at the last round, but describe the best round, or all outputs together.
-            { ModelType: ModelKind.Trees }
+            { ModelType: ModelType.Trees }
                 when config.Trees.EarlyStoppingRounds is not null
                     || !RunMetrics.HasOneHead(config) => point.Values.Count == 1
                 && SeriesOrder.Contains(point.Series),
@@ -72,8 +72,8 @@ internal static class LearningCurves
         config switch
         {
             { CrossValidation: not null } => "fold",
-            { ModelType: ModelKind.Trees } when RunMetrics.HasOneHead(config) => "boosting round",
-            { ModelType: ModelKind.Trees } => "boosting round, one output after another",
+            { ModelType: ModelType.Trees } when RunMetrics.HasOneHead(config) => "boosting round",
+            { ModelType: ModelType.Trees } => "boosting round, one output after another",
             { Trainer.Optimizer.Kind: OptimizerKind.Newton } => "solver iteration",
             _ => "step",
         };

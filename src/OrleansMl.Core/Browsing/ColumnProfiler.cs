@@ -29,7 +29,7 @@ internal static class ColumnProfiler
         return new ColumnProfile(
             column,
             measure,
-            categories ?? Histogram.Of(groups),
+            categories ?? GroupedHistogram.Of(groups),
             [.. groups.Select(group => Summarize(group, measure))]
         );
     }

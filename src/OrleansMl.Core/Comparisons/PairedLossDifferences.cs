@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Comparisons;
 internal sealed class PairedLossDifferences
 {
     private readonly List<double> _gains = [];
-    private readonly RowKeys _keys = new();
+    private readonly RowGroupsAndTimes _keys = new();
     private SampleSummary _summary;
 
     /// <summary>The mean gain; null without rows.</summary>

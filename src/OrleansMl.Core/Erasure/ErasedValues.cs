@@ -77,7 +77,7 @@ public sealed partial class ErasedValues
 
         return (
                 cell.Length <= ValueHasher.MaxValueBytes
-                && Spellings.Canonical(cell) is var canonical
+                && IdentifierSpellings.Canonical(cell) is var canonical
                 && canonical != cell
                 && Matches(canonical, column, tableColumns)
             ) || (Names(column) && HasAddress(cell, column));
@@ -146,7 +146,7 @@ public sealed partial class ErasedValues
 
     private bool HasAddress(string cell, string column)
     {
-        foreach (var address in Spellings.Addresses(cell))
+        foreach (var address in IdentifierSpellings.Addresses(cell))
         {
             if (Matches(address, column, [column]))
                 return true;
@@ -273,9 +273,9 @@ public sealed partial class ErasedValues
     {
         var found = LookUp(ValueHasher.Normalize(value, buffer));
         var isFolded = Ascii.IsValid(value) && !value.Contains((byte)'%');
-        return isFolded || !Spellings.IsAddress(value)
+        return isFolded || !IdentifierSpellings.IsAddress(value)
             ? found
-            : [.. found, .. LookUp(Spellings.FoldAddress(value))];
+            : [.. found, .. LookUp(IdentifierSpellings.FoldAddress(value))];
     }
 
     private Entry[] LookUp(ReadOnlySpan<byte> normalized)

@@ -39,8 +39,8 @@ public sealed class ErasureSubject
     /// <summary>Hashes the value's spellings, and the numbers and dates that it is parsed as.</summary>
     public IEnumerable<ValueHash> Hash(ValueHasher hasher)
     {
-        var spellings = Spellings.Of(_value).ToList();
-        var inUrls = IsSearched(_value) ? Spellings.InUrls(_value) : [];
+        var spellings = IdentifierSpellings.Of(_value).ToList();
+        var inUrls = IsSearched(_value) ? IdentifierSpellings.InUrls(_value) : [];
         foreach (var spelling in spellings.Union(inUrls))
         {
             var bytes = Encoding.UTF8.GetBytes(spelling);
@@ -50,8 +50,8 @@ public sealed class ErasureSubject
             var isSearched = IsSearched(spelling) || !spellings.Contains(spelling);
             var searchLength = isSearched ? bytes.Length : 0;
             yield return hasher.Hash(bytes, searchLength);
-            if (Spellings.IsAddress(bytes))
-                yield return hasher.Hash(Spellings.FoldAddress(bytes), searchLength);
+            if (IdentifierSpellings.IsAddress(bytes))
+                yield return hasher.Hash(IdentifierSpellings.FoldAddress(bytes), searchLength);
         }
 
         foreach (var typed in _typed.Where(each => !spellings.Contains(each.Text)))
@@ -71,11 +71,11 @@ public sealed class ErasureSubject
         bool inAllFormats
     )
     {
-        var spellings = Spellings.Of(_value).ToList();
+        var spellings = IdentifierSpellings.Of(_value).ToList();
         if (_typed.Count > 0)
             spellings.AddRange(".,".Select(mark => IdentifierText.Normalize(_value, mark)));
         if (inAllFormats)
-            spellings.AddRange([.. spellings.SelectMany(Spellings.Formatted)]);
+            spellings.AddRange([.. spellings.SelectMany(IdentifierSpellings.Formatted)]);
 
         // The pseudonym of 42 looks distinctive, but customer 42 and order 42 share it.
         return spellings.Select(spelling =>
@@ -91,7 +91,10 @@ public sealed class ErasureSubject
         _match switch
         {
             ErasureMatch.Auto => ValueHasher.IsDistinctive(_value)
-                && (spelling == _value || ValueHasher.IsDistinctive(Spellings.Canonical(spelling))),
+                && (
+                    spelling == _value
+                    || ValueHasher.IsDistinctive(IdentifierSpellings.Canonical(spelling))
+                ),
             ErasureMatch.Everywhere => Encoding.UTF8.GetByteCount(spelling)
                 >= ValueHasher.MinSearchLength,
             _ => false,

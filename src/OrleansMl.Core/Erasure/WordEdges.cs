@@ -29,7 +29,7 @@ internal static class WordEdges
         var leading = Last(bytes[..(start - size)], out _);
         var rest = bytes[(start + length)..];
         var (after, trailing) = (First(rest), rest.IsEmpty ? 0 : First(rest[1..]));
-        if (!Spellings.IsAddress(value))
+        if (!IdentifierSpellings.IsAddress(value))
             return Joins(before, leading, value) || Joins(after, trailing, value);
 
         // The same mark on both sides quotes the address, as in N'ann@example.com'.

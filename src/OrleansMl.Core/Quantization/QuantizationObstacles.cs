@@ -21,7 +21,7 @@ public static class QuantizationObstacles
         return
             version.Lineage.Config is { } text
             && TrainingConfigParser.TryParse(text, out var config, out _)
-            && config is { ModelType: ModelKind.Trees }
+            && config is { ModelType: ModelType.Trees }
             && version.Lineage.Encoders is null or []
             ? $"{version.Id} consists of boosted trees, which have no weights to quantize."
             : null;

@@ -91,7 +91,7 @@ internal static class DefaultSpaces
 
     private static bool SupportsLogLink(NamedSpace space) =>
         SearchSubject.ConfigOf(space.Space)
-            is { ModelType: ModelKind.Trees }
+            is { ModelType: ModelType.Trees }
                 or { Trainer.Optimizer.Kind: OptimizerKind.Newton, HasKernel: false };
 
     private static List<NamedSpace> WithoutExcluded(

@@ -83,8 +83,8 @@ internal sealed class DriftSeverity(
         );
         var isClock =
             column.Column.Kind is ColumnKind.Date
-            || ColumnNames.IsCalendar(name)
-            || ColumnNames.IsIdentifier(name);
+            || ColumnNameHints.IsCalendar(name)
+            || ColumnNameHints.IsIdentifier(name);
         // A column with one value in each file labels the file.
         var isLabel = IsConstant(before.Sample, index) && IsConstant(rows.Sample, index);
 
@@ -108,7 +108,7 @@ internal sealed class DriftSeverity(
         difference.Kind switch
         {
             AnomalyKind.UnknownValues or AnomalyKind.Range => false,
-            AnomalyKind.Distribution => !ColumnNames.IsIdentifier(column.Column.Name)
+            AnomalyKind.Distribution => !ColumnNameHints.IsIdentifier(column.Column.Name)
                 && !(column.IsCategory && column.Statistics.Values.Count > ManyValues),
             _ => true,
         };
@@ -127,8 +127,8 @@ internal sealed class DriftSeverity(
         if (column.Column.Kind is ColumnKind.Date)
             return 2 * rows.Far[index].Count < rows.Rows ? "Were these dates mistyped?" : null;
         if (
-            ColumnNames.IsIdentifier(column.Column.Name)
-            || ColumnNames.IsCalendar(column.Column.Name)
+            ColumnNameHints.IsIdentifier(column.Column.Name)
+            || ColumnNameHints.IsCalendar(column.Column.Name)
         )
             return null;
 
@@ -138,7 +138,7 @@ internal sealed class DriftSeverity(
         var conversion = UnitChange.Find(now, earlier);
         if (
             conversion is null
-            && ColumnNames.IsTemperature(column.Column.Name)
+            && ColumnNameHints.IsTemperature(column.Column.Name)
             && FollowsDirectly()
         )
             conversion = UnitChange.FindTemperature(now, earlier);
@@ -160,7 +160,7 @@ internal sealed class DriftSeverity(
         if (
             column.Column.Kind is not ColumnKind.Text
             || IsConstant(before.Sample, index)
-            || ColumnNames.IsCalendar(column.Column.Name)
+            || ColumnNameHints.IsCalendar(column.Column.Name)
         )
             return null;
 

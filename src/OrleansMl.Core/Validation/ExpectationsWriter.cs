@@ -35,7 +35,7 @@ public static class ExpectationsWriter
             .. schema.Select(
                 (column, i) =>
                     column.Kind is ColumnKind.Date
-                    || ColumnNames.IsCalendar(column.Name)
+                    || ColumnNameHints.IsCalendar(column.Name)
                     || TimeOrder.IsAutocorrelated(rows.Sample, i)
             ),
         ];
@@ -47,7 +47,7 @@ public static class ExpectationsWriter
                         column,
                         statistics[i],
                         isStable: !moves[i]
-                            && !ColumnNames.IsIdentifier(column.Name)
+                            && !ColumnNameHints.IsIdentifier(column.Name)
                             && IsVaried(rows.Sample.Present(i), column),
                         hasTime: moves.Contains(true)
                     )

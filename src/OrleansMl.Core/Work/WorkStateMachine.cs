@@ -218,8 +218,8 @@ public sealed record WorkStateMachine
             return $"{FailedAttempts} of {limits.MaxAttempts} attempts failed. Last error ({end.Outcome}): {end.Error}";
         }
 
-        if (AcceleratorErrors.SlotsOf(this).Count >= AcceleratorErrors.Limit)
-            return $"{AcceleratorErrors.Limit} attempts ended with a device error, so the task is no longer retried. The task itself may be causing these errors. Check the slots with 'oml status', then resume the task. Last error: {end.Error}";
+        if (AcceleratorAttempts.SlotsOf(this).Count >= AcceleratorAttempts.Limit)
+            return $"{AcceleratorAttempts.Limit} attempts ended with a device error, so the task is no longer retried. The task itself may be causing these errors. Check the slots with 'oml status', then resume the task. Last error: {end.Error}";
 
         if (LostAttempts >= limits.MaxLostAttempts)
             return $"{LostAttempts} attempts were lost because their silos failed or left the cluster, so the task is no longer retried. Last error ({end.Outcome}): {end.Error}";

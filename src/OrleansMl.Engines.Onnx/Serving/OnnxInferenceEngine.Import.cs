@@ -80,7 +80,7 @@ internal sealed partial class OnnxInferenceEngine
         if (!graph.IsTabular)
             return MeasuredSignature.WithAnyRows(signature);
 
-        signature = GraphTask.Describe(signature, graph);
+        signature = TaskDetection.Describe(signature, graph);
         if (runs.Count > 0)
         {
             signature = MeasuredSignature.WithTrueShapes(signature, session, runs[0]);

@@ -263,7 +263,7 @@ internal sealed class GraphPreflight(
         )
             parameter.Set(new float[parameter.Spec.Elements]);
 
-        CheckActivations(model, TensorBatches.PadToLongest(Model, batch));
+        CheckActivations(model, PaddedBatches.PadToLongest(Model, batch));
         PaddingWarning = PaddingCheck.Run(
             model,
             tables.Train,

@@ -47,7 +47,7 @@ internal static class PaddingCheck
                 alone.isfinite().all().item<bool>()
                 && findDifference(
                     alone,
-                    model.Combine(TensorBatches.PadToLongest(model.Plan, batch), training: false)
+                    model.Combine(PaddedBatches.PadToLongest(model.Plan, batch), training: false)
                 )
                     is { } difference
             )

@@ -71,7 +71,7 @@ internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget)
         var all = tables.Train.Concat(tables.Validation.Concat(tables.Test));
         if (
             trained == all.Rows
-            || DuplicateRows.Find(all, plan.Model) is not { AreCopies: true } copies
+            || IdenticalInputs.Find(all, plan.Model) is not { AreCopies: true } copies
         )
             return null;
 

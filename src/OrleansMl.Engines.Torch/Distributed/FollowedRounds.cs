@@ -16,7 +16,7 @@ internal sealed class FollowedRounds(
     string folder
 )
 {
-    private readonly SharedWeights _weights = new(parameters, config);
+    private readonly ExchangedWeights _weights = new(parameters, config);
 
     /// <summary>Participates in rounds until training ends.</summary>
     /// <param name="learn">Runs a round's steps and returns the number of examples trained on.</param>
@@ -62,9 +62,9 @@ internal sealed class FollowedRounds(
         var builder = new SafetensorsBuilder();
         var random = SplitMix64.For(place, RandomPurpose.Rounding, round);
         codec.Encode(layout, change, residual, ref random, builder);
-        var about = SharedWeights.Unique();
-        about[SharedWeights.ExamplesKey] = examples.ToString(CultureInfo.InvariantCulture);
-        about[SharedWeights.PlaceKey] = place.ToString(CultureInfo.InvariantCulture);
-        SharedWeights.Write(path, builder.Build(about));
+        var about = ExchangedWeights.Unique();
+        about[ExchangedWeights.ExamplesKey] = examples.ToString(CultureInfo.InvariantCulture);
+        about[ExchangedWeights.PlaceKey] = place.ToString(CultureInfo.InvariantCulture);
+        ExchangedWeights.Write(path, builder.Build(about));
     }
 }

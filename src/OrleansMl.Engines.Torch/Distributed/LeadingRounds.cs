@@ -17,7 +17,7 @@ internal sealed class LeadingRounds
     public const string Slot = "rounds";
 
     private readonly ITrainingRounds _rounds;
-    private readonly SharedWeights _weights;
+    private readonly ExchangedWeights _weights;
     private readonly NetworkParameters _parameters;
     private readonly FedAvgMomentum _strategy;
     private readonly string _folder;
@@ -40,7 +40,7 @@ internal sealed class LeadingRounds
         _rounds = rounds;
         _parameters = parameters;
         _folder = folder;
-        _weights = new SharedWeights(parameters, config);
+        _weights = new ExchangedWeights(parameters, config);
         _velocity = new float[_weights.Layout.Elements];
         _strategy = new FedAvgMomentum(
             config.LearningRate,
@@ -103,11 +103,14 @@ internal sealed class LeadingRounds
                 _weights.Codec
             );
             file.Read(0, 0, own);
-            if (file.Metadata.TryGetValue(SharedWeights.PlaceKey, out var sender))
+            if (file.Metadata.TryGetValue(ExchangedWeights.PlaceKey, out var sender))
                 _senders.Add(int.Parse(sender, CultureInfo.InvariantCulture));
             Add(
                 own,
-                long.Parse(file.Metadata[SharedWeights.ExamplesKey], CultureInfo.InvariantCulture)
+                long.Parse(
+                    file.Metadata[ExchangedWeights.ExamplesKey],
+                    CultureInfo.InvariantCulture
+                )
             );
         }
         Apply(sum, new RoundTotals(_round, updates, updates, total / _maxExamples, 0));

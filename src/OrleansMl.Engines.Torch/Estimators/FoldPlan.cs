@@ -54,7 +54,7 @@ internal sealed class FoldPlan
             );
 
         var order = Shuffled(table.Rows, seed);
-        var duplicates = DuplicateRows.Find(table, model);
+        var duplicates = IdenticalInputs.Find(table, model);
         // A later row with the same inputs but its own outcome is a new observation.
         if (config.Time is not null && duplicates is { AreCopies: false })
             duplicates = null;
@@ -115,7 +115,7 @@ internal sealed class FoldPlan
         CrossValidationConfig config,
         SplitTable table,
         int[] order,
-        DuplicateRows? duplicates
+        IdenticalInputs? duplicates
     )
     {
         var folds = new int[table.Rows];

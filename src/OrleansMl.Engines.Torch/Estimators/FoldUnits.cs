@@ -28,7 +28,7 @@ internal sealed class FoldUnits(int rows)
     }
 
     /// <summary>Joins each row with its duplicates.</summary>
-    public void JoinDuplicates(DuplicateRows duplicates)
+    public void JoinDuplicates(IdenticalInputs duplicates)
     {
         for (var row = 0; row < rows; row++)
             Join(row, duplicates.First[row]);

@@ -185,7 +185,7 @@ internal sealed class GraphProgram : IDisposable
         var results = new NodeCall(step.Node, inputs, mode).Execute();
         _values.SetJoined(
             step.Outputs[0],
-            joined.OfType<JoinedRows>().First() with
+            joined.OfType<JoinedParts>().First() with
             {
                 Value = results[0],
             }

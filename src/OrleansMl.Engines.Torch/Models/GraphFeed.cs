@@ -107,7 +107,7 @@ internal static class GraphFeed
 
         if (input.Layout is { } layout)
         {
-            var padded = TensorBatches.Pad(layout, values).to(TypeOf(input.Tensor));
+            var padded = PaddedBatches.Pad(layout, values).to(TypeOf(input.Tensor));
             return
             [
                 layout.IsRagged ? padded : padded.reshape([values.shape[0], .. input.RowShape]),

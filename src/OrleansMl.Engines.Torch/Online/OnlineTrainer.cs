@@ -230,7 +230,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
 
     private void TrainOnEvents(IReadOnlyList<string> events)
     {
-        var rows = new EventRows(events, _plan.Model.Heads, _filter, _screen);
+        var rows = new EventRowReader(events, _plan.Model.Heads, _filter, _screen);
         // Count unusable events too, since the position advances past them.
         _eventsConsumed += events.Count;
         var loaded = new TableLoader(rows).LoadKnown(

@@ -112,11 +112,11 @@ internal sealed class ReferenceModel : IDisposable
     {
         using var scope = torch.NewDisposeScope();
         using var noGradient = torch.no_grad();
-        var row = TensorBatches.Halve(_plan.Model, examples.ToTorch(_plan.Model).Slice(0, 1));
+        var row = PaddedBatches.Halve(_plan.Model, examples.ToTorch(_plan.Model).Slice(0, 1));
         return _model
             .Combine(row, training: false)
             .allclose(
-                _model.Combine(TensorBatches.PadToLongest(_plan.Model, row), training: false),
+                _model.Combine(PaddedBatches.PadToLongest(_plan.Model, row), training: false),
                 rtol: 1e-3,
                 atol: 1e-5
             );

@@ -40,7 +40,7 @@ internal static class WorkerAnalyses
 
         // Robustness
         all[GradientAttackRequest.Analysis] = Of<GradientAttackRequest, GradientAttackResult>(
-            AttackAnalysis.Run
+            GradientAttackAnalysis.Run
         );
 
         // Privacy

@@ -30,14 +30,14 @@ internal static class RunTables
         var differing = runs.SelectMany(run => run.Params)
             .GroupBy(pair => pair.Key, pair => pair.Value)
             .Where(values => values.Count() < runs.Count || values.Distinct().Skip(1).Any())
-            .OrderBy(values => Position(named, FieldKind.Param, values.Key))
+            .OrderBy(values => Position(named, SearchFieldKind.Param, values.Key))
             .ThenByDescending(values => values.Distinct().Skip(1).Any())
             .ThenByDescending(values => values.Count())
             .ThenBy(values => values.Key, StringComparer.Ordinal);
 
         var metrics = runs.SelectMany(run => run.Metrics.Keys)
             .Distinct()
-            .OrderBy(name => Position(named, FieldKind.Metric, name))
+            .OrderBy(name => Position(named, SearchFieldKind.Metric, name))
             .ThenBy(Rank)
             .ThenBy(name => name, StringComparer.Ordinal);
 
@@ -76,7 +76,7 @@ internal static class RunTables
             ? DateTimeOffset.FromUnixTimeMilliseconds(time)
             : null;
 
-    private static int Position(List<SearchField> named, FieldKind kind, string key) =>
+    private static int Position(List<SearchField> named, SearchFieldKind kind, string key) =>
         named.IndexOf(new SearchField(kind, key)) is >= 0 and var index ? index : named.Count;
 
     /// <summary>Returns a sort key that puts the main held-out scores first and learning curves last.</summary>
@@ -103,9 +103,9 @@ internal static class RunTables
         {
             var isUsed = kind switch
             {
-                FieldKind.Metric => runs.Any(run => run.Metrics.ContainsKey(key)),
-                FieldKind.Param => runs.Any(run => run.Params.ContainsKey(key)),
-                FieldKind.Tag => runs.Any(run => run.Tags.ContainsKey(key)),
+                SearchFieldKind.Metric => runs.Any(run => run.Metrics.ContainsKey(key)),
+                SearchFieldKind.Param => runs.Any(run => run.Params.ContainsKey(key)),
+                SearchFieldKind.Tag => runs.Any(run => run.Tags.ContainsKey(key)),
                 _ => true,
             };
             if (!isUsed)

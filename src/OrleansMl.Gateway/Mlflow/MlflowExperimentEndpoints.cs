@@ -14,7 +14,7 @@ internal static class MlflowExperimentEndpoints
     private const int MaxDatasets = 1000;
 
     private static readonly SortKey NewestFirst = new(
-        new(FieldKind.Attribute, "experiment_id"),
+        new(SearchFieldKind.Attribute, "experiment_id"),
         IsAscending: false
     );
 
@@ -189,7 +189,7 @@ internal static class MlflowExperimentEndpoints
         object? ValueOf(Experiment experiment, SearchField field) =>
             field switch
             {
-                { Kind: FieldKind.Tag } => experiment.Tags.GetValueOrDefault(field.Key),
+                { Kind: SearchFieldKind.Tag } => experiment.Tags.GetValueOrDefault(field.Key),
                 { Key: "name" } => call.Scope.DisplayName(experiment.Name),
                 { Key: "creation_time" } => experiment.CreationTime,
                 { Key: "last_update_time" } => experiment.LastUpdateTime,

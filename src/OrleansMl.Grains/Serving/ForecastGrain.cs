@@ -12,7 +12,7 @@ namespace OrleansMl.Grains.Serving;
 internal sealed class ForecastGrain(
     InClusterPredictions predictions,
     ModelPredictor models,
-    Forecaster forecaster
+    ForecastService forecaster
 ) : Grain, IForecastGrain
 {
     public async Task<SeriesForecast> ForecastAsync(

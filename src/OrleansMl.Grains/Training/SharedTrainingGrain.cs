@@ -128,7 +128,7 @@ internal sealed class SharedTrainingGrain(LongPoll polls) : Grain, ISharedTraini
 
     /// <summary>Decides whether the round can close. The leader's own update counts, so the quorum of one is always met.</summary>
     private RoundVerdict EvaluateRound(bool isLate) =>
-        RoundClosing.Evaluate(
+        RoundClosingRule.Evaluate(
             _changes.Count + 1,
             _participants.Union(_changes.Keys).Count() + 1,
             quorum: 1,

@@ -190,7 +190,7 @@ internal sealed partial class TrainingRunGrain(
             GrainTelemetry.RunsEnded.Add(1, GrainTelemetry.Tag("phase", State.Phase));
     }
 
-    protected override CatalogEntry Row() => RunRows.Of(Snapshot());
+    protected override CatalogEntry Row() => RunCatalogRows.Of(Snapshot());
 
     protected override async Task<TrainingRunSnapshot> DescribeAsync(
         CancellationToken cancellationToken

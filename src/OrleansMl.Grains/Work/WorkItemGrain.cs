@@ -427,7 +427,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     private Task EndLeaseAsync(int attempt, string leaseId)
     {
         var requeue = State.Course.Phase is WorkPhase.Queued;
-        var needs = Needs with { AvoidedSlots = AcceleratorErrors.SlotsOf(State.Course) };
+        var needs = Needs with { AvoidedSlots = AcceleratorAttempts.SlotsOf(State.Course) };
         return _services.TryAsync(
             Pool.EndLeaseAsync(needs, attempt, leaseId, requeue, CancellationToken.None),
             Key

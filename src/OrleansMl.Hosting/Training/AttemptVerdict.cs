@@ -33,7 +33,7 @@ internal sealed record AttemptVerdict(AttemptOutcome Outcome, string Error, bool
 
     /// <summary>The slot's device failed. The run resumes on another slot, and the attempt does not count as a failure.</summary>
     public static AttemptVerdict DeviceError(string reason) =>
-        new(AttemptOutcome.HandedOver, AcceleratorErrors.Describe(reason));
+        new(AttemptOutcome.HandedOver, AcceleratorAttempts.Describe(reason));
 
     /// <summary>
     /// Classifies a worker's failure, for runs and tasks alike. Only invalid input is the user's fault and ends the retries. Memory,

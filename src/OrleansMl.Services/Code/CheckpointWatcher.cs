@@ -20,7 +20,7 @@ internal sealed class CheckpointWatcher
 
     private readonly CodeNode _node;
     private readonly TimeProvider _time;
-    private List<FolderEntry> _saved;
+    private List<AttemptFile> _saved;
     private List<string> _open = [];
     private bool _areClosed = true;
     private long? _unsavedSince;
@@ -108,11 +108,11 @@ internal sealed class CheckpointWatcher
     }
 
     // An empty folder is usually a script that deletes its old checkpoint before it writes the next.
-    private bool IsNew(List<FolderEntry> entries) =>
+    private bool IsNew(List<AttemptFile> entries) =>
         entries.Count > 0 && !entries.SequenceEqual(_saved);
 
     private async Task<IReadOnlyList<WorkFile>?> TryStoreAsync(
-        List<FolderEntry> entries,
+        List<AttemptFile> entries,
         CancellationToken cancellationToken
     )
     {
@@ -136,7 +136,7 @@ internal sealed class CheckpointWatcher
         bool IsUnchanged() => List().SequenceEqual(entries);
     }
 
-    private List<FolderEntry> List()
+    private List<AttemptFile> List()
     {
         try
         {

@@ -104,11 +104,11 @@ public sealed class CodeFolders
         new FileInfo($"/proc/self/fd/{stream.SafeFileHandle.DangerousGetHandle()}").LinkTarget;
 
     /// <summary>Lists a folder's files and symbolic links at any depth, without following the links.</summary>
-    internal static IEnumerable<FolderEntry> List(string folder) =>
-        new FileSystemEnumerable<FolderEntry>(
+    internal static IEnumerable<AttemptFile> List(string folder) =>
+        new FileSystemEnumerable<AttemptFile>(
             folder,
             (ref entry) =>
-                new FolderEntry(
+                new AttemptFile(
                     entry.ToFullPath(),
                     entry.Length,
                     entry.LastWriteTimeUtc,

@@ -124,7 +124,7 @@ internal sealed class CodeNode(
     }
 
     /// <summary>Lists the code folder's files by relative path, without caches and hidden files.</summary>
-    private List<FolderEntry> ListWorkingDirectory()
+    private List<AttemptFile> ListWorkingDirectory()
     {
         var folder = session.Folders.Code;
         try

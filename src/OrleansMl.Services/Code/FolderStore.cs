@@ -9,12 +9,12 @@ internal sealed class FolderStore(CodeSession session, IArtifactStore store, int
     private const long MaxBufferedBytes = 64 << 20;
     private const int BufferBytes = 64 << 10;
 
-    private readonly Dictionary<FolderEntry, WorkFile> _stored = [];
+    private readonly Dictionary<AttemptFile, WorkFile> _stored = [];
     private readonly HashSet<string> _reportedLinks = [];
 
     /// <summary>Lists a folder's files in the order of their paths, and reports each symbolic link once in the log.</summary>
     /// <exception cref="IOException">The folder has too many files, or was removed.</exception>
-    public List<FolderEntry> List(string folder)
+    public List<AttemptFile> List(string folder)
     {
         var name = Path.GetFileName(folder);
         var entries = CodeFolders.List(folder).Take(maxFiles + 1).ToList();
@@ -47,7 +47,7 @@ internal sealed class FolderStore(CodeSession session, IArtifactStore store, int
     /// <returns>Null if the folder changed while it was read.</returns>
     public async Task<IReadOnlyList<WorkFile>?> StoreAsync(
         string folder,
-        List<FolderEntry> entries,
+        List<AttemptFile> entries,
         string prefix,
         Func<bool>? isUnchanged,
         CancellationToken cancellationToken
@@ -58,7 +58,7 @@ internal sealed class FolderStore(CodeSession session, IArtifactStore store, int
             _stored.Remove(gone);
 
         var changed = entries.FindAll(entry => !_stored.ContainsKey(entry));
-        Dictionary<FolderEntry, Stream> copies = [];
+        Dictionary<AttemptFile, Stream> copies = [];
         try
         {
             // Files that may still change are copied first, so that the code need not pause for the upload.
@@ -102,7 +102,7 @@ internal sealed class FolderStore(CodeSession session, IArtifactStore store, int
 
     /// <summary>Copies at most the listed length, because the file may be growing.</summary>
     private async Task CopyAsync(
-        FolderEntry entry,
+        AttemptFile entry,
         Stream copy,
         CancellationToken cancellationToken
     )

@@ -72,7 +72,7 @@ internal sealed partial class TaskRuns(
             Filter =
             [
                 new SearchClause(
-                    new SearchField(FieldKind.Tag, TrackingTags.Task),
+                    new SearchField(SearchFieldKind.Tag, TrackingTags.Task),
                     SearchOperator.Equal
                 )
                 {

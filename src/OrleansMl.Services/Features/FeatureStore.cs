@@ -293,7 +293,7 @@ public sealed partial class FeatureStore(
                     next,
                     events,
                     signals,
-                    new FeatureRows(view.Plan!, sql, published.HasExactKeys()),
+                    new SourceRowConverter(view.Plan!, sql, published.HasExactKeys()),
                     token => RepublishAsync(published, token),
                     time,
                     logger

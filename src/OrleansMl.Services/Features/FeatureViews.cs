@@ -240,7 +240,7 @@ public sealed class FeatureViews(
         );
         try
         {
-            using var rows = new FeatureRows(plan, sql);
+            using var rows = new SourceRowConverter(plan, sql);
             string[] names = [.. plan.Columns.Select(column => column.Name)];
             foreach (var shard in table.Shards)
             {
@@ -331,7 +331,7 @@ public sealed class FeatureViews(
             table.Schema
         );
         // Compile now to report expression errors early.
-        using (new FeatureRows(plan, sql))
+        using (new SourceRowConverter(plan, sql))
             return new ResolvedFeatureView(id, view)
             {
                 Keys = view.Keys,

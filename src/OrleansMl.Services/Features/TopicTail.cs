@@ -28,7 +28,7 @@ internal sealed partial class TopicTail : IDisposable
     private readonly EventSignals _signals;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly FeatureRows _rows;
+    private readonly SourceRowConverter _rows;
     private readonly string _topic;
     private readonly FeatureLayout _layout;
     private readonly Func<CancellationToken, Task> _republish;
@@ -42,7 +42,7 @@ internal sealed partial class TopicTail : IDisposable
         TopicPosition from,
         IEventLog events,
         EventSignals signals,
-        FeatureRows rows,
+        SourceRowConverter rows,
         Func<CancellationToken, Task> republish,
         TimeProvider time,
         ILogger logger

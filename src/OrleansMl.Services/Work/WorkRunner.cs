@@ -254,7 +254,7 @@ internal sealed partial class WorkRunner(
                         Outcome = OutcomeOf(error, isStopped, isAbsent),
                         Error =
                             error is AcceleratorFailureException
-                                ? AcceleratorErrors.Describe(error.Message)
+                                ? AcceleratorAttempts.Describe(error.Message)
                                 : error.Message,
                         Code = isAbsent ? WorkError.Unavailable : WorkError.CodeOf(error),
                     }

@@ -81,7 +81,9 @@ internal sealed class RunSearch(
         int count
     )
     {
-        var walked = order is [{ Field.Kind: not FieldKind.Attribute } first, ..] ? first : null;
+        var walked = order is [{ Field.Kind: not SearchFieldKind.Attribute } first, ..]
+            ? first
+            : null;
         if (
             await FindCandidatesAsync(
                 experiment,
@@ -137,15 +139,18 @@ internal sealed class RunSearch(
         {
             // The addition keeps the planner off the experiment's index.
             {
-                Field: { Kind: FieldKind.Attribute, Key: "run_id" },
+                Field: { Kind: SearchFieldKind.Attribute, Key: "run_id" },
                 Operator: SearchOperator.Equal or SearchOperator.In
             } =>
                 $"SELECT r.seq FROM oml_tracked_run r WHERE {sql.Condition(clause)} AND r.experiment + 0 = {sql.Bind(experiment)}",
             {
-                Field.Kind: FieldKind.Metric,
+                Field.Kind: SearchFieldKind.Metric,
                 Operator: not (SearchOperator.NotEqual or SearchOperator.IsNull)
             }
-            or { Field.Kind: FieldKind.Param or FieldKind.Tag, Operator: SearchOperator.Equal } =>
+            or {
+                Field.Kind: SearchFieldKind.Param or SearchFieldKind.Tag,
+                Operator: SearchOperator.Equal
+            } =>
                 $"SELECT i.run FROM {RunSql.TableOf(clause.Field)} i WHERE i.experiment = {sql.Bind(experiment)} AND {sql.IsField(clause.Field, "i")} AND {sql.Indexed(clause)}",
             _ => null,
         };
@@ -159,7 +164,7 @@ internal sealed class RunSearch(
     )
     {
         var field = order[0].Field;
-        var isMetric = field.Kind == FieldKind.Metric;
+        var isMetric = field.Kind == SearchFieldKind.Metric;
         var rows = await ReadIndexAsync(experiment, filter, order[0], count);
 
         List<SearchClause> following = [];
@@ -221,11 +226,13 @@ internal sealed class RunSearch(
             $"i.experiment = {sql.Bind(experiment)}",
             sql.IsField(key.Field, "i"),
         ];
-        if (key.Field.Kind == FieldKind.Metric)
+        if (key.Field.Kind == SearchFieldKind.Metric)
             conditions.Add($"i.value < {MetricValue.NaN}");
 
         // The run's own row is read last, for the runs that the other clauses leave.
-        var byIsAttribute = filter.ToLookup(clause => clause.Field.Kind == FieldKind.Attribute);
+        var byIsAttribute = filter.ToLookup(clause =>
+            clause.Field.Kind == SearchFieldKind.Attribute
+        );
         conditions.AddRange(
             byIsAttribute[false]
                 .Select(clause =>

@@ -20,11 +20,11 @@ internal sealed class RunSql(TrackingDialect dialect, string run = "r.seq")
 
     /// <summary>Returns the table that holds a metric, parameter or tag.</summary>
     public static string TableOf(SearchField field) =>
-        field.Kind == FieldKind.Metric ? "oml_run_metric" : "oml_run_value";
+        field.Kind == SearchFieldKind.Metric ? "oml_run_metric" : "oml_run_value";
 
     /// <summary>Returns the expression by which the search index sorts the rows <c>i</c> of a field.</summary>
     public static string IndexedValue(SearchField field) =>
-        field.Kind == FieldKind.Metric ? "i.value" : $"substr(i.value, 1, {IndexedLength})";
+        field.Kind == SearchFieldKind.Metric ? "i.value" : $"substr(i.value, 1, {IndexedLength})";
 
     public string Bind(object value)
     {
@@ -40,8 +40,8 @@ internal sealed class RunSql(TrackingDialect dialect, string run = "r.seq")
     public string IsField(SearchField field, string table) =>
         field.Kind switch
         {
-            FieldKind.Metric => $"{table}.key = {Bind(field.Key)}",
-            FieldKind.Param =>
+            SearchFieldKind.Metric => $"{table}.key = {Bind(field.Key)}",
+            SearchFieldKind.Param =>
                 $"{table}.kind = {RunRows.ParamKind} AND {table}.key = {Bind(field.Key)}",
             _ => $"{table}.kind = {RunRows.TagKind} AND {table}.key = {Bind(field.Key)}",
         };
@@ -50,7 +50,7 @@ internal sealed class RunSql(TrackingDialect dialect, string run = "r.seq")
     public string Indexed(SearchClause clause)
     {
         var exact = Compare("i.value", clause);
-        return clause is { Field.Kind: not FieldKind.Metric, Operator: SearchOperator.Equal }
+        return clause is { Field.Kind: not SearchFieldKind.Metric, Operator: SearchOperator.Equal }
             ? $"{IndexedValue(clause.Field)} = {Bind(string.Concat(clause.Text.EnumerateRunes().Take(IndexedLength)))} AND {exact}"
             : exact;
     }
@@ -70,8 +70,8 @@ internal sealed class RunSql(TrackingDialect dialect, string run = "r.seq")
     public string Condition(SearchClause clause) =>
         clause switch
         {
-            { Field.Kind: FieldKind.Attribute } => Compare(Column(clause.Field), clause),
-            { Field.Kind: FieldKind.Dataset } =>
+            { Field.Kind: SearchFieldKind.Attribute } => Compare(Column(clause.Field), clause),
+            { Field.Kind: SearchFieldKind.Dataset } =>
                 $"(SELECT 1 FROM oml_run_dataset v WHERE v.run = {run} AND {Compare(DatasetColumn(clause.Field), clause)} LIMIT 1) IS NOT NULL",
             { Operator: SearchOperator.IsNull } => $"{Lookup(clause.Field, "1")} IS NULL",
             { Operator: SearchOperator.IsNotNull } => $"{Lookup(clause.Field, "1")} IS NOT NULL",
@@ -116,9 +116,9 @@ internal sealed class RunSql(TrackingDialect dialect, string run = "r.seq")
         var direction = key.IsAscending ? "ASC" : "DESC";
         return key.Field switch
         {
-            { Kind: FieldKind.Attribute, Key: "start_time" } => $"r.start_time {direction}",
-            { Kind: FieldKind.Attribute } => $"{Column(key.Field)} {direction} NULLS LAST",
-            { Kind: FieldKind.Metric } when !key.IsAscending =>
+            { Kind: SearchFieldKind.Attribute, Key: "start_time" } => $"r.start_time {direction}",
+            { Kind: SearchFieldKind.Attribute } => $"{Column(key.Field)} {direction} NULLS LAST",
+            { Kind: SearchFieldKind.Metric } when !key.IsAscending =>
                 $"{Lookup(key.Field, $"CASE WHEN v.value = {MetricValue.NaN} THEN v.value ELSE -v.value END")} ASC NULLS LAST",
             _ => $"{Lookup(key.Field, "v.value")} {direction} NULLS LAST",
         };
@@ -127,7 +127,7 @@ internal sealed class RunSql(TrackingDialect dialect, string run = "r.seq")
     private string Compare(string column, SearchClause clause)
     {
         var exceptNaN =
-            clause.Field.Kind == FieldKind.Metric ? $" AND {column} < {MetricValue.NaN}" : "";
+            clause.Field.Kind == SearchFieldKind.Metric ? $" AND {column} < {MetricValue.NaN}" : "";
         return clause.Operator switch
         {
             SearchOperator.Equal => $"{column} = {Operand(clause)}",
@@ -155,7 +155,7 @@ internal sealed class RunSql(TrackingDialect dialect, string run = "r.seq")
 
     private string Operand(SearchClause clause)
     {
-        if (clause.Field.Kind == FieldKind.Metric)
+        if (clause.Field.Kind == SearchFieldKind.Metric)
             return Bind(MetricValue.Encode(clause.Number));
         if (!SearchGrammar.Runs.IsNumeric(clause.Field))
             return Bind(clause.Text);

@@ -167,7 +167,7 @@ internal sealed partial class SqlTrackingStore(
                 var found = query
                     is {
                         SortsNumbersByValue: true,
-                        OrderBy: [{ Field.Kind: FieldKind.Param or FieldKind.Tag }, ..]
+                        OrderBy: [{ Field.Kind: SearchFieldKind.Param or SearchFieldKind.Tag }, ..]
                     }
                     ? await search.SortByValueAsync(experiments, [.. filter], [.. order])
                     : await search.FindAsync(
@@ -289,8 +289,8 @@ internal sealed partial class SqlTrackingStore(
         );
 
     private static SearchField Indexed(SearchField field) =>
-        field is { Kind: FieldKind.Attribute, Key: "run_name" }
-            ? new(FieldKind.Tag, TrackingTags.RunName)
+        field is { Kind: SearchFieldKind.Attribute, Key: "run_name" }
+            ? new(SearchFieldKind.Tag, TrackingTags.RunName)
             : field;
 
     private Task<T> ReadAsync<T>(

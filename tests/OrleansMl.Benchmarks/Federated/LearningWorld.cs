@@ -176,7 +176,7 @@ internal sealed class LearningWorld : IDisposable
         };
         var answer = new CheckInAnswer { Job = "bench", Round = Round };
         // The store is memory: nothing here waits.
-        var round = RoundWork
+        var round = RoundWeights
             .BeginAsync(answer, plan, _bases[version], _memories[device], device, stop)
             .GetAwaiter()
             .GetResult();
@@ -233,7 +233,7 @@ internal sealed class LearningWorld : IDisposable
             scores.Length,
             i =>
             {
-                var round = RoundWork
+                var round = RoundWeights
                     .BeginAsync(
                         new CheckInAnswer { Job = "bench", Round = Round },
                         plan,

@@ -255,7 +255,7 @@ internal static class SharingBench
     private static List<string> Changes(NetworkParameters parameters, int most, string folder)
     {
         var config = new WorkersConfig { Count = most };
-        var weights = new SharedWeights(parameters, config);
+        var weights = new ExchangedWeights(parameters, config);
         var change = weights.Read();
         return
         [

@@ -175,8 +175,12 @@ public sealed class ClusteredDevicesTests : IDisposable
         return (accuracies, chosen);
     }
 
-    private static async Task<RoundWork> BeginAsync(DevicePlan plan, string weights, int device) =>
-        await RoundWork.BeginAsync(
+    private static async Task<RoundWeights> BeginAsync(
+        DevicePlan plan,
+        string weights,
+        int device
+    ) =>
+        await RoundWeights.BeginAsync(
             new CheckInAnswer { Job = "phones", Round = 1 },
             plan,
             await File.ReadAllBytesAsync(weights, TestContext.Current.CancellationToken),

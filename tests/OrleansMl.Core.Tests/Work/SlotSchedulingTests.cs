@@ -121,7 +121,7 @@ public sealed class SlotSchedulingTests
         var limits = new WorkLimits(MaxAttempts: 1);
         var now = DateTimeOffset.UnixEpoch;
         var task = new WorkStateMachine { SubmittedAt = now };
-        for (var i = 1; i < AcceleratorErrors.Limit; i++)
+        for (var i = 1; i < AcceleratorAttempts.Limit; i++)
             task = Fail(task);
         Assert.Equal((false, 0), (task.IsEnded, task.FailedAttempts));
 
@@ -141,7 +141,7 @@ public sealed class SlotSchedulingTests
             {
                 Attempt = running.Attempt,
                 Outcome = AttemptOutcome.HandedOver,
-                Error = AcceleratorErrors.Describe("illegal memory access"),
+                Error = AcceleratorAttempts.Describe("illegal memory access"),
             };
             return running.Close(end, limits, now);
         }

@@ -22,7 +22,7 @@ internal static class OtherSlot
         var path = $"{weights}.{part}";
         FollowedRounds.Save(
             layout,
-            SharedWeights.CodecOf(new WorkersConfig { Count = 3 }),
+            ExchangedWeights.CodecOf(new WorkersConfig { Count = 3 }),
             change,
             new float[change.Length],
             examples: 60 + part,

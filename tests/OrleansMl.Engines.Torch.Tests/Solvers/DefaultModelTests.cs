@@ -11,16 +11,16 @@ namespace OrleansMl.Engines.Torch.Tests.Solvers;
 public sealed class DefaultModelTests
 {
     [Theory]
-    [InlineData("text", "binary", ModelKind.Network)]
-    [InlineData("text", "number", ModelKind.Network)]
-    [InlineData("band", "binary", ModelKind.Trees)]
-    [InlineData("band", "number", ModelKind.Trees)]
-    [InlineData("band, with a hint in the text", "binary", ModelKind.Trees)]
-    [InlineData("nothing", "binary", ModelKind.Trees)]
+    [InlineData("text", "binary", ModelType.Network)]
+    [InlineData("text", "number", ModelType.Network)]
+    [InlineData("band", "binary", ModelType.Trees)]
+    [InlineData("band", "number", ModelType.Trees)]
+    [InlineData("band, with a hint in the text", "binary", ModelType.Trees)]
+    [InlineData("nothing", "binary", ModelType.Trees)]
     public void Auto_gives_up_trees_only_if_the_text_predicts_better(
         string cause,
         string type,
-        ModelKind expected
+        ModelType expected
     )
     {
         var random = new Random(1);

@@ -161,16 +161,16 @@ public abstract partial class TrackingStoreContract
     private static object? ValueOf((TrackedRunInfo Info, RunBatch Batch) run, SearchField field) =>
         field switch
         {
-            { Kind: FieldKind.Metric } => run
+            { Kind: SearchFieldKind.Metric } => run
                 .Batch.Metrics.FirstOrDefault(metric => metric.Key == field.Key)
                 ?.Value,
-            { Kind: FieldKind.Param } => run
+            { Kind: SearchFieldKind.Param } => run
                 .Batch.Params.FirstOrDefault(pair => pair.Key == field.Key)
                 .Value,
-            { Kind: FieldKind.Tag } => run
+            { Kind: SearchFieldKind.Tag } => run
                 .Batch.Tags.FirstOrDefault(pair => pair.Key == field.Key)
                 .Value,
-            { Kind: FieldKind.Dataset } => run.Batch.Datasets.Count > 0 ? "train" : null,
+            { Kind: SearchFieldKind.Dataset } => run.Batch.Datasets.Count > 0 ? "train" : null,
             { Key: "start_time" } => run.Info.StartTime,
             { Key: "end_time" } => run.Info.EndTime,
             { Key: "status" } => "RUNNING",

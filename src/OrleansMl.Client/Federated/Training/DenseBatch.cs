@@ -34,7 +34,9 @@ internal sealed class DenseBatch
         _sums =
         [
             .. layers.Select(layer =>
-                Activations.NeedsSum(layer.Activation) ? new float[max * layer.Outputs] : null
+                ActivationFunctions.NeedsSum(layer.Activation)
+                    ? new float[max * layer.Outputs]
+                    : null
             ),
         ];
     }
@@ -79,7 +81,7 @@ internal sealed class DenseBatch
         }
         if (_sums[layer] is { } sums)
             into.CopyTo(sums);
-        Activations.Apply(_network.Layers[layer].Activation, into);
+        ActivationFunctions.Apply(_network.Layers[layer].Activation, into);
     }
 
     /// <summary>Backpropagates the pre-activation gradient of a layer to the previous layer.</summary>
@@ -96,7 +98,7 @@ internal sealed class DenseBatch
             length: inputs,
             into
         );
-        Activations.MultiplySlope(
+        ActivationFunctions.MultiplySlope(
             _network.Layers[layer - 1].Activation,
             _sums[layer - 1] is { } sums ? sums.AsSpan(0, into.Length) : [],
             _values[layer].AsSpan(0, into.Length),

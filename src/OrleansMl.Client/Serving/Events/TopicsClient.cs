@@ -132,7 +132,7 @@ public sealed class TopicsClient : ITopicsClient
         var start = await ReadAsync(topic, from, 1, 0, cancellationToken);
         foreach (var e in start.Events)
             yield return e;
-        var events = EventStream.FollowAsync(
+        var events = ServerSentEventReader.FollowAsync(
             _transport,
             Path(topic).Add("events", "stream").With("from", start.Next).Get(),
             resumes: true,

@@ -104,7 +104,7 @@ internal sealed partial class EndpointHealthTracker(
         builder.AddTimeout(
             new TimeoutStrategyOptions
             {
-                TimeoutGenerator = args => new(InferenceCall.Of(args.Context).AttemptTimeout),
+                TimeoutGenerator = args => new(ResilientCall.Of(args.Context).AttemptTimeout),
             }
         );
         made = new EndpointHealth(endpoint) { Pipeline = builder.Build() };

@@ -53,13 +53,13 @@ internal sealed partial class InferenceTries
 
     /// <summary>Makes attempts until one gets a response or no retry is allowed.</summary>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
-    public async Task<T> RunAsync<T>(InferenceCall call)
+    public async Task<T> RunAsync<T>(ResilientCall call)
         where T : class
     {
         using var span = StartSpan(call);
         var outcome = "ok";
         var context = ResilienceContextPool.Shared.Get(call.Caller);
-        context.Properties.Set(InferenceCall.Key, call);
+        context.Properties.Set(ResilientCall.Key, call);
         _budget?.Call();
         _healths.RetainOnly(_endpoints.Begin());
         try
@@ -128,7 +128,7 @@ internal sealed partial class InferenceTries
         }
     }
 
-    private Activity? StartSpan(InferenceCall call)
+    private Activity? StartSpan(ResilientCall call)
     {
         if (!OrleansMlTelemetry.Source.HasListeners())
             return null;
@@ -141,7 +141,7 @@ internal sealed partial class InferenceTries
 
     private async ValueTask<object> TryAsync(ResilienceContext context)
     {
-        var call = InferenceCall.Of(context);
+        var call = ResilientCall.Of(context);
         var health = call.Begin(_healths, _endpoints.Begin());
         string? failure = null;
         try
@@ -179,7 +179,7 @@ internal sealed partial class InferenceTries
 
     private async ValueTask<object> SendAsync(Uri endpoint, ResilienceContext context)
     {
-        var call = InferenceCall.Of(context);
+        var call = ResilientCall.Of(context);
         if (call.Request is null)
             return await _transport.DescribeAsync(endpoint, call, context.CancellationToken);
         var started = _latencies is null ? 0 : _options.TimeProvider.GetTimestamp();
@@ -199,15 +199,15 @@ internal sealed partial class InferenceTries
         builder.AddTimeout(
             new TimeoutStrategyOptions
             {
-                TimeoutGenerator = args => new(InferenceCall.Of(args.Context).Timeout),
+                TimeoutGenerator = args => new(ResilientCall.Of(args.Context).Timeout),
             }
         );
         if (_options.MaxRetries > 0)
             builder.AddRetry(
                 new Retries(_options).Strategy<object>(
-                    (context, outcome) => IsRetryable(outcome.Exception, InferenceCall.Of(context)),
+                    (context, outcome) => IsRetryable(outcome.Exception, ResilientCall.Of(context)),
                     (_, outcome) => _endpoints.IsOutage(FailureOf(outcome.Exception)),
-                    (context, outcome) => Delay(outcome.Exception, InferenceCall.Of(context)),
+                    (context, outcome) => Delay(outcome.Exception, ResilientCall.Of(context)),
                     NoticeRetry
                 )
             );
@@ -218,7 +218,7 @@ internal sealed partial class InferenceTries
 
     private string NoticeRetry(OnRetryArguments<object> retry)
     {
-        var call = InferenceCall.Of(retry.Context);
+        var call = ResilientCall.Of(retry.Context);
         _metrics.Retried();
         LogRetry(call.Model, retry.AttemptNumber + 1, retry.RetryDelay, call.LastFailure);
         return call.LastFailure;
@@ -232,10 +232,10 @@ internal sealed partial class InferenceTries
             DelayGenerator = _ => new(HedgingDelay(hedging)),
             // A failed attempt does not end the call while another is running.
             ShouldHandle = args =>
-                new(IsRetryable(args.Outcome.Exception, InferenceCall.Of(args.Context))),
+                new(IsRetryable(args.Outcome.Exception, ResilientCall.Of(args.Context))),
             ActionGenerator = args =>
             {
-                var call = InferenceCall.Of(args.PrimaryContext);
+                var call = ResilientCall.Of(args.PrimaryContext);
                 // Hedge only slow requests; after a failure, the retry delays apply.
                 if (!call.IsRunning || !_budget!.TryTake())
                     return null;
@@ -245,7 +245,7 @@ internal sealed partial class InferenceTries
             OnHedging = args =>
             {
                 _metrics.Hedged();
-                LogHedge(InferenceCall.Of(args.PrimaryContext).Model, args.AttemptNumber + 1);
+                LogHedge(ResilientCall.Of(args.PrimaryContext).Model, args.AttemptNumber + 1);
                 return default;
             },
         };
@@ -261,7 +261,7 @@ internal sealed partial class InferenceTries
             : Timeout.InfiniteTimeSpan;
     }
 
-    private bool IsRetryable(Exception? exception, InferenceCall call) =>
+    private bool IsRetryable(Exception? exception, ResilientCall call) =>
         exception switch
         {
             // The request was never sent.
@@ -283,7 +283,7 @@ internal sealed partial class InferenceTries
             _ => false,
         };
 
-    private TimeSpan? Delay(Exception? exception, InferenceCall call)
+    private TimeSpan? Delay(Exception? exception, ResilientCall call)
     {
         var endpoints = _endpoints.Begin();
         // No delay before an untried endpoint. The endpoint list may have changed.

@@ -14,7 +14,7 @@ internal sealed class GrainInferenceTransport(IGrainFactory grains) : IInference
 
     public async Task<InferenceResponse> InferAsync(
         Uri endpoint,
-        InferenceCall call,
+        ResilientCall call,
         CancellationToken cancellationToken
     )
     {
@@ -41,7 +41,7 @@ internal sealed class GrainInferenceTransport(IGrainFactory grains) : IInference
 
     public async Task<ModelDescription> DescribeAsync(
         Uri endpoint,
-        InferenceCall call,
+        ResilientCall call,
         CancellationToken cancellationToken
     )
     {
@@ -57,6 +57,6 @@ internal sealed class GrainInferenceTransport(IGrainFactory grains) : IInference
 
     public void Dispose() { }
 
-    private IModelInferenceGrain Grain(InferenceCall call) =>
+    private IModelInferenceGrain Grain(ResilientCall call) =>
         grains.GetGrain<IModelInferenceGrain>(call.Model);
 }

@@ -37,7 +37,7 @@ internal sealed class GrpcInferenceTransport : IInferenceTransport
 
     public async Task<InferenceResponse> InferAsync(
         Uri endpoint,
-        InferenceCall call,
+        ResilientCall call,
         CancellationToken cancellationToken
     )
     {
@@ -73,7 +73,7 @@ internal sealed class GrpcInferenceTransport : IInferenceTransport
 
     public async Task<ModelDescription> DescribeAsync(
         Uri endpoint,
-        InferenceCall call,
+        ResilientCall call,
         CancellationToken cancellationToken
     )
     {

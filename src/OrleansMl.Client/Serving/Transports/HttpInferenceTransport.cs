@@ -40,7 +40,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
 
     public async Task<InferenceResponse> InferAsync(
         Uri endpoint,
-        InferenceCall call,
+        ResilientCall call,
         CancellationToken cancellationToken
     )
     {
@@ -64,7 +64,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
 
     public async Task<ModelDescription> DescribeAsync(
         Uri endpoint,
-        InferenceCall call,
+        ResilientCall call,
         CancellationToken cancellationToken
     )
     {
@@ -77,7 +77,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
     public void Dispose() => _http.Dispose();
 
     // Validated names and references need no escaping.
-    private static string Path(InferenceCall call) =>
+    private static string Path(ResilientCall call) =>
         $"v2/models/{call.Model}{(call.Options.Reference is { } reference ? $"/versions/{reference}" : "")}";
 
     private HttpRequestMessage Request(HttpMethod method, Uri endpoint, string path)

@@ -13,7 +13,7 @@ internal interface IInferenceTransport : IDisposable
     /// <exception cref="OrleansMlException">The call failed. The exception's <see cref="OrleansMlException.Failure"/> reports how far the call progressed.</exception>
     Task<InferenceResponse> InferAsync(
         Uri endpoint,
-        InferenceCall call,
+        ResilientCall call,
         CancellationToken cancellationToken
     );
 
@@ -21,7 +21,7 @@ internal interface IInferenceTransport : IDisposable
     /// <exception cref="OrleansMlException">The call failed. The exception's <see cref="OrleansMlException.Failure"/> reports how far the call progressed.</exception>
     Task<ModelDescription> DescribeAsync(
         Uri endpoint,
-        InferenceCall call,
+        ResilientCall call,
         CancellationToken cancellationToken
     );
 }

@@ -11,7 +11,7 @@ namespace OrleansMl.Console.Models.Forecasts;
 /// <summary>Reads the plot of one series of a forecast.</summary>
 public sealed class SeriesPlotReader(
     SeriesHistories histories,
-    Forecaster forecaster,
+    ForecastService forecaster,
     ModelPredictor models
 )
 {

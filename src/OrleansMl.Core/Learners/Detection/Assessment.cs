@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Learners.Detection;
 /// <param name="Time">On the clock that the patterns follow.</param>
 /// <param name="IsLate">Only the error of a late event is rated; the other statistics describe the present.</param>
 [StructLayout(LayoutKind.Auto)]
-internal record struct Assessment(long Time, double Value, Forecast Forecast, bool IsLate)
+internal record struct Assessment(long Time, double Value, EnsembleForecast Forecast, bool IsLate)
 {
     /// <summary>The surprise before calibration and suppression; null during warm-up.</summary>
     public double? Surprise { get; set; }

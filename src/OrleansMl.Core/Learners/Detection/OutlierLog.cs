@@ -41,7 +41,7 @@ internal sealed class OutlierLog
     public bool HasFaultCredit => _faultCredit >= 1;
 
     /// <summary>Whether a value is far from its forecast, and is one that devices send for errors: nines, or the limit of an integer type.</summary>
-    public static bool IsErrorCode(double value, in Forecast forecast)
+    public static bool IsErrorCode(double value, in EnsembleForecast forecast)
     {
         if (
             Math.Abs(value - forecast.Expected)

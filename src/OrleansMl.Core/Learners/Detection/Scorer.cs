@@ -106,7 +106,7 @@ internal sealed class Scorer
     public void Start(double level) => _shortAverage = level;
 
     /// <summary>Keeps a forecast at 0 or above, and gives a switch the state of its schedule, if it follows one.</summary>
-    public Forecast Constrain(in Forecast forecast, long time)
+    public EnsembleForecast Constrain(in EnsembleForecast forecast, long time)
     {
         if (!IsNonNegative)
             return forecast;
@@ -385,7 +385,7 @@ internal sealed class Scorer
                 * (_tails[2 * statistic].Largest + _tails[2 * statistic + 1].Largest);
 
     /// <summary>Returns a statistic as a function of the error: its value for no error, and its slope.</summary>
-    private (double Center, double Slope) Line(int statistic, in Forecast forecast)
+    private (double Center, double Slope) Line(int statistic, in EnsembleForecast forecast)
     {
         const double shortRate = 0.1;
         const double longRate = 0.02;

@@ -35,7 +35,7 @@ public sealed class SeriesDetector
     /// <summary>Whether an earlier release stored the key, and it has learned nothing since.</summary>
     private bool _lacksExtension;
     private (long Time, double Value)[] _stored = [];
-    private Forecaster? _forecaster;
+    private SmootherEnsemble? _forecaster;
     private Scorer? _scorer;
     private RecentMedian _intervals;
 
@@ -88,7 +88,7 @@ public sealed class SeriesDetector
         var forecast = Predict(unixMilliseconds, local);
         var parts =
             _forecaster?.Explain(local, forecast)
-            ?? new(forecast.Expected, 0, 0, Forecaster.StandardDeviation * forecast.Noise);
+            ?? new(forecast.Expected, 0, 0, SmootherEnsemble.StandardDeviation * forecast.Noise);
         if (_counter is null)
             return parts;
 
@@ -337,7 +337,7 @@ public sealed class SeriesDetector
         };
     }
 
-    private Forecast Predict(long time, long local)
+    private EnsembleForecast Predict(long time, long local)
     {
         if (_forecaster is null)
         {
@@ -351,7 +351,7 @@ public sealed class SeriesDetector
     /// <summary>Returns a range from a tail bound of the normal distribution, because the key's own tails are not known yet.</summary>
     private static Verdict WarmingUp(double expected, double noise, double rate)
     {
-        var width = Forecaster.StandardDeviation * noise * Math.Sqrt(-2 * Math.Log(rate));
+        var width = SmootherEnsemble.StandardDeviation * noise * Math.Sqrt(-2 * Math.Log(rate));
         return new(
             0,
             expected,

@@ -72,7 +72,7 @@ public sealed class GradientSection : IReportSection
         TokenAttributions.Write(context, request, result, section);
         var images = image is null
             ? null
-            : new ImageColumn(request.Rows, request.Rows.IndexOf(image.Column));
+            : new ImageColumnRenderer(request.Rows, request.Rows.IndexOf(image.Column));
         if (images is not null)
             AddImages(context, request, result, images, section);
         if (layer is not null)
@@ -277,7 +277,7 @@ public sealed class GradientSection : IReportSection
         ReportContext context,
         GradientRequest request,
         GradientResult result,
-        ImageColumn images,
+        ImageColumnRenderer images,
         SectionWriter section
     )
     {

@@ -39,6 +39,6 @@ public static class RegionHeatMap
         var values = Enumerable
             .Range(0, image.Height * image.Width)
             .Select(pixel => contributions[regions.RegionOf(pixel)]);
-        return ImageColumn.Overlay(image, [.. values], brightness: 0.9, opacity: 0.6);
+        return ImageColumnRenderer.Overlay(image, [.. values], brightness: 0.9, opacity: 0.6);
     }
 }

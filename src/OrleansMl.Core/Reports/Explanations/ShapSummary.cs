@@ -163,7 +163,7 @@ internal sealed class ShapSummary(
         );
 
         ReportImage Draw(double[] patches, int row) =>
-            new ImageColumn(sample.Rows, 0).Overlay(
+            new ImageColumnRenderer(sample.Rows, 0).Overlay(
                 row,
                 [
                     .. Enumerable

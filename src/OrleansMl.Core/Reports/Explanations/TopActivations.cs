@@ -15,7 +15,7 @@ internal sealed class TopActivations(
     private const int DefaultUnits = 5;
     private const int RowsPerUnit = 8;
 
-    public void Write(ImageColumn? images, SectionWriter section)
+    public void Write(ImageColumnRenderer? images, SectionWriter section)
     {
         List<(string Unit, int Row, double Activation)> top =
         [

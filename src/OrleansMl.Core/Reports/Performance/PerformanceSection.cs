@@ -73,7 +73,7 @@ public sealed class PerformanceSection : IReportSection
         SectionWriter section
     )
     {
-        ClassScores.Write(scored, confusion, section);
+        PerClassReport.Write(scored, confusion, section);
         if (scored.Context.Predictions.Probabilities is null)
         {
             section.Skip(

@@ -167,7 +167,7 @@ internal sealed class ScoredRows : ISlicedScores
             .Schema.Zip(rows.Columns)
             .DistinctBy(pair => pair.First.Name)
             .ToDictionary(pair => pair.First.Name, pair => pair.Second);
-        var keys = new RowKeys();
+        var keys = new RowGroupsAndTimes();
         for (var row = 0; row < rows.Count; row++)
         {
             var key = RowKey.Of(dataset, context.Version, columns, row);

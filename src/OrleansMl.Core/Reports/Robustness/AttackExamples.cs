@@ -130,7 +130,7 @@ internal sealed class AttackExamples(ReportContext context, IReadOnlyList<Attack
             return isSame ? null : $"the elements of {name}";
         }
 
-        var (from, to) = (Cells.Text(old, row), Cells.Text(changed, row));
+        var (from, to) = (ColumnElements.Text(old, row), ColumnElements.Text(changed, row));
         if (from == to)
             return null;
         if (old.Numbers is { } numbers)
@@ -138,7 +138,7 @@ internal sealed class AttackExamples(ReportContext context, IReadOnlyList<Attack
         if (feature.Role is not FeatureRole.Text)
             return $"{name} {Shorten(from)} → {Shorten(to)}";
 
-        var (words, kept) = (Cells.Words(from), Cells.Words(to));
+        var (words, kept) = (ColumnElements.Words(from), ColumnElements.Words(to));
         var removed = words[words.Zip(kept).TakeWhile(pair => pair.First == pair.Second).Count()];
         return $"'{Shorten(removed)}' removed from {name} '{Shorten(from)}'";
     }

@@ -70,7 +70,7 @@ internal sealed record AttackedFeature(int Index, DatasetColumn Column, FeatureR
 
         var texts = Enumerable
             .Range(0, known.Count)
-            .Select(row => Cells.Text(values, row))
+            .Select(row => ColumnElements.Text(values, row))
             .OfType<string>()
             .ToList();
         if (IsFreeText(context, column, texts))
@@ -105,7 +105,7 @@ internal sealed record AttackedFeature(int Index, DatasetColumn Column, FeatureR
         return range is { Minimum: 0, Maximum: 1 }
             && Enumerable
                 .Range(0, rows)
-                .All(row => Cells.Number(values, row) is 0 or 1 or double.NaN);
+                .All(row => ColumnElements.Number(values, row) is 0 or 1 or double.NaN);
     }
 
     private static bool IsFreeText(ReportContext context, DatasetColumn column, List<string> texts)
@@ -119,7 +119,7 @@ internal sealed record AttackedFeature(int Index, DatasetColumn Column, FeatureR
         if (TransformOf(context, column) is { } transform)
             return transform is TextTransform;
         return texts.Distinct().Count() > texts.Count / 2
-            && texts.Average(text => Cells.Words(text).Length) >= 3;
+            && texts.Average(text => ColumnElements.Words(text).Length) >= 3;
     }
 
     private static InputTransform? TransformOf(ReportContext context, DatasetColumn column) =>
@@ -130,7 +130,7 @@ internal sealed record AttackedFeature(int Index, DatasetColumn Column, FeatureR
     {
         var numbers = Enumerable
             .Range(0, count)
-            .Select(i => Cells.Number(values, i))
+            .Select(i => ColumnElements.Number(values, i))
             .Where(double.IsFinite)
             .ToList();
         if (numbers.Count == 0)

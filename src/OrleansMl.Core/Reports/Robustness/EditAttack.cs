@@ -36,7 +36,7 @@ internal sealed class EditAttack(ReportContext context, IReadOnlyList<AttackedFe
 
             var candidates = clean.Rows.Take(open);
             for (var at = 0; at < open.Length; at++)
-                Cells.SetText(candidates.Columns[feature.Index], at, values[open[at]]!);
+                ColumnElements.SetText(candidates.Columns[feature.Index], at, values[open[at]]!);
             var edited = AttackedRows.Of(
                 context,
                 candidates,
@@ -58,7 +58,7 @@ internal sealed class EditAttack(ReportContext context, IReadOnlyList<AttackedFe
         for (var row = 0; row < chosen.Length; row++)
         {
             if (chosen[row] is var (column, value))
-                Cells.SetText(worst.Rows.Columns[column], row, value);
+                ColumnElements.SetText(worst.Rows.Columns[column], row, value);
         }
         return worst;
     }
@@ -74,11 +74,11 @@ internal sealed class EditAttack(ReportContext context, IReadOnlyList<AttackedFe
     /// <summary>Returns a row's edited value; null if the edit does not apply to it.</summary>
     private static string? Edit(ReportRows rows, int row, AttackedFeature feature, int choice)
     {
-        var value = Cells.Text(rows.Columns[feature.Index], row);
+        var value = ColumnElements.Text(rows.Columns[feature.Index], row);
         if (feature.Role is FeatureRole.Category)
             return value is null || value == feature.Values[choice] ? null : feature.Values[choice];
 
-        var words = Cells.Words(value);
+        var words = ColumnElements.Words(value);
         return words.Length > 1 && choice < words.Length
             ? string.Join(' ', words.Where((_, i) => i != choice))
             : null;

@@ -58,7 +58,7 @@ internal sealed class NumberProposals : IProposals
     private void Set(ReportRows target, int at, int row, int cell, double? position)
     {
         var (feature, element) = _cells[cell];
-        var original = Cells.Number(
+        var original = ColumnElements.Number(
             _origin.Columns[feature.Index],
             (row * feature.Width) + element
         );
@@ -72,7 +72,7 @@ internal sealed class NumberProposals : IProposals
         var high = Math.Min(original + radius, Math.Max(original, range.Maximum));
 
         var (column, index) = (target.Columns[feature.Index], (at * feature.Width) + element);
-        position ??= Cells.Number(column, index) > (low + high) / 2 ? 0 : 1;
-        Cells.SetNumber(column, index, double.Lerp(low, high, position.Value));
+        position ??= ColumnElements.Number(column, index) > (low + high) / 2 ? 0 : 1;
+        ColumnElements.SetNumber(column, index, double.Lerp(low, high, position.Value));
     }
 }

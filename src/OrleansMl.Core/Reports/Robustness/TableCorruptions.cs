@@ -68,12 +68,12 @@ internal static class TableCorruptions
         var range = feature.Range!;
         for (var i = row * feature.Width; i < (row + 1) * feature.Width; i++)
         {
-            var value = Cells.Number(column, i);
+            var value = ColumnElements.Number(column, i);
             if (!double.IsFinite(value))
                 continue;
 
             var noisy = value + (level * range.Unit * Corruption.NextNormal(ref random));
-            Cells.SetNumber(
+            ColumnElements.SetNumber(
                 column,
                 i,
                 Math.Clamp(noisy, Math.Min(value, range.Minimum), Math.Max(value, range.Maximum))
@@ -107,7 +107,11 @@ internal static class TableCorruptions
     )
     {
         if (random.NextDouble() < level)
-            Cells.SetText(column, row, column.Texts is null ? $"{UnseenInteger}" : UnseenText);
+            ColumnElements.SetText(
+                column,
+                row,
+                column.Texts is null ? $"{UnseenInteger}" : UnseenText
+            );
     }
 
     /// <summary>Swaps two neighboring letters in some words.</summary>

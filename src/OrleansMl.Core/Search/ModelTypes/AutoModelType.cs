@@ -23,7 +23,7 @@ public static class AutoModelType
     )
     {
         ArgumentNullException.ThrowIfNull(config);
-        var linear = With(config, ModelKind.Network);
+        var linear = With(config, ModelType.Network);
 
         // Any error is reported when the trees are planned.
         return
@@ -36,15 +36,15 @@ public static class AutoModelType
             && TrainingPlanner.TryPlan(linear, dataset, out var plan, out _)
             && TextDominates(plan!.Model, output, dataset, read)
             ? linear
-            : With(config, ModelKind.Trees);
+            : With(config, ModelType.Trees);
     }
 
     /// <summary>Returns whether <see cref="Resolve"/> can give this YAML for a configuration.</summary>
     public static bool CanResolveTo(TrainingConfig config, string yaml) =>
         config is { ChoosesModelType: true }
         && (
-            With(config, ModelKind.Trees).Source == yaml
-            || With(config, ModelKind.Network).Source == yaml
+            With(config, ModelType.Trees).Source == yaml
+            || With(config, ModelType.Network).Source == yaml
         );
 
     private static bool TextDominates(
@@ -72,7 +72,7 @@ public static class AutoModelType
     }
 
     // The keys keep their places, so that errors name the lines that the user wrote.
-    private static TrainingConfig With(TrainingConfig config, ModelKind kind)
+    private static TrainingConfig With(TrainingConfig config, ModelType kind)
     {
         var limits = TrainingConfigLimits.Default;
         var root = DocumentReader.Read(config.Source, limits, new DocumentParseContext(limits))!;

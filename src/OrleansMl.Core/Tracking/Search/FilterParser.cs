@@ -85,8 +85,8 @@ internal sealed class FilterParser(SearchGrammar grammar, string filter)
         {
             SearchOperator.Equal or SearchOperator.NotEqual => true,
             SearchOperator.IsNull or SearchOperator.IsNotNull => field.Kind
-                is FieldKind.Tag
-                    or FieldKind.Param,
+                is SearchFieldKind.Tag
+                    or SearchFieldKind.Param,
             SearchOperator.Like
             or SearchOperator.LikeIgnoringCase
             or SearchOperator.In
@@ -98,7 +98,7 @@ internal sealed class FilterParser(SearchGrammar grammar, string filter)
     {
         var found = _scanner.Rest.ToString();
         var text =
-            field.Kind == FieldKind.Attribute
+            field.Kind == SearchFieldKind.Attribute
                 ? _scanner.TakeQuoted() ?? _scanner.TakeBare()
                 : _scanner.TakeBare();
         return

@@ -16,8 +16,14 @@ public sealed class SearchGrammar
     public static SearchGrammar Runs { get; } =
         new()
         {
-            Kinds = [FieldKind.Metric, FieldKind.Param, FieldKind.Tag, FieldKind.Dataset],
-            SortKinds = [FieldKind.Metric, FieldKind.Param, FieldKind.Tag],
+            Kinds =
+            [
+                SearchFieldKind.Metric,
+                SearchFieldKind.Param,
+                SearchFieldKind.Tag,
+                SearchFieldKind.Dataset,
+            ],
+            SortKinds = [SearchFieldKind.Metric, SearchFieldKind.Param, SearchFieldKind.Tag],
             Strings = ["run_id", "run_name", "user_id", "status", "artifact_uri"],
             Numbers = ["start_time", "end_time"],
             Aliases = new()
@@ -43,8 +49,8 @@ public sealed class SearchGrammar
     public static SearchGrammar LoggedModels { get; } =
         new()
         {
-            Kinds = [FieldKind.Metric, FieldKind.Param, FieldKind.Tag],
-            SortKinds = [FieldKind.Metric],
+            Kinds = [SearchFieldKind.Metric, SearchFieldKind.Param, SearchFieldKind.Tag],
+            SortKinds = [SearchFieldKind.Metric],
             Strings = ["name", "model_id", "model_type", "status", "source_run_id"],
             Numbers = ["creation_timestamp", "last_updated_timestamp"],
             Aliases = new()
@@ -80,9 +86,9 @@ public sealed class SearchGrammar
             Numbers = ["created_time", "last_update_time"],
         };
 
-    private FieldKind[] Kinds { get; init; } = [FieldKind.Tag];
+    private SearchFieldKind[] Kinds { get; init; } = [SearchFieldKind.Tag];
 
-    private FieldKind[] SortKinds { get; init; } = [];
+    private SearchFieldKind[] SortKinds { get; init; } = [];
 
     private string[] Strings { get; init; } = [];
 
@@ -96,7 +102,7 @@ public sealed class SearchGrammar
     public static SearchClause RunNameContains(string text)
     {
         TrackingRules.CheckLength(text, FilterParser.MaxPatternLength, "name filter");
-        return new(new SearchField(FieldKind.Attribute, "run_name"), SearchOperator.Contains)
+        return new(new SearchField(SearchFieldKind.Attribute, "run_name"), SearchOperator.Contains)
         {
             Text = text,
         };
@@ -127,31 +133,31 @@ public sealed class SearchGrammar
 
     /// <summary>Checks whether a field is compared as a number.</summary>
     public bool IsNumeric(SearchField field) =>
-        field.Kind == FieldKind.Metric
-        || (field.Kind == FieldKind.Attribute && Numbers.Contains(field.Key));
+        field.Kind == SearchFieldKind.Metric
+        || (field.Kind == SearchFieldKind.Attribute && Numbers.Contains(field.Key));
 
     internal SearchField Resolve(string? prefix, string key, bool isSortKey)
     {
-        FieldKind? named = prefix switch
+        SearchFieldKind? named = prefix switch
         {
-            null or "attribute" or "attributes" or "attr" or "run" => FieldKind.Attribute,
-            "metric" or "metrics" => FieldKind.Metric,
-            "param" or "params" or "parameter" or "parameters" => FieldKind.Param,
-            "tag" or "tags" => FieldKind.Tag,
-            "dataset" or "datasets" => FieldKind.Dataset,
+            null or "attribute" or "attributes" or "attr" or "run" => SearchFieldKind.Attribute,
+            "metric" or "metrics" => SearchFieldKind.Metric,
+            "param" or "params" or "parameter" or "parameters" => SearchFieldKind.Param,
+            "tag" or "tags" => SearchFieldKind.Tag,
+            "dataset" or "datasets" => SearchFieldKind.Dataset,
             _ => null,
         };
-        FieldKind[] kinds = [FieldKind.Attribute, .. isSortKey ? SortKinds : Kinds];
+        SearchFieldKind[] kinds = [SearchFieldKind.Attribute, .. isSortKey ? SortKinds : Kinds];
         if (named is not { } kind || !kinds.Contains(kind))
             throw new InvalidInputException(
                 $"Invalid entity type '{prefix}': expected one of {string.Join(", ", kinds.Select(each => $"{each}s".ToLowerInvariant()))}."
             );
 
-        if (kind == FieldKind.Dataset && !DatasetKeys.Contains(key))
+        if (kind == SearchFieldKind.Dataset && !DatasetKeys.Contains(key))
             throw new InvalidInputException(
                 $"Invalid dataset key '{key}' specified. Valid keys are {string.Join(", ", DatasetKeys)}."
             );
-        if (kind != FieldKind.Attribute)
+        if (kind != SearchFieldKind.Attribute)
             return new(kind, key);
 
         string[] attributes = [.. Strings, .. Numbers, .. isSortKey ? SortOnly : []];

@@ -52,11 +52,11 @@ internal static class AutomaticSettings
         ModelStart? start = null
     )
     {
-        if (config.ModelType is ModelKind.Trees && start is null)
+        if (config.ModelType is ModelType.Trees && start is null)
             return RareClassDefaults.Apply(config, dataset);
-        if (config.ModelType is not ModelKind.Network)
+        if (config.ModelType is not ModelType.Network)
             return
-                config is { ModelType: ModelKind.Trees, Rows: TrainingRowScope.New }
+                config is { ModelType: ModelType.Trees, Rows: TrainingRowScope.New }
                 && start is not null
                 ? Replay(config, dataset, start)
                 : (config, []);

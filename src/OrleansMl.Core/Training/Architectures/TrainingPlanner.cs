@@ -185,7 +185,7 @@ public static class TrainingPlanner
         ModelStart? start
     )
     {
-        var trees = config.ModelType is ModelKind.Trees ? config.Trees : null;
+        var trees = config.ModelType is ModelType.Trees ? config.Trees : null;
         var inputs = config
             .Inputs.Select(
                 (input, i) =>
@@ -335,7 +335,7 @@ public static class TrainingPlanner
     )
     {
         var trainer = config.Trainer;
-        if (config.ModelType is ModelKind.Trees)
+        if (config.ModelType is ModelType.Trees)
         {
             if (
                 config.Trees.EarlyStoppingRounds is not null

@@ -71,7 +71,7 @@ public sealed record TrainingConfig : IUsesResources
     [Key(
         "The model type: a neural network (linear if it has no hidden layers), boosted trees, or an ensemble that averages several models. With 'auto', a run gets trees, or a linear model if that predicts a sample of the rows better by using their free text."
     )]
-    public ModelKind ModelType { get; init; }
+    public ModelType ModelType { get; init; }
 
     /// <summary>Whether the submission has yet to replace <c>model_type: auto</c>. Until then, the configuration counts as one of trees.</summary>
     public bool ChoosesModelType { get; init; }
@@ -285,8 +285,8 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>Returns whether the model, or a member of its ensemble, is a network.</summary>
     public bool HasNetwork() =>
-        ModelType is ModelKind.Network
-        || Members.Any(member => member.ModelType is ModelKind.Network);
+        ModelType is ModelType.Network
+        || Members.Any(member => member.ModelType is ModelType.Network);
 
     /// <summary>Returns whether frozen encoders alone justify a GPU slot. Trees would keep it idle for long, so they must ask for it.</summary>
     public bool PrefersGpuForEncoders() => HasNetwork() || Compute.Accelerator == Accelerators.Cuda;

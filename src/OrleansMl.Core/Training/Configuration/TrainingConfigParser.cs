@@ -29,9 +29,9 @@ public static class TrainingConfigParser
             (TrainingConfig read, DocumentParseContext reading) =>
             {
                 if (read.Task is TableTask && !reading.Places.ContainsKey("model_type"))
-                    read = read with { ModelType = ModelKind.Trees };
-                if (read.ModelType is ModelKind.Auto)
-                    read = read with { ModelType = ModelKind.Trees, ChoosesModelType = true };
+                    read = read with { ModelType = ModelType.Trees };
+                if (read.ModelType is ModelType.Auto)
+                    read = read with { ModelType = ModelType.Trees, ChoosesModelType = true };
 
                 TrainingConfigRules.Check(read, reading);
                 return read with { Source = yaml, Places = reading.Places };

@@ -26,7 +26,7 @@ internal static class EncoderTuning
             return;
 
         var key =
-            config.ModelType is not ModelKind.Network ? "model_type"
+            config.ModelType is not ModelType.Network ? "model_type"
             : config.Combiner.Kind is CombinerKind.Kernel ? "combiner"
             : config.Trainer.Optimizer.Kind is OptimizerKind.Newton ? "trainer.optimizer"
             : null;

@@ -29,8 +29,8 @@ public static class ModelFamily
         ArgumentNullException.ThrowIfNull(config);
         return config.ModelType switch
         {
-            ModelKind.Trees => config.Trees.ExtraTrees ? "extra trees" : BoostedTrees,
-            ModelKind.Ensemble => "ensemble",
+            ModelType.Trees => config.Trees.ExtraTrees ? "extra trees" : BoostedTrees,
+            ModelType.Ensemble => "ensemble",
             _ when config.StartFrom is not null && !config.HasKey("combiner") => FineTuned,
             _ when config.Combiner.Kind is CombinerKind.Kernel => Kernel,
             _ when config.Inputs.Any(input =>

@@ -62,7 +62,7 @@ public sealed record RunSettings(
             .Select(pair => pair.Key)
             .ToHashSet();
         var defaults =
-            completed is not null || config.ModelType is ModelKind.Trees ? DefaultsOf(config) : [];
+            completed is not null || config.ModelType is ModelType.Trees ? DefaultsOf(config) : [];
         return new RunSettings(
             config,
             [
@@ -142,13 +142,13 @@ public sealed record RunSettings(
         var (trees, trainer) = (config.Trees, config.Trainer);
         return config.ModelType switch
         {
-            ModelKind.Ensemble => [],
+            ModelType.Ensemble => [],
             // Omitted tree settings come from the start version, not from the defaults.
-            ModelKind.Trees when config.StartFrom is not null =>
+            ModelType.Trees when config.StartFrom is not null =>
             [
                 ("trainer.seed", Text(trainer.Seed)),
             ],
-            ModelKind.Trees =>
+            ModelType.Trees =>
             [
                 ("trees.num_iterations", Text(trees.NumIterations)),
                 ("trees.learning_rate", Text(trees.LearningRate)),

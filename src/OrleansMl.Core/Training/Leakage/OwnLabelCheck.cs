@@ -59,7 +59,7 @@ internal static class OwnLabelCheck
         {
             for (var row = 0; row < batch.Rows; row++, place++)
             {
-                var at = Cells.Read(batch.Columns[0], row, batch.Rows);
+                var at = CellCodes.Read(batch.Columns[0], row, batch.Rows);
                 if (data.IsHeldOut(batch.Splits[row]) || double.IsNaN(at))
                     continue;
                 earliest.Enqueue(place, -at);
@@ -105,7 +105,9 @@ internal static class OwnLabelCheck
         [
             .. RankStatistics
                 .Sort(sample.Values(data.RowTime!), target.Rows)
-                .GroupBy(row => keys.Aggregate(0UL, (hash, key) => Cells.Combine(hash, key[row])))
+                .GroupBy(row =>
+                    keys.Aggregate(0UL, (hash, key) => CellCodes.Combine(hash, key[row]))
+                )
                 .Select(history => history.ToArray()),
         ];
         var view = InputView.Of(feature, sample).First();

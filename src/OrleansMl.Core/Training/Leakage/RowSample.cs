@@ -30,13 +30,13 @@ internal sealed class RowSample(IReadOnlyList<DatasetColumn> columns)
         InputHashes.Add(inputHash);
         for (var i = 0; i < columns.Count; i++)
         {
-            _values[i].Add(Cells.Read(batch.Columns[i], row, batch.Rows));
+            _values[i].Add(CellCodes.Read(batch.Columns[i], row, batch.Rows));
             if (batch.Columns[i].Texts is { } texts)
                 _texts[i].Add(Shorten(texts[row]));
         }
     }
 
-    /// <summary>Returns a column's cells as <see cref="Cells.Read"/> represents them.</summary>
+    /// <summary>Returns a column's cells as <see cref="CellCodes.Read"/> represents them.</summary>
     public double[] Values(DatasetColumn column) => [.. _values[_places[column.Name]]];
 
     public IReadOnlyList<string?> Texts(DatasetColumn column) => _texts[_places[column.Name]];

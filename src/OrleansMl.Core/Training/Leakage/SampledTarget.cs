@@ -59,7 +59,10 @@ internal sealed class SampledTarget
     private static int[]? DeclaredFolds(CheckedData data, RowSample sample)
     {
         if (data.Group is { } group)
-            return Array.ConvertAll(sample.Values(group), value => FoldOf(Cells.Combine(0, value)));
+            return Array.ConvertAll(
+                sample.Values(group),
+                value => FoldOf(CellCodes.Combine(0, value))
+            );
         if (data.SplitTime is not { } time)
             return null;
 
@@ -70,5 +73,5 @@ internal sealed class SampledTarget
         );
     }
 
-    private static int FoldOf(ulong key) => (int)(Cells.Mix(key) % SingleInputSkill.Folds);
+    private static int FoldOf(ulong key) => (int)(CellCodes.Mix(key) % SingleInputSkill.Folds);
 }

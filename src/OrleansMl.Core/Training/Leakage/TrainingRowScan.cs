@@ -52,9 +52,9 @@ internal static class TrainingRowScan
         for (var column = firstColumn; column < endColumn; column++)
         {
             for (var row = 0; row < batch.Rows; row++)
-                hashes[row] = Cells.Combine(
+                hashes[row] = CellCodes.Combine(
                     hashes[row],
-                    Cells.Read(batch.Columns[column], row, batch.Rows)
+                    CellCodes.Read(batch.Columns[column], row, batch.Rows)
                 );
         }
         return hashes;
@@ -90,7 +90,7 @@ internal static class TrainingRowScan
                     _rows++;
                     for (var i = 0; i < labels.Length; i++)
                     {
-                        var label = (i, Cells.Read(batch.Columns[i], row, batch.Rows));
+                        var label = (i, CellCodes.Read(batch.Columns[i], row, batch.Rows));
                         _classRows[label] = _classRows.GetValueOrDefault(label) + 1;
                     }
                 }
@@ -107,7 +107,7 @@ internal static class TrainingRowScan
             for (var i = 0; i < _places.Length; i++)
                 smallest = Math.Min(
                     smallest,
-                    _classRows[(i, Cells.Read(batch.Columns[_places[i]], row, batch.Rows))]
+                    _classRows[(i, CellCodes.Read(batch.Columns[_places[i]], row, batch.Rows))]
                 );
             return Math.Min(1, _size / 2.0 * ((1.0 / _rows) + (1.0 / _classRows.Count / smallest)));
         }

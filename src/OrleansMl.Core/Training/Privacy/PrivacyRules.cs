@@ -65,7 +65,7 @@ internal static class PrivacyRules
 
         AllowOnly("", AllowedKeys, reading);
         AllowOnly("trainer.", AllowedTrainerKeys, reading);
-        if (config.ModelType is not ModelKind.Network)
+        if (config.ModelType is not ModelType.Network)
             reading.ReportKey(
                 "model_type",
                 "differential privacy is available only for networks and linear models; remove model_type."

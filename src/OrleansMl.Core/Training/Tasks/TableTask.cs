@@ -46,7 +46,7 @@ public abstract class TableTask : TaskDescriptor
                 "output_features",
                 $"an output of type {Key} must be the only one, got {config.Outputs.Count} outputs."
             );
-        if (config.ModelType is not ModelKind.Trees)
+        if (config.ModelType is not ModelType.Trees)
             reading.ReportKey("model_type", $"'type: {Key}' trains trees; remove this setting.");
 
         foreach (var key in Unsupported.Where(reading.Places.ContainsKey))

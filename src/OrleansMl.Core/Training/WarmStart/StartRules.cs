@@ -52,7 +52,7 @@ internal static class StartRules
                 "start_from",
                 $"{start.Version} has the type {task.Descriptor.Key}, which cannot be fine-tuned; remove start_from."
             );
-        else if (config.ModelType is ModelKind.Trees != start.Plan.Trees is not null)
+        else if (config.ModelType is ModelType.Trees != start.Plan.Trees is not null)
             reading.ReportKey(
                 "",
                 "start_from",

@@ -18,7 +18,7 @@ internal sealed class DatasetExporter(ILocalArtifacts artifacts) : IDatasetExpor
     {
         var selection = new ExportSelection(dataset, options);
         using var images = await DatasetImages.OpenAsync(artifacts, dataset, cancellationToken);
-        await using var output = new ChunkStream();
+        await using var output = new ExportBuffer();
         using IExportWriter writer =
             options.Format is DatasetExportFormat.Csv
                 ? new CsvExportWriter(

@@ -14,7 +14,7 @@ internal static class ConvolutionOperators
     public static Tensor Conv(NodeCall op)
     {
         var (x, weight, bias) = (op.Lower(op[0]), op.Lower(op[1]), op.LowerOptional(2));
-        var window = new Window(op, weight.shape[2..]);
+        var window = new KernelWindow(op, weight.shape[2..]);
         var (strides, dilations, groups, pads) = (
             window.Strides,
             window.Dilations,
@@ -43,7 +43,7 @@ internal static class ConvolutionOperators
     public static Tensor ConvTranspose(NodeCall op)
     {
         var (x, weight) = (op.Lower(op[0]), op.Lower(op[1]));
-        var window = new Window(op, weight.shape[2..]);
+        var window = new KernelWindow(op, weight.shape[2..]);
         var (strides, dilations, groups) = (window.Strides, window.Dilations, Groups(op));
         var full = strides.Length switch
         {
@@ -91,7 +91,7 @@ internal static class ConvolutionOperators
     public static Tensor[] MaxPool(NodeCall op)
     {
         var (x, ceils) = (op[0], op.Flag("ceil_mode"));
-        var window = new Window(op, op.Ints("kernel_shape") ?? []);
+        var window = new KernelWindow(op, op.Ints("kernel_shape") ?? []);
         if (window.FitsPooling && !op.Wants(1))
             return [Largest(x, window, window.Before, ceils).Values];
 
@@ -120,7 +120,7 @@ internal static class ConvolutionOperators
     public static Tensor AveragePool(NodeCall op)
     {
         var (x, ceils, countsPadding) = (op[0], op.Flag("ceil_mode"), op.Flag("count_include_pad"));
-        var window = new Window(op, op.Ints("kernel_shape") ?? []);
+        var window = new KernelWindow(op, op.Ints("kernel_shape") ?? []);
         if (window.FitsPooling)
             return Average(x, window, window.Before, ceils, countsPadding);
 
@@ -161,7 +161,7 @@ internal static class ConvolutionOperators
 
     private static (Tensor Values, Tensor Indices) Largest(
         Tensor x,
-        Window window,
+        KernelWindow window,
         long[] pads,
         bool ceils
     ) =>
@@ -195,7 +195,7 @@ internal static class ConvolutionOperators
 
     private static Tensor Average(
         Tensor x,
-        Window window,
+        KernelWindow window,
         long[] pads,
         bool ceils,
         bool countsPadding

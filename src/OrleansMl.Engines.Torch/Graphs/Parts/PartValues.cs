@@ -11,7 +11,7 @@ internal sealed class PartValues(GraphValue?[] held) : IDisposable
     [
         [.. held],
     ];
-    private readonly JoinedRows?[] _joined = new JoinedRows?[held.Length];
+    private readonly JoinedParts?[] _joined = new JoinedParts?[held.Length];
 
     /// <summary>The number of parts in the current run.</summary>
     public int Count { get; private set; }
@@ -52,19 +52,19 @@ internal sealed class PartValues(GraphValue?[] held) : IDisposable
         && Enumerable.Range(1, Count - 1).All(part => _parts[part][slot] == _parts[0][slot]);
 
     /// <summary>Returns a slot's joined form if it exists.</summary>
-    public JoinedRows? FindJoined(int slot) => _joined[slot];
+    public JoinedParts? FindJoined(int slot) => _joined[slot];
 
     /// <summary>Returns the shape of a part's tensor without splitting it.</summary>
     public long[] ShapeOf(int part, int slot) =>
         _joined[slot]?.ShapeOf(part) ?? _parts[part][slot]!.Tensor.shape;
 
     /// <summary>Returns a slot's tensors, joined along their first <paramref name="rank"/> dimensions.</summary>
-    public JoinedRows Join(int slot, int rank)
+    public JoinedParts Join(int slot, int rank)
     {
         if (_joined[slot]?.Rank != rank)
             SetJoined(
                 slot,
-                JoinedRows.Of(
+                JoinedParts.Of(
                     [.. Enumerable.Range(0, Count).Select(part => this[part, slot]!.Tensor)],
                     rank
                 )
@@ -73,7 +73,7 @@ internal sealed class PartValues(GraphValue?[] held) : IDisposable
     }
 
     /// <summary>Takes ownership of a slot's joined form.</summary>
-    public void SetJoined(int slot, JoinedRows? joined)
+    public void SetJoined(int slot, JoinedParts? joined)
     {
         _joined[slot]?.Value.Dispose();
         _joined[slot] = joined;

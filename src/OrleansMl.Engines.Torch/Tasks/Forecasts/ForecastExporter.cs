@@ -16,7 +16,7 @@ namespace OrleansMl.Engines.Torch.Tasks.Forecasts;
 /// <param name="combinations">The served model's combination, or for a backtest's model the one that scores each fold.</param>
 internal sealed class ForecastExporter(
     ModelPlan model,
-    TableTraits traits,
+    SharedSeriesTraits traits,
     IReadOnlyList<Combination> combinations,
     IReadOnlyDictionary<ForecastTrees, FittedTrees> trees
 )

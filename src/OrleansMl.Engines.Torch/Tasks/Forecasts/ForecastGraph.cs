@@ -19,7 +19,7 @@ namespace OrleansMl.Engines.Torch.Tasks.Forecasts;
 internal sealed class ForecastGraph(
     GraphWriter graph,
     ModelPlan model,
-    TableTraits traits,
+    SharedSeriesTraits traits,
     IReadOnlyList<Combination> combinations,
     IReadOnlyDictionary<ForecastMethod, FittedTrees> trees
 )

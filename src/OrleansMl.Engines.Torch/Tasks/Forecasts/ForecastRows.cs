@@ -20,7 +20,7 @@ internal sealed record ForecastRows(
     TrainingTables? Covariates
 )
 {
-    public TableTraits Traits { get; } = TableTraits.Of(Plan, Fitted);
+    public SharedSeriesTraits Traits { get; } = SharedSeriesTraits.Of(Plan, Fitted);
 
     /// <summary>Whether the dataset has splits that are not periods, and that training therefore ignores.</summary>
     public bool IgnoresSplits { get; private init; }

@@ -19,7 +19,7 @@ internal static class EvaluationDatasetEndpoints
     private const int MaxRecordsPerRequest = 20_000;
 
     private static readonly SortKey NewestFirst = new(
-        new(FieldKind.Attribute, "created_time"),
+        new(SearchFieldKind.Attribute, "created_time"),
         IsAscending: false
     );
 
@@ -251,7 +251,7 @@ internal static class EvaluationDatasetEndpoints
     private static object? ValueOf(EvaluationDataset dataset, SearchField field) =>
         field switch
         {
-            { Kind: FieldKind.Tag } => dataset.Tags.GetValueOrDefault(field.Key),
+            { Kind: SearchFieldKind.Tag } => dataset.Tags.GetValueOrDefault(field.Key),
             { Key: "name" } => dataset.Name,
             { Key: "created_by" } => dataset.CreatedBy,
             { Key: "last_updated_by" } => dataset.UpdatedBy,

@@ -31,8 +31,8 @@ internal static class LoggedModelSearch
         // A model can have very many points, so they are read only if the search needs them, and only its sort keys are kept.
         var needsMetrics =
             datasets.Count > 0
-            || filter.Any(clause => clause.Field.Kind == FieldKind.Metric)
-            || order.Exists(each => each.Key.Field.Kind == FieldKind.Metric);
+            || filter.Any(clause => clause.Field.Kind == SearchFieldKind.Metric)
+            || order.Exists(each => each.Key.Field.Kind == SearchFieldKind.Metric);
         List<(Found Found, object?[] Keys)> matches = [];
         foreach (var batch in models.Chunk(ModelsPerQuery))
         {
@@ -82,7 +82,7 @@ internal static class LoggedModelSearch
         if (call.Fields.Texts("experiment_ids") is not { Count: > 0 } ids)
             throw call.Fields.Missing("experiment_ids");
 
-        var clauses = filter.Where(clause => clause.Field.Kind != FieldKind.Metric).ToList();
+        var clauses = filter.Where(clause => clause.Field.Kind != SearchFieldKind.Metric).ToList();
         List<Found> models = [];
         foreach (var experiment in await call.Scope.ReadableAsync(ids))
         {
@@ -121,7 +121,7 @@ internal static class LoggedModelSearch
         // The name is not quoted, whatever characters it has.
         var name = entry.Text("field_name");
         var field = name.Split('.', 2) is ["metrics", var metric]
-            ? new SearchField(FieldKind.Metric, metric.Trim('`'))
+            ? new SearchField(SearchFieldKind.Metric, metric.Trim('`'))
             : SearchGrammar.LoggedModels.ParseOrderBy([name])[0].Field;
         return (
             new(field, entry.OptionalBoolean("ascending") ?? true),
@@ -141,7 +141,7 @@ internal static class LoggedModelSearch
 
         return (datasets.Count == 0 || metrics.Count > 0)
             && filter
-                .Where(clause => clause.Field.Kind == FieldKind.Metric)
+                .Where(clause => clause.Field.Kind == SearchFieldKind.Metric)
                 .All(clause =>
                     metrics.Exists(metric =>
                         metric.Key == clause.Field.Key && clause.Matches(metric.Value)
@@ -155,7 +155,7 @@ internal static class LoggedModelSearch
         SearchField field,
         Dataset dataset
     ) =>
-        field.Kind == FieldKind.Metric
+        field.Kind == SearchFieldKind.Metric
             ? Latest(metrics, field.Key, dataset)
             : ValueOf(model, field);
 
@@ -172,8 +172,8 @@ internal static class LoggedModelSearch
     private static object? ValueOf(LoggedModel model, SearchField field) =>
         field switch
         {
-            { Kind: FieldKind.Param } => model.Parameters.GetValueOrDefault(field.Key),
-            { Kind: FieldKind.Tag } => model.Tags.GetValueOrDefault(field.Key),
+            { Kind: SearchFieldKind.Param } => model.Parameters.GetValueOrDefault(field.Key),
+            { Kind: SearchFieldKind.Tag } => model.Tags.GetValueOrDefault(field.Key),
             { Key: "name" } => model.Name,
             { Key: "model_id" } => model.Id,
             { Key: "model_type" } => model.ModelType,

@@ -8,14 +8,14 @@ internal static class RegistrySearch
 {
     public const string PromptTag = "mlflow.prompt.is_prompt";
 
-    private static readonly SearchField Name = new(FieldKind.Attribute, "name");
+    private static readonly SearchField Name = new(SearchFieldKind.Attribute, "name");
     private static readonly SortKey ByName = new(Name, IsAscending: true);
     private static readonly SortKey ByNumber = new(
-        new(FieldKind.Attribute, "version_number"),
+        new(SearchFieldKind.Attribute, "version_number"),
         IsAscending: false
     );
     private static readonly SortKey ByUpdate = new(
-        new(FieldKind.Attribute, "last_updated_timestamp"),
+        new(SearchFieldKind.Attribute, "last_updated_timestamp"),
         IsAscending: false
     );
 
@@ -39,7 +39,7 @@ internal static class RegistrySearch
         object? ValueOf(RegisteredModelRecord model, SearchField field) =>
             field switch
             {
-                { Kind: FieldKind.Tag } => model.Tags.GetValueOrDefault(field.Key),
+                { Kind: SearchFieldKind.Tag } => model.Tags.GetValueOrDefault(field.Key),
                 { Key: "name" } => call.Scope.DisplayName(model.Name),
                 { Key: "creation_timestamp" } => model.CreatedAt,
                 _ => model.UpdatedAt,
@@ -80,7 +80,7 @@ internal static class RegistrySearch
         object? ValueOf(RegisteredVersionRecord version, SearchField field) =>
             field switch
             {
-                { Kind: FieldKind.Tag } => version.Tags.GetValueOrDefault(field.Key),
+                { Kind: SearchFieldKind.Tag } => version.Tags.GetValueOrDefault(field.Key),
                 { Key: "name" } => call.Scope.DisplayName(records[version.Model].Name),
                 { Key: "run_id" } => version.RunId,
                 { Key: "source_path" } => RegistryJson.Source(version),

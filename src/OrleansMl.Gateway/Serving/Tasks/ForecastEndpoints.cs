@@ -48,7 +48,7 @@ internal static class ForecastEndpoints
         var service = context.RequestServices.GetRequiredService<InferenceService>();
         var route = await service.RouteAsync(model, reference, context);
         return await context
-            .RequestServices.GetRequiredService<Forecaster>()
+            .RequestServices.GetRequiredService<ForecastService>()
             .ForecastAsync(
                 route,
                 body.ToRequest(),

@@ -115,7 +115,7 @@ internal sealed class RoundProgress(TimeProvider time)
     public bool TryExtend(FederatedJobState state, int selected)
     {
         var plan = state.Round!;
-        var verdict = RoundClosing.Evaluate(Accepted, plan.Size, plan.Quorum, isLate: true);
+        var verdict = RoundClosingRule.Evaluate(Accepted, plan.Size, plan.Quorum, isLate: true);
         if (
             verdict is not RoundVerdict.Short
             || !(state.IsBuffered() || _failedOver || MayWait(state, selected))

@@ -45,7 +45,7 @@ internal sealed partial class AcceleratorMonitor(
         CancellationToken cancellationToken
     )
     {
-        var isReported = AcceleratorErrors.Matches(verdict.Outcome, verdict.Error);
+        var isReported = AcceleratorAttempts.Matches(verdict.Outcome, verdict.Error);
         var isSuspect =
             verdict.Outcome
             is AttemptOutcome.Error

@@ -86,7 +86,7 @@ internal sealed class TrialMetric(
             Filter =
             [
                 new SearchClause(
-                    new SearchField(FieldKind.Tag, TrackingTags.Task),
+                    new SearchField(SearchFieldKind.Tag, TrackingTags.Task),
                     SearchOperator.Equal
                 )
                 {

@@ -36,7 +36,12 @@ internal sealed class NextRows(
             async () =>
             {
                 var labels = await workspaces.ReadLabelsAsync(workspace, cancellationToken);
-                var choice = new RowChoice(labels, annotator, Busy(workspace, annotator), count);
+                var choice = new AnnotatorRowChoice(
+                    labels,
+                    annotator,
+                    Busy(workspace, annotator),
+                    count
+                );
                 var entries = await ChooseAsync(
                     workspace,
                     choice,
@@ -55,7 +60,7 @@ internal sealed class NextRows(
 
     private async Task<List<(int Entry, string Reason)>> ChooseAsync(
         LabelingWorkspace workspace,
-        RowChoice choice,
+        AnnotatorRowChoice choice,
         LabelOrder order,
         int[] conflicts,
         CancellationToken cancellationToken

@@ -27,7 +27,7 @@ internal sealed class RollbackDetector(PostgreSqlDatabase database, TimeProvider
     private static readonly TimeSpan DeathsAfterPromotion = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
-    private readonly PositionReader _reader = new();
+    private readonly DatabasePositionReader _reader = new();
     private readonly CommitLedger _ledger = database.Commits;
     private DatabasePosition? _seen;
     private Loss? _unrecorded;
@@ -50,7 +50,7 @@ internal sealed class RollbackDetector(PostgreSqlDatabase database, TimeProvider
     /// <inheritdoc cref="ISiloFence.WriteProblem"/>
     public string? WriteProblem => _writeProblem;
 
-    /// <inheritdoc cref="PositionReader.ReadAsync"/>
+    /// <inheritdoc cref="DatabasePositionReader.ReadAsync"/>
     public Task<DatabasePosition?> ReadAsync(DbConnection connection) =>
         _reader.ReadAsync(connection, _ledger.List());
 
@@ -184,7 +184,7 @@ internal sealed class RollbackDetector(PostgreSqlDatabase database, TimeProvider
             "write a heartbeat",
             seen == 0
                 ? $"{Insert} VALUES ('{CatalogKinds.Database}', 'heartbeat', '', 0, @next) ON CONFLICT DO NOTHING"
-                : $"UPDATE oml_catalogue SET summary = @next WHERE {PositionReader.Heartbeat} AND (summary::json ->> 'beat')::bigint = @seen",
+                : $"UPDATE oml_catalogue SET summary = @next WHERE {DatabasePositionReader.Heartbeat} AND (summary::json ->> 'beat')::bigint = @seen",
             cancellationToken,
             ("seen", seen),
             ("next", DatabaseText.Json(new { beat = seen + 1, ticks = time.GetUtcNow().UtcTicks }))

@@ -30,7 +30,7 @@ internal sealed class SessionInitializer(string? setting, CommitLedger? ledger)
 
         if (ledger is not null)
         {
-            using var check = PositionReader.CreateCheck(connection, ledger.List());
+            using var check = DatabasePositionReader.CreateCheck(connection, ledger.List());
             ThrowIfOutdated(check.ExecuteScalar());
         }
     }
@@ -45,7 +45,7 @@ internal sealed class SessionInitializer(string? setting, CommitLedger? ledger)
 
         if (ledger is not null)
         {
-            await using var check = PositionReader.CreateCheck(connection, ledger.List());
+            await using var check = DatabasePositionReader.CreateCheck(connection, ledger.List());
             ThrowIfOutdated(await check.ExecuteScalarAsync(CancellationToken.None));
         }
     }

@@ -38,13 +38,13 @@ public sealed class TrainingConfigParserTests
         Assert.Equal(new TrainerConfig(), config.Trainer);
         Assert.Equal(2, config.Checkpoints.Keep);
         Assert.Equal("auto", config.ChooseAccelerator());
-        Assert.Equal("cpu", (config with { ModelType = ModelKind.Trees }).ChooseAccelerator());
+        Assert.Equal("cpu", (config with { ModelType = ModelType.Trees }).ChooseAccelerator());
         Assert.Equal(
             "cpu",
             (
                 config with
                 {
-                    ModelType = ModelKind.Trees,
+                    ModelType = ModelType.Trees,
                     Compute = new() { Accelerator = "cuda" },
                 }
             ).ChooseAccelerator()

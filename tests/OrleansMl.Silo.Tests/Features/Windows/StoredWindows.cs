@@ -40,7 +40,7 @@ internal sealed class StoredWindows : IDisposable
             [.. Table.Select(c => new DatasetColumn { Name = c.Name, Kind = c.Kind })]
         );
         var inFile = scenario.HasTopic ? scenario.Sales.Count / 2 : scenario.Sales.Count;
-        using var rows = new FeatureRows(_plan, sql);
+        using var rows = new SourceRowConverter(_plan, sql);
 
         _writer = files.Create(_plan.Layout, inFile, byContent: scenario.HasTopic);
         Feed(rows, [.. scenario.Sales.Take(inFile)], _writer.Add);
@@ -87,8 +87,11 @@ internal sealed class StoredWindows : IDisposable
         _merged[Encoding.UTF8.GetString(key)] = block.WrittenSpan.ToArray();
     }
 
-    private void Feed(FeatureRows rows, List<Sale> sales, FeatureRows.EventCallback take) =>
-        rows.Read([.. _plan.Columns.Select(column => ToBatch(column, sales))], sales.Count, take);
+    private void Feed(
+        SourceRowConverter rows,
+        List<Sale> sales,
+        SourceRowConverter.EventCallback take
+    ) => rows.Read([.. _plan.Columns.Select(column => ToBatch(column, sales))], sales.Count, take);
 
     private static ColumnBatch ToBatch(DatasetColumn column, List<Sale> sales)
     {

@@ -123,7 +123,7 @@ internal static class RowScales
             { Online: not null } => "an online run",
             { Privacy: not null } => "private training",
             // The members of an ensemble are checked one by one.
-            { ModelType: not ModelKind.Network } => null,
+            { ModelType: not ModelType.Network } => null,
             _ when start is not null => "the fine-tuning of a network",
             { Combiner.Kind: CombinerKind.Kernel } => "a kernel model",
             { Trainer.Optimizer.Kind: not OptimizerKind.Newton } =>

@@ -49,7 +49,7 @@ internal static class TextDefaults
             config
                 is {
                     UsesTextVocabulary: true,
-                    ModelType: ModelKind.Network,
+                    ModelType: ModelType.Network,
                     Online: null,
                     Privacy: null,
                     TrainsEncoders: false,
@@ -183,7 +183,7 @@ internal static class TextDefaults
             ? weighting is TextWeighting.Tfidf
             : config
                 is {
-                    ModelType: ModelKind.Network,
+                    ModelType: ModelType.Network,
                     Combiner.Kind: not CombinerKind.Kernel,
                     Online: null,
                     Privacy: null

@@ -16,7 +16,7 @@ public sealed record MemberConfig
     /// <summary>Network or Trees.</summary>
     [Key("The member's model type.")]
     [Words("network", "trees")]
-    public ModelKind ModelType { get; init; }
+    public ModelType ModelType { get; init; }
 
     /// <summary>The member's tree settings, with the same keys as at the top level.</summary>
     [Key("Same as the top-level `trees`.")]

@@ -28,19 +28,19 @@ internal static class ModelKindRules
                 "this setting cannot be combined with model_type: auto; set model_type to trees or network",
                 reading
             );
-        if (config.ModelType is not ModelKind.Trees && config.HasKey("trees"))
+        if (config.ModelType is not ModelType.Trees && config.HasKey("trees"))
             reading.ReportKey(
                 "",
                 "trees",
                 "this setting applies only to boosted trees; add model_type: trees."
             );
-        if (config.ModelType is ModelKind.Ensemble && config.Members.Count == 0)
+        if (config.ModelType is ModelType.Ensemble && config.Members.Count == 0)
             reading.ReportKey(
                 "",
                 "model_type",
                 "an ensemble requires members; list the models and their training settings under 'members'."
             );
-        if (config.ModelType is not ModelKind.Ensemble && config.Members.Count > 0)
+        if (config.ModelType is not ModelType.Ensemble && config.Members.Count > 0)
             reading.ReportKey(
                 "",
                 "members",
@@ -50,10 +50,10 @@ internal static class ModelKindRules
             CheckParts(parts, reading);
         if (config is { CrossValidation: not null, StartFrom: { } start })
             CheckStartOfFolds(config, start, reading);
-        if (config.ModelType is ModelKind.Network && config.CrossValidation is null)
+        if (config.ModelType is ModelType.Network && config.CrossValidation is null)
             return;
         var what =
-            config.ModelType is ModelKind.Network
+            config.ModelType is ModelType.Network
                 ? "cross-validation"
                 : $"model_type: {Word(config)}";
         foreach (
@@ -65,10 +65,10 @@ internal static class ModelKindRules
                 (
                     "start_from",
                     config
-                        is { StartFrom: not null, ModelType: ModelKind.Ensemble }
+                        is { StartFrom: not null, ModelType: ModelType.Ensemble }
                             or {
                                 StartFrom: not null,
-                                ModelType: ModelKind.Trees,
+                                ModelType: ModelType.Trees,
                                 CrossValidation: not null,
                             }
                 ),
@@ -86,9 +86,9 @@ internal static class ModelKindRules
                     $"this setting cannot be combined with {what}; remove one of them."
                 );
         }
-        if (config.ModelType is ModelKind.Ensemble)
+        if (config.ModelType is ModelType.Ensemble)
             CheckMembers(config, reading);
-        if (config.ModelType is ModelKind.Trees)
+        if (config.ModelType is ModelType.Trees)
             CheckTrees(config, config.Trees, "", reading);
     }
 
@@ -130,7 +130,7 @@ internal static class ModelKindRules
         {
             var member = config.Members[i];
             var path = $"members[{i}]";
-            if (member.ModelType is ModelKind.Trees)
+            if (member.ModelType is ModelType.Trees)
                 CheckTrees(MemberConfigs.Of(config, i), member.Trees, path, reading);
             else if (config.HasKey($"{path}.trees"))
                 reading.ReportKey(

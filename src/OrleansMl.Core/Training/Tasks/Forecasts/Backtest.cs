@@ -33,7 +33,7 @@ public sealed class Backtest
     /// <param name="pulse">Called for each origin; may throw to stop.</param>
     public Backtest(
         ForecastPlan plan,
-        TableTraits traits,
+        SharedSeriesTraits traits,
         IReadOnlyList<ForecastOrigin> origins,
         Action pulse
     )

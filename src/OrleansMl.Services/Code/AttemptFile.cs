@@ -1,0 +1,4 @@
+namespace OrleansMl.Services.Code;
+
+/// <summary>A file or symbolic link in one of an attempt's folders.</summary>
+internal sealed record AttemptFile(string Path, long Bytes, DateTimeOffset WrittenAt, bool IsLink);
