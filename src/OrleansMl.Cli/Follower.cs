@@ -60,7 +60,10 @@ internal static class Follower
         {
             T? last = null;
             await foreach (var change in changes)
-                await see(last = change);
+            {
+                last = change;
+                await see(change);
+            }
             return last;
         }
     }

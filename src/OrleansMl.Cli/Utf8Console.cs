@@ -14,7 +14,10 @@ internal sealed class Utf8Console : IDisposable
 
         var utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
         if (!Console.IsOutputRedirected)
-            (_previous, Console.OutputEncoding) = (Console.OutputEncoding, utf8);
+        {
+            _previous = Console.OutputEncoding;
+            Console.OutputEncoding = utf8;
+        }
         else
             Console.SetOut(
                 new StreamWriter(Console.OpenStandardOutput(), utf8) { AutoFlush = true }

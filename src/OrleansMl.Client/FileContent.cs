@@ -13,7 +13,9 @@ internal sealed class FileContent : HttpContent
 
     public FileContent(string path, long length, Action<long> sent)
     {
-        (_path, _length, _sent) = (path, length, sent);
+        _path = path;
+        _length = length;
+        _sent = sent;
         Headers.ContentType = new("application/octet-stream");
     }
 

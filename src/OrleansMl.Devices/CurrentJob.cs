@@ -81,9 +81,11 @@ internal sealed class CurrentJob(
             return _participation;
 
         _participation?.Dispose();
-        return _participation = new Participation(job, options, folder, _provider)
+        var participation = new Participation(job, options, folder, _provider)
         {
             NeedsFinalModel = alias is null,
         };
+        _participation = participation;
+        return participation;
     }
 }

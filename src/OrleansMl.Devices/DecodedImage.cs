@@ -19,7 +19,10 @@ public sealed class DecodedImage
                 nameof(pixels)
             );
 
-        (Pixels, Width, Height, Channels) = (pixels, width, height, (int)channels);
+        Pixels = pixels;
+        Width = width;
+        Height = height;
+        Channels = (int)channels;
     }
 
     /// <summary>The pixels, with the shape [height, width, channels].</summary>

@@ -54,7 +54,8 @@ internal sealed class TrainerChoice(
 
     public ITrainingAttempt Create(ITrainingRounds? rounds, ITrainingEvents? events)
     {
-        var (job, time) = (context.Job, context.Time);
+        var job = context.Job;
+        var time = context.Time;
         if (Plan.Online is not null)
         {
             var none = TableLoader.None(Plan.Model);

@@ -152,7 +152,8 @@ internal sealed partial class ErrorMiddleware(
 
     private ErrorResult DescribeEmpty(HttpContext context)
     {
-        var (request, status) = (context.Request, context.Response.StatusCode);
+        var request = context.Request;
+        var status = context.Response.StatusCode;
         var (code, message) = status switch
         {
             404 => (

@@ -36,8 +36,10 @@ internal static class HealthEndpoints
             provider.GetRequiredService<SiloCondition>()
         );
         services.Configure<HealthCheckPublisherOptions>(options =>
-            (options.Delay, options.Period) = (TimeSpan.Zero, Period)
-        );
+        {
+            options.Delay = TimeSpan.Zero;
+            options.Period = Period;
+        });
         // Warming up is a normal part of starting, and must not be reported as a problem.
         services.Configure<HealthCheckPublisherOptions>(options =>
             options.Predicate = check => check.Name != WarmUpCheck.Name

@@ -26,7 +26,8 @@ public sealed class OrleansMlUser
                 nameof(roles)
             );
 
-        (Name, Roles) = (name, [.. roles]);
+        Name = name;
+        Roles = [.. roles];
     }
 
     /// <summary>The user's unique name.</summary>

@@ -44,7 +44,8 @@ internal sealed class NamedPipeListener(string name) : ILocalListener
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
-            (var taken, _next) = (_next, Create(name));
+            var taken = _next;
+            _next = Create(name);
             return taken;
         }
     }

@@ -54,10 +54,15 @@ internal sealed partial class EpollConnection
     )
         : base(id)
     {
-        (_socket, _sends, _time, _logger, MemoryPool) = (socket, sends, time, logger, pool);
+        _socket = socket;
+        _sends = sends;
+        _time = time;
+        _logger = logger;
+        MemoryPool = pool;
         var input = new Pipe(Options(settings.MaxReadBytes, PipeScheduler.Inline));
         var output = new Pipe(Options(settings.MaxWriteBytes, sends));
-        (_received, _toSend) = (input.Writer, output.Reader);
+        _received = input.Writer;
+        _toSend = output.Reader;
         Transport = new SocketPipes(input.Reader, output.Writer);
         Application = new SocketPipes(output.Reader, input.Writer);
         ConnectionClosed = _closed.Token;
@@ -236,7 +241,8 @@ internal sealed partial class EpollConnection
         }
         catch (Exception e)
         {
-            reason = unexpected = e;
+            unexpected = e;
+            reason = e;
             LogFailed(_logger, e, ConnectionId);
         }
         finally

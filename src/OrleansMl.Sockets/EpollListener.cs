@@ -34,13 +34,11 @@ internal sealed partial class EpollListener : IConnectionListener
         ILogger logger
     )
     {
-        (_listener, _queues, _settings, _time, _logger) = (
-            listener,
-            queues,
-            settings,
-            time,
-            logger
-        );
+        _listener = listener;
+        _queues = queues;
+        _settings = settings;
+        _time = time;
+        _logger = logger;
         EndPoint = listener.LocalEndPoint!;
         _socket = new(listener.SafeHandle, queues[0].Loop);
         _socket.Watch();

@@ -84,7 +84,8 @@ internal static class StorageOptionsCheck
         foreach (var problem in options.Entra.FindProblems(isConnection: false))
             yield return $"Storage:Entra:{problem}";
 
-        var (database, clients) = (options.Database, options.Clients);
+        var database = options.Database;
+        var clients = options.Clients;
         if (database.UseEntra && database.Provider != DatabaseProvider.PostgreSql)
             yield return $"Storage:Database:UseEntra is true but Storage:Database:Provider is {database.Provider}: expected PostgreSql.";
         if (database.UseEntra && clients.DataSource is not null)

@@ -222,10 +222,8 @@ internal sealed class GraphSimulation(SimulationHost host, SimulationSource sour
                     return;
 
                 var name = $"the mask of example {row.Number}";
-                var (file, photo) = (
-                    await host.ReadImage(mask, token),
-                    await host.ReadImage(image, token)
-                );
+                var file = await host.ReadImage(mask, token);
+                var photo = await host.ReadImage(image, token);
                 row.Values[column] = masks.Encode(MaskFiles.Decode(file, name, photo), name);
             }
         );

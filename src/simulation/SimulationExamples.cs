@@ -20,7 +20,10 @@ internal sealed class SimulationExamples
     /// <exception cref="InvalidInputException">The model does not know an example's class.</exception>
     public SimulationExamples(SimulationSpec spec, SimulationSource source, SimulationModel model)
     {
-        (_spec, _source, _model, _classes) = (spec, source, model, [.. model.Classes]);
+        _spec = spec;
+        _source = source;
+        _model = model;
+        _classes = [.. model.Classes];
         _rows =
         [
             .. source.Rows.Select(row =>

@@ -38,7 +38,8 @@ internal sealed class KafkaForwarder(
     )
     {
         var id = new GroupId(group.Topic, group.Group);
-        var (route, partition) = (_routes[id], (id, events[0].Partition));
+        var route = _routes[id];
+        var partition = (id, events[0].Partition);
         var producer = Volatile.Read(ref _producer);
         try
         {

@@ -16,7 +16,8 @@ internal sealed partial class KafkaLink : IDisposable
 
     public KafkaLink(KafkaOptions options, ILogger<KafkaLink> logger)
     {
-        (_options, _logger) = (options, logger);
+        _options = options;
+        _logger = logger;
         try
         {
             _admin = new AdminClientBuilder(Configure(new AdminClientConfig()))

@@ -116,7 +116,8 @@ internal sealed partial class KafkaSentEvents(
                 partition.TopicPartition,
                 KafkaLink.RequestTimeout
             );
-            var (low, high) = (stored.Low.Value, stored.High.Value);
+            var low = stored.Low.Value;
+            var high = stored.High.Value;
             if (high <= low)
                 continue;
 

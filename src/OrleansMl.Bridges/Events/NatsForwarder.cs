@@ -73,10 +73,8 @@ internal sealed class NatsForwarder : IEventHandler
 
         foreach (var e in events)
         {
-            var (qualified, unqualified) = (
-                NatsEventIds.MessageId(route, e),
-                NatsEventIds.UnqualifiedMessageId(e)
-            );
+            var qualified = NatsEventIds.MessageId(route, e);
+            var unqualified = NatsEventIds.UnqualifiedMessageId(e);
             if (!sent.Contains(qualified) && !sent.Contains(unqualified))
                 await PublishAsync(route, e.Message, qualified, cancellationToken);
         }
@@ -114,7 +112,8 @@ internal sealed class NatsForwarder : IEventHandler
         CancellationToken cancellationToken
     )
     {
-        var (subject, eventId) = (route.Subject!, Uri.EscapeDataString(message.Id));
+        var subject = route.Subject!;
+        var eventId = Uri.EscapeDataString(message.Id);
         var headers = new NatsHeaders
         {
             [IdHeader] = qualifiedId,

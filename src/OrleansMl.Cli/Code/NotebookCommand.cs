@@ -52,7 +52,8 @@ internal static class NotebookCommand
         return command.Runs(async session =>
         {
             var (path, parameters) = await arguments.ReadAsync(session);
-            var (file, folder) = (session.Get(output), session.Get(outputs));
+            var file = session.Get(output);
+            var folder = session.Get(outputs);
             if (session.Get(shared.Detach) && (file ?? folder) is not null)
                 throw new InvalidInputException(
                     "--output and --output-dir cannot be combined with --detach. Download the files later with 'oml task download'."

@@ -49,7 +49,8 @@ internal static class DatasetPrivacyCommand
         );
         return command.Runs(async session =>
         {
-            var (name, client) = (session.Get(dataset), session.Client.Datasets);
+            var name = session.Get(dataset);
+            var client = session.Client.Datasets;
             var changes = (session.Get(epsilon), session.Get(delta), session.Get(rows));
             var isChange = session.Get(file) is not null || changes is not (null, null, null);
             if (isChange && session.Get(lift))

@@ -172,10 +172,8 @@ internal static class LearnerCommand
             "delete",
             "Delete a learner with its keys and dead letters. Its topics remain."
         );
-        var (topic, name) = (
-            TopicCommand.Topic(command),
-            command.Argument<string>("NAME", "The learner's name.")
-        );
+        var topic = TopicCommand.Topic(command);
+        var name = command.Argument<string>("NAME", "The learner's name.");
         command.Examples("oml learner delete ratings personal");
         return command.Runs(async session =>
         {
@@ -203,10 +201,8 @@ internal static class LearnerCommand
     )
     {
         var command = new Command(verb, description);
-        var (topic, name) = (
-            TopicCommand.Topic(command),
-            command.Argument<string>("NAME", "The learner's name.")
-        );
+        var topic = TopicCommand.Topic(command);
+        var name = command.Argument<string>("NAME", "The learner's name.");
         command.Examples($"oml learner {verb} ratings personal{example}");
         return (
             command,

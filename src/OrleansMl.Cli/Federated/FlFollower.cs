@@ -108,7 +108,8 @@ internal static class FlFollower
             );
             if (next.Revision == seen.Revision)
                 continue;
-            yield return seen = next;
+            seen = next;
+            yield return next;
         }
     }
 

@@ -149,7 +149,8 @@ internal static class FlText
     {
         if (round.Phase == RoundPhase.Failed)
             return $"round {round.Round} failed: {round.Error}";
-        var (scores, devices) = (Scores(round), Devices(round));
+        var scores = Scores(round);
+        var devices = Devices(round);
         return $"round {round.Round}: {(round.Measured is null ? $"{round.Accepted} updates" : $"{round.Measured} on {round.Accepted} devices")} in {TextFormat.Seconds(Seconds(round))}"
             + (scores.Length > 0 ? $", {scores}" : "")
             + (devices.Length > 0 ? $", on devices {devices}" : "")
@@ -158,7 +159,8 @@ internal static class FlText
 
     private static string LatestRound(FederatedJobSnapshot job)
     {
-        var (cohort, rounds) = (job.Spec.Cohort, job.Spec.Stop.Rounds);
+        var cohort = job.Spec.Cohort;
+        var rounds = job.Spec.Stop.Rounds;
         var phase = job.RoundPhase?.ToString().ToLowerInvariant();
 
         // Failed rounds and measurements have a number, but do not count towards stop.rounds.

@@ -54,10 +54,10 @@ internal static class BundleCommands
             // One cluster's key must never be sent to another.
             var options = session.ClientOptions();
             if (session.Get(url) is { } other)
-                (options.Endpoints, options.ApiKey) = (
-                    [new Uri(other, UriKind.RelativeOrAbsolute)],
-                    null
-                );
+            {
+                options.Endpoints = [new Uri(other, UriKind.RelativeOrAbsolute)];
+                options.ApiKey = null;
+            }
             options.ApiKey =
                 session.Get(key)
                 ?? session.Environment.Variable("OML_TO_API_KEY")

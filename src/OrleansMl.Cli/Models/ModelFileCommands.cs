@@ -227,7 +227,8 @@ internal static class ModelFileCommands
         return command.Runs(async session =>
         {
             var (name, given) = await ModelReference.ParseAsync(session, session.Get(model));
-            var (reference, path) = (given ?? "latest", session.Get(file));
+            var reference = given ?? "latest";
+            var path = session.Get(file);
             var onnx = session.Get(original) ? ModelFile.Original : ModelFile.Onnx;
             var kind = session.Get(weights) ? ModelFile.Weights : onnx;
             if (session.Get(adapter))

@@ -172,7 +172,8 @@ internal static class TrafficCommand
             var name = session.Get(model);
             var first = await ResolveAsync(session, name, session.Get(baseline));
             var second = await ResolveAsync(session, name, session.Get(candidate));
-            var (models, level) = (session.Client.Models, session.Get(confidence));
+            var models = session.Client.Models;
+            var level = session.Get(confidence);
             var comparison = session.Get(experiment) is { } number
                 ? await models.CompareTrafficExperimentAsync(
                     name,

@@ -27,13 +27,15 @@ internal static class StorageVerifyCommand
     private static async Task<StorageVerification> VerifyAsync(CliSession session, bool repair)
     {
         List<DamagedFile> damaged = [];
-        var (files, pages) = (0L, 0);
+        var files = 0L;
+        var pages = 0;
         string? after = null;
         do
         {
             var page = await session.Client.Storage.VerifyAsync(repair, after, session.Stopping);
             damaged.AddRange(page.Damaged);
-            (files, after) = (files + page.Files, page.Next);
+            files = files + page.Files;
+            after = page.Next;
             if (++pages % PagesPerNote == 0)
                 session.Note($"checked {files:N0} files so far");
         } while (after is not null);

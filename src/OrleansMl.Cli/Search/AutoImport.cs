@@ -200,7 +200,10 @@ internal sealed class AutoImport(
             // A table with image paths was uploaded together with an archive of its images.
             var hasImagePaths = imported.Count > 1;
             if (!uploads.TryGetValue(hasImagePaths, out var hashes))
-                uploads[hasImagePaths] = hashes = await HashUploadAsync(file, hasImagePaths);
+            {
+                hashes = await HashUploadAsync(file, hasImagePaths);
+                uploads[hasImagePaths] = hashes;
+            }
             if (!hashes.SequenceEqual(imported.Select(id => id.Hex), StringComparer.Ordinal))
                 continue;
 

@@ -122,10 +122,11 @@ internal static class SearchCommand
 
     private static Command Best()
     {
-        var (command, id) = (
-            new Command("best", "Output the best configuration or parameters that a search found."),
-            default(Argument<string>)
+        var command = new Command(
+            "best",
+            "Output the best configuration or parameters that a search found."
         );
+        var id = default(Argument<string>);
         id = command.Argument<string>("SEARCH", "The search's id.");
         command.Examples("oml search best SEARCH > best.yaml");
         return command.Runs(async session =>

@@ -45,7 +45,10 @@ internal static class SearchFollower
                 newest = work;
                 var line = SearchText.Line(work);
                 if (line != reported)
-                    report(reported = line);
+                {
+                    reported = line;
+                    report(line);
+                }
             }
             return newest!;
         }

@@ -201,7 +201,8 @@ internal static class ProjectCommand
 
     private static void Print(CliSession session, ProjectDetails details)
     {
-        var (project, compute) = (details.Project, details.Usage.Compute);
+        var project = details.Project;
+        var compute = details.Usage.Compute;
         var quotas = project.Quotas;
         session.Line(
             $"project {project.Name}{(project.Description.Length > 0 ? $": {project.Description}" : "")}"

@@ -48,7 +48,8 @@ internal sealed class ConfusionCounter
     {
         if (!_index.TryGetValue(label, out var index))
         {
-            _index[label] = index = _labels.Count;
+            index = _labels.Count;
+            _index[label] = index;
             _labels.Add(label);
         }
         return index;

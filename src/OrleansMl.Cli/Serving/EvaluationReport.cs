@@ -31,7 +31,10 @@ internal sealed class EvaluationReport
         string prefix
     )
     {
-        (_version, _source, _accumulator, _seconds) = (version, source, accumulator, seconds);
+        _version = version;
+        _source = source;
+        _accumulator = accumulator;
+        _seconds = seconds;
         _metrics = accumulator.Compute();
         _baseline = accumulator.ComputeBaseline();
         (_intervals, _intervalMethod) = accumulator.ComputeIntervals(_metrics);

@@ -102,7 +102,8 @@ internal static class TablePredictions
             session.Note(imputed);
         foreach (var unseen in counter.Unseen.Sentences())
             session.Note(unseen);
-        var (rows, without) = (Math.Max(0, counter.Lines - 1), counter.MissingPredictions);
+        var rows = Math.Max(0, counter.Lines - 1);
+        var without = counter.MissingPredictions;
         var summary =
             $"{TextFormat.Count(rows)} {(rows == 1 ? "row" : "rows")}{(output is null ? "" : $" in {output}")}"
             + (
@@ -132,7 +133,8 @@ internal static class TablePredictions
     {
         using var reader = new StreamReader(from, Encoding.UTF8);
         var to = session.Environment.Out;
-        var (hasRows, hasPrediction) = (false, false);
+        var hasRows = false;
+        var hasPrediction = false;
         while (await reader.ReadLineAsync(session.Stopping) is { } line)
         {
             hasRows = true;

@@ -40,7 +40,10 @@ internal static class WorkFollower
         {
             WorkSnapshot? newest = null;
             await foreach (var work in session.Client.Work.WatchAsync(id, session.Stopping))
-                report(newest = work);
+            {
+                newest = work;
+                report(work);
+            }
             return newest!;
         }
     }
@@ -58,7 +61,8 @@ internal static class WorkFollower
                 return;
             if (session.Json || (state == reported && time.GetElapsedTime(toldAt) < Pause))
                 return;
-            (reported, toldAt) = (state, time.GetTimestamp());
+            reported = state;
+            toldAt = time.GetTimestamp();
             print(WorkText.Line(work));
         };
     }

@@ -34,7 +34,10 @@ internal sealed partial class EndpointDirectory : IDisposable
     )
     {
         _configured = [.. configured.Select(Base).Distinct()];
-        (_source, _interval, _time, _logger) = (source, interval, time, logger);
+        _source = source;
+        _interval = interval;
+        _time = time;
+        _logger = logger;
         _endpoints = _configured;
         _current = _configured[0];
     }

@@ -53,7 +53,8 @@ public sealed class DeviceSession
         IReadOnlyList<DeviceTarget>? targets = null
     )
     {
-        (_options, _connection) = (options, connection);
+        _options = options;
+        _connection = connection;
         _memory = new DeviceMemory(options.Store) { Targets = targets };
         _weights = new WeightsDownload(connection, options.KeepWeights ? _memory : null);
         _delivery = new UpdateDelivery(connection, options);

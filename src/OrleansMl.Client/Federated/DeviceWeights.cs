@@ -14,7 +14,8 @@ public sealed class DeviceWeights
 
     internal DeviceWeights(UpdateLayout layout, float[] values)
     {
-        (Layout, Values) = (layout, values);
+        Layout = layout;
+        Values = values;
         var start = 0;
         foreach (var tensor in layout.Tensors)
         {

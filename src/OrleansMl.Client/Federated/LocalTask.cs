@@ -97,11 +97,15 @@ public sealed class LocalTask
     public int Choose(Func<DeviceWeights, double> loss)
     {
         ArgumentNullException.ThrowIfNull(loss);
-        var (best, least) = (0, double.PositiveInfinity);
+        var best = 0;
+        var least = double.PositiveInfinity;
         for (var model = 0; model < Models.Count; model++)
             // A NaN loss is never the lowest.
             if (loss(Models[model]) is var found && found < least)
-                (best, least) = (model, found);
+            {
+                best = model;
+                least = found;
+            }
         Choose(best);
         return best;
     }

@@ -36,7 +36,8 @@ internal sealed class SecureTurn(
             await connection.SendStepAsync(_task, "keys", client.Keys(), cancellationToken);
             await RespondAsync(client, "shares", client.Shares, cancellationToken);
             var neighbours = await connection.GetStepAsync(_task, "update", cancellationToken);
-            (update.File, update.Unmasked) = (Mask(client, neighbours), null);
+            update.File = Mask(client, neighbours);
+            update.Unmasked = null;
             await SaveAsync(client);
         }
 
@@ -48,7 +49,8 @@ internal sealed class SecureTurn(
                 isResumable: journal is not null,
                 cancellationToken
             );
-            (update.AcceptedIn, update.File) = (response.Round, null);
+            update.AcceptedIn = response.Round;
+            update.File = null;
             await SaveAsync(client);
         }
 

@@ -13,8 +13,11 @@ public sealed class LabelingsClient : ILabelingsClient
     private readonly GatewayTransport _transport;
     private readonly WorkClient _work;
 
-    internal LabelingsClient(GatewayTransport transport) =>
-        (_transport, _work) = (transport, new WorkClient(transport));
+    internal LabelingsClient(GatewayTransport transport)
+    {
+        _transport = transport;
+        _work = new WorkClient(transport);
+    }
 
     /// <summary>Creates or updates a labeling. Saving the same document again has no effect.</summary>
     /// <param name="labeling">The labeling's name.</param>

@@ -31,7 +31,8 @@ internal sealed partial class HubConnection : IDisposable
                 : throw new InvalidInputException(
                     $"HF_ENDPOINT: expected an http or https address, got '{endpoint}'."
                 );
-        (_model, _transport) = (model, transport);
+        _model = model;
+        _transport = transport;
         _givenToken = Setting("HF_TOKEN", options.HubToken);
 
         // An empty HubToken has always meant an anonymous download.
@@ -60,7 +61,8 @@ internal sealed partial class HubConnection : IDisposable
         CancellationToken cancellationToken
     )
     {
-        var (options, reached) = (_transport.Options, 0L);
+        var options = _transport.Options;
+        var reached = 0L;
         for (var retries = 0; ; retries++)
         {
             _requestedDelay = null;
@@ -72,7 +74,10 @@ internal sealed partial class HubConnection : IDisposable
                 when (IsTransient(error) && !cancellationToken.IsCancellationRequested)
             {
                 if (progress() > reached)
-                    (reached, retries) = (progress(), 0);
+                {
+                    reached = progress();
+                    retries = 0;
+                }
 
                 var reason =
                     error is OperationCanceledException
@@ -122,7 +127,8 @@ internal sealed partial class HubConnection : IDisposable
             if (response.IsSuccessStatusCode)
                 return response;
 
-            var (status, location) = (response.StatusCode, response.Headers.Location);
+            var status = response.StatusCode;
+            var location = response.Headers.Location;
             _requestedDelay = FindRequestedDelay(response);
             response.Dispose();
 

@@ -27,11 +27,10 @@ internal sealed partial class HuggingFaceHub : IDisposable
                 $"Expected hf://ORG/REPO or hf://ORG/REPO@REVISION, got '{source}'."
             );
 
-        (_repository, _revision) = (
-            parts["repository"].Value,
-            parts["revision"].Success ? parts["revision"].Value : "main"
-        );
-        (_onnxFile, _client) = (options.OnnxFile, transport.Options);
+        _repository = parts["repository"].Value;
+        _revision = parts["revision"].Success ? parts["revision"].Value : "main";
+        _onnxFile = options.OnnxFile;
+        _client = transport.Options;
         _hub = new HubConnection($"{Source}@{_revision}", options, transport);
     }
 

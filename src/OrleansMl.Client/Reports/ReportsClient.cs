@@ -12,8 +12,11 @@ public sealed class ReportsClient : IReportsClient
     private readonly GatewayTransport _transport;
     private readonly WorkClient _work;
 
-    internal ReportsClient(GatewayTransport transport) =>
-        (_transport, _work) = (transport, new WorkClient(transport));
+    internal ReportsClient(GatewayTransport transport)
+    {
+        _transport = transport;
+        _work = new WorkClient(transport);
+    }
 
     /// <summary>Submits a task that computes a model report. The task is stored durably before the method returns.</summary>
     /// <param name="request">The model to report on, and the report's options.</param>

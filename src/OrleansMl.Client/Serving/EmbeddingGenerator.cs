@@ -91,9 +91,11 @@ internal sealed class EmbeddingGenerator(IInferenceClient client, string default
         var parts = model.Split('@', 2);
         var options = new InferenceCallOptions { Reference = parts.ElementAtOrDefault(1) };
         var isCached = _inputNames.TryGetValue(model, out var input);
-        input ??= _inputNames[model] = InputOf(
-            await client.DescribeAsync(parts[0], options, cancellationToken)
-        );
+        if (input is null)
+        {
+            input = InputOf(await client.DescribeAsync(parts[0], options, cancellationToken));
+            _inputNames[model] = input;
+        }
 
         try
         {

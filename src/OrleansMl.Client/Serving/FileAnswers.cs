@@ -11,8 +11,11 @@ public sealed class FileAnswers : IDisposable
     private const string FeaturesHeader = "X-Feature-Join";
     private readonly HttpResponseMessage _response;
 
-    private FileAnswers(HttpResponseMessage response, Stream content) =>
-        (_response, Content) = (response, content);
+    private FileAnswers(HttpResponseMessage response, Stream content)
+    {
+        _response = response;
+        Content = content;
+    }
 
     /// <summary>
     /// The predictions, as CSV or as one JSON object per line. In CSV, the input file's columns come first. Reading the stream throws

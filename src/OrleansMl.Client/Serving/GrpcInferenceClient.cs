@@ -21,7 +21,12 @@ public sealed class GrpcInferenceClient : IInferenceClient
         InferenceClient client,
         GrpcInferenceTransport transport,
         EndpointDirectory endpoints
-    ) => (_client, _transport, _endpoints) = (client, transport, endpoints);
+    )
+    {
+        _client = client;
+        _transport = transport;
+        _endpoints = endpoints;
+    }
 
     /// <inheritdoc/>
     public Task<InferenceResponse> InferAsync(

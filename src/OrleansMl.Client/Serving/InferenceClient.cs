@@ -33,7 +33,9 @@ public sealed class InferenceClient : IInferenceClient
         EndpointDirectory endpoints
     )
     {
-        (_options, _transport, _endpoints) = (options, transport, endpoints);
+        _options = options;
+        _transport = transport;
+        _endpoints = endpoints;
         _tries = new InferenceTries(transport, endpoints, options);
     }
 
@@ -83,7 +85,8 @@ public sealed class InferenceClient : IInferenceClient
         options.Validate();
         // Orleans tracks silo health itself and would route a hedged request to the same place.
         options = options.Copy();
-        (options.Hedging, options.Breaker) = (null, null);
+        options.Hedging = null;
+        options.Breaker = null;
         options.Endpoints = [GrainInferenceTransport.Cluster];
         return new InferenceClient(
             options,

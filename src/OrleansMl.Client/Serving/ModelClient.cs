@@ -390,7 +390,8 @@ public sealed partial class ModelClient : IModelClient
             return known;
         var snapshot = await _models.GetVersionAsync(Name, $"{version}", cancellationToken);
         _current = snapshot.Signature;
-        return _signatures[version] = snapshot.Signature;
+        _signatures[version] = snapshot.Signature;
+        return snapshot.Signature;
     }
 
     private async Task<ModelSignature> LoadSignatureAsync(CancellationToken cancellationToken)
@@ -405,7 +406,8 @@ public sealed partial class ModelClient : IModelClient
         }
         var snapshot = await _models.GetVersionAsync(Name, reference, cancellationToken);
         _signatures[snapshot.Id.Version] = snapshot.Signature;
-        return _current = snapshot.Signature;
+        _current = snapshot.Signature;
+        return snapshot.Signature;
     }
 
     private InferenceTensor ImageTensor(ModelSignature signature, ImageBatch images)

@@ -167,10 +167,13 @@ internal sealed class FeatureView<TRow>(IClusterCalls cluster, string name) : IF
     {
         var time = TimeProvider.System;
         if (_definition is not { } known || time.GetElapsedTime(known.ReadAt) > RefreshPeriod)
-            _definition = known = new Definition(
+        {
+            known = new Definition(
                 await cluster.GetViewAsync(name, cancellationToken),
                 time.GetTimestamp()
             );
+            _definition = known;
+        }
         return known.View;
     }
 

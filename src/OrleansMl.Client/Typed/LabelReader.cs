@@ -82,10 +82,8 @@ internal sealed class LabelReader<TLabel>
 
     public Prediction<TLabel>[] Read(InferenceResponse response, int rows, RowNotes notes)
     {
-        var (values, scores) = (
-            Find(response, _value),
-            _classes.Length == 0 ? null : Find(response, _scores)
-        );
+        var values = Find(response, _value);
+        var scores = _classes.Length == 0 ? null : Find(response, _scores);
         var texts = values?.Datatype == "BYTES" ? values.AsText() : null;
         var numbers =
             _signature.Objective is TaskTypes.Anomaly ? Find(response, $"{_value}_score")

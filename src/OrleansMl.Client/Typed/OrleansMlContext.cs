@@ -35,11 +35,11 @@ public sealed partial class OrleansMlContext
     private readonly IClusterCalls _cluster;
     private readonly ILogger _logger;
 
-    internal OrleansMlContext(IClusterCalls cluster, ILoggerFactory? loggers) =>
-        (_cluster, _logger) = (
-            cluster,
-            (loggers ?? NullLoggerFactory.Instance).CreateLogger<OrleansMlContext>()
-        );
+    internal OrleansMlContext(IClusterCalls cluster, ILoggerFactory? loggers)
+    {
+        _cluster = cluster;
+        _logger = (loggers ?? NullLoggerFactory.Instance).CreateLogger<OrleansMlContext>();
+    }
 
     /// <summary>Creates a context that calls grains, for an Orleans client. In a silo, inject the context instead, which predicts faster.</summary>
     public static OrleansMlContext OverGrains(IGrainFactory grains, ILoggerFactory? loggers = null)

@@ -288,7 +288,8 @@ internal sealed partial class Predictor<TRow, TLabel>(
         if (_confirmed.Count >= MaxVersions)
             _confirmed.Clear();
         _confirmed[version] = true;
-        return _current = selected;
+        _current = selected;
+        return selected;
     }
 
     private async ValueTask<Binding> BindForOutcomeAsync(
@@ -327,11 +328,13 @@ internal sealed partial class Predictor<TRow, TLabel>(
         if (_versions.Count >= MaxVersions)
             _versions.Clear();
 
-        return _versions[model.Version] = new Binding(
+        var created = new Binding(
             model.Version,
             new InputMapping<TRow>(model, label),
             new LabelReader<TLabel>(model, label)
         );
+        _versions[model.Version] = created;
+        return created;
     }
 
     [LoggerMessage(

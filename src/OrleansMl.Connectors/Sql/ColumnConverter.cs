@@ -24,7 +24,8 @@ internal sealed class ColumnConverter
 
     public ColumnConverter(SqlColumn column, DatasetImportRequest request, bool isWidened)
     {
-        (_column, _isWidened) = (column, isWidened);
+        _column = column;
+        _isWidened = isWidened;
         var stored = request
             .AppendTo?.Schema.FirstOrDefault(each => each.Name == column.Name)
             ?.Kind;

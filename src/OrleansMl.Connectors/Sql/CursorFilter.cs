@@ -25,7 +25,8 @@ internal sealed class CursorFilter
 
     public CursorFilter(SqlQuery query, SourceRequest request)
     {
-        (_query, _request) = (query, request);
+        _query = query;
+        _request = request;
         _ordinal = query.OrdinalOf(request.Source.Cursor!, "cursor");
         _identity =
         [

@@ -57,7 +57,8 @@ internal sealed class QueryContent(SqlQuery query, SourceRequest source)
     public IEnumerable<int> Read(QueryBuffer buffer, CancellationToken cancellationToken)
     {
         NeedsAnotherPass = false;
-        var (rows, bytes) = (0, 0L);
+        var rows = 0;
+        var bytes = 0L;
         foreach (
             var row in _cursor?.ReadNewRows(cancellationToken)
                 ?? query.Read(condition: null, cancellationToken)
@@ -70,7 +71,8 @@ internal sealed class QueryContent(SqlQuery query, SourceRequest source)
             // After the first value that does not fit, the pass only looks for other such columns.
             if (!NeedsAnotherPass)
                 yield return rows;
-            (rows, bytes) = (0, 0);
+            rows = 0;
+            bytes = 0;
         }
 
         if (rows > 0 && !NeedsAnotherPass)

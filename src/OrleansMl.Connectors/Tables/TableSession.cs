@@ -19,11 +19,9 @@ internal sealed class TableSession(
     public DbCommand CreateCommand(string sql)
     {
         var command = connection.CreateCommand();
-        (command.CommandText, command.CommandTimeout, command.Transaction) = (
-            sql,
-            timeoutSeconds,
-            _transaction
-        );
+        command.CommandText = sql;
+        command.CommandTimeout = timeoutSeconds;
+        command.Transaction = _transaction;
         return command;
     }
 

@@ -25,7 +25,9 @@ public sealed class ActionInput
         Func<FormField, string> read
     )
     {
-        (_context, Form, Nonce) = (context, form, nonce);
+        _context = context;
+        Form = form;
+        Nonce = nonce;
         _values = form.Fields.ToDictionary(
             field => field.Name,
             field => (field, read(field).ReplaceLineEndings("\n")),

@@ -45,12 +45,14 @@ internal sealed class GraphLayout
     /// <summary>Returns the SVG path from one box's right side to another's left side.</summary>
     public string Line(string from, string to)
     {
-        var (first, last) = (_columns[from], _columns[to]);
+        var first = _columns[from];
+        var last = _columns[to];
         var curves = Enumerable
             .Range(first + 1, Math.Max(0, last - first))
             .Select(column =>
             {
-                var (x, before) = (X(column), Middle(from, column - 1));
+                var x = X(column);
+                var before = Middle(from, column - 1);
                 var y = Middle(column == last ? to : from, column);
                 return $"H{x - Across}C{x - (Across / 2)} {before} {x - (Across / 2)} {y} {x} {y}";
             });

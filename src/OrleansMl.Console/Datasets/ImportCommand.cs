@@ -9,7 +9,8 @@ internal static class ImportCommand
 {
     public static ShellCommand Of(ImportSpec import)
     {
-        var (options, table) = (import.Options, import.Options.Table);
+        var options = import.Options;
+        var table = import.Options.Table;
         var command = new ShellCommand($"oml dataset {(options.Append ? "append" : "import")}")
             .Add(import.Dataset)
             .AddFiles(import.Files.Select(file => file.Name))

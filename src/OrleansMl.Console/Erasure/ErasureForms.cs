@@ -122,7 +122,8 @@ internal static class ErasureForms
 
     private static IEnumerable<(string, string)> ListProjects(HttpContext context)
     {
-        var (grant, permission) = (Caller.Of(context).Grant, OperationAccess.Erase.Any);
+        var grant = Caller.Of(context).Grant;
+        var permission = OperationAccess.Erase.Any;
         var projects = context.RequestServices.GetRequiredService<IProjects>();
         var own = projects
             .Names.Where(name => grant.Has(permission, name))

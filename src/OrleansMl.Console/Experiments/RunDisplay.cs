@@ -36,7 +36,8 @@ internal static partial class RunDisplay
         if (kind is null || GeneratedName().Match(name) is not { Success: true } match)
             return name;
 
-        var (part, shortId) = (match.Groups["part"], match.Groups["id"].Value);
+        var part = match.Groups["part"];
+        var shortId = match.Groups["id"].Value;
         return part.Success ? $"{part.Value} of {shortId}" : $"{kind} {shortId}";
     }
 

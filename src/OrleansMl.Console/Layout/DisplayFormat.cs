@@ -50,9 +50,13 @@ internal static class DisplayFormat
     /// <summary>Formats a size in a suitable unit.</summary>
     public static string Bytes(long bytes)
     {
-        var (value, unit) = ((double)bytes, 0);
+        var value = (double)bytes;
+        var unit = 0;
         while (value >= 1024 && unit < ByteUnits.Length - 1)
-            (value, unit) = (value / 1024, unit + 1);
+        {
+            value = value / 1024;
+            unit = unit + 1;
+        }
         return $"{value.ToString(unit == 0 ? "0" : "0.#", CultureInfo.InvariantCulture)} {ByteUnits[unit]}";
     }
 

@@ -25,7 +25,8 @@ internal sealed record Listing<T>(IReadOnlyList<T> Items, int Offset, int? Previ
         Func<T, bool>? shows = null
     )
     {
-        var (size, all) = (query.Limit, (viewer.Models.All || modelOf is null) && shows is null);
+        var size = query.Limit;
+        var all = (viewer.Models.All || modelOf is null) && shows is null;
         var items = new List<T>(size);
         var offset = query.Offset;
         while (true)

@@ -13,7 +13,8 @@ internal static partial class TerminalText
         text = string.Join('\n', text.Split('\n').Select(KeepLastOverwrite));
 
         var html = new StringBuilder();
-        var (start, color) = (0, (int?)null);
+        var start = 0;
+        int? color = null;
         foreach (Match escape in Escape().Matches(text))
         {
             Append(text[start..escape.Index]);

@@ -54,7 +54,10 @@ internal sealed class ActivityReader(
                 || (_pendingRead.IsCompleted && time.GetElapsedTime(_lastReadAt) >= CacheDuration)
                 || _pendingRead.IsFaulted
             )
-                (_pendingRead, _lastReadAt) = (ReadActivityAsync(), time.GetTimestamp());
+            {
+                _pendingRead = ReadActivityAsync();
+                _lastReadAt = time.GetTimestamp();
+            }
             return _pendingRead;
         }
     }

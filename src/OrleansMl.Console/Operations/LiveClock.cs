@@ -23,7 +23,10 @@ internal sealed class LiveClock(
         lock (_gate)
         {
             if (_next is null || _next.IsCompleted)
-                (_next, _waiting) = (TickAsync(pages: _waiting), 0);
+            {
+                _next = TickAsync(pages: _waiting);
+                _waiting = 0;
+            }
 
             _waiting++;
             return _next.WaitAsync(cancellationToken);

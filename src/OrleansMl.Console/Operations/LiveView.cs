@@ -141,7 +141,8 @@ public abstract partial class LiveView : ComponentBase, IDisposable
     /// <summary>Refreshes the view until it has ended or is closed.</summary>
     private protected virtual async Task FollowAsync(CancellationToken cancellationToken)
     {
-        var (rendered, renderedAt) = ((State, Problem, Revision), Time.GetTimestamp());
+        var rendered = (State, Problem, Revision);
+        var renderedAt = Time.GetTimestamp();
         while (State != LiveState.Closed && !HasEnded)
         {
             await WaitForRefreshAsync(cancellationToken);
@@ -153,7 +154,8 @@ public abstract partial class LiveView : ComponentBase, IDisposable
             if (isUnchanged && Time.GetElapsedTime(renderedAt) < MaxTimeWithoutRendering)
                 continue;
 
-            (rendered, renderedAt) = (current, Time.GetTimestamp());
+            rendered = current;
+            renderedAt = Time.GetTimestamp();
             StateHasChanged();
         }
 
@@ -193,8 +195,11 @@ public abstract partial class LiveView : ComponentBase, IDisposable
         );
     }
 
-    private protected void SetState(LiveState state, string? problem) =>
-        (State, Problem) = (state, problem);
+    private protected void SetState(LiveState state, string? problem)
+    {
+        State = state;
+        Problem = problem;
+    }
 
     /// <summary>Marks the data as current.</summary>
     protected void MarkRead() => ReadAt = Time.GetUtcNow();

@@ -19,10 +19,10 @@ internal sealed class CachedReading<T>(Func<Task<T>> read, TimeSpan lifetime, Ti
                     && time.GetElapsedTime(_startedAt) < lifetime
                 );
             if (!isUsable)
-                (_reading, _startedAt) = (
-                    Task.Run(read, CancellationToken.None),
-                    time.GetTimestamp()
-                );
+            {
+                _reading = Task.Run(read, CancellationToken.None);
+                _startedAt = time.GetTimestamp();
+            }
             return _reading!.WaitAsync(cancellationToken);
         }
     }

@@ -21,7 +21,8 @@ internal sealed class IdentityProviderSetup(
 
     public void Configure(OpenIdConnectOptions options)
     {
-        var (signIn, jwt) = (console.Value.SignIn, security.Value.Jwt);
+        var signIn = console.Value.SignIn;
+        var jwt = security.Value.Jwt;
         options.Authority = jwt.Issuers[signIn.Issuer!].Authority;
         options.ClientId = signIn.ClientId;
         options.ClientSecret = signIn.ClientSecret;

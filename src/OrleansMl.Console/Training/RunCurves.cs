@@ -29,9 +29,15 @@ internal sealed class RunCurves
             foreach (var (metric, value) in point.Values)
             {
                 if (!_metrics.TryGetValue(metric, out var series))
-                    _metrics[metric] = series = [];
+                {
+                    series = [];
+                    _metrics[metric] = series;
+                }
                 if (!series.TryGetValue(point.Series, out var curve))
-                    series[point.Series] = curve = [];
+                {
+                    curve = [];
+                    series[point.Series] = curve;
+                }
                 var before = curve.Count;
                 curve[point.Step] = value;
                 Count += curve.Count - before;

@@ -28,7 +28,8 @@ public sealed record ReportComparison
     {
         ArgumentNullException.ThrowIfNull(report);
         ArgumentNullException.ThrowIfNull(against);
-        var (own, other) = (report.GetMetrics(), against.GetMetrics());
+        var own = report.GetMetrics();
+        var other = against.GetMetrics();
         return new ReportComparison
         {
             Model = report.Model,

@@ -83,6 +83,7 @@ public sealed class TensorMemory
             ArrayPool<byte>.Shared.Return(first);
         foreach (var buffer in _more ?? [])
             ArrayPool<byte>.Shared.Return(buffer);
-        (_first, _more) = (null, null);
+        _first = null;
+        _more = null;
     }
 }

@@ -14,8 +14,11 @@ public sealed class GrainResourceAttribute : Attribute
     /// Declares that the grain's key is the name of a resource. Everything from an <c>@</c> onwards is ignored, so <c>churn@7</c> refers
     /// to <c>churn</c>.
     /// </summary>
-    public GrainResourceAttribute(ResourceKind kind) =>
-        (Target, Kind) = (AccessTarget.Resource, kind);
+    public GrainResourceAttribute(ResourceKind kind)
+    {
+        Target = AccessTarget.Resource;
+        Kind = kind;
+    }
 
     /// <summary>Declares that the grain's key is not the name of a resource.</summary>
     public GrainResourceAttribute(AccessTarget target) => Target = target;

@@ -11,7 +11,10 @@ public sealed class RangesStream(Stream source, IReadOnlyList<(long Offset, long
     public override int Read(Span<byte> buffer)
     {
         while (_index < ranges.Count && _consumed == ranges[_index].Bytes)
-            (_index, _consumed) = (_index + 1, 0);
+        {
+            _index = _index + 1;
+            _consumed = 0;
+        }
         if (_index == ranges.Count || buffer.IsEmpty)
             return 0;
 

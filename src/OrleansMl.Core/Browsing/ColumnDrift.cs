@@ -42,7 +42,8 @@ public sealed record ColumnDrift(
         int columns
     )
     {
-        var (earlier, later) = (profile.Groups[0], profile.Groups[1]);
+        var earlier = profile.Groups[0];
+        var later = profile.Groups[1];
         var hasMissingChanged =
             Math.Abs(later.MissingFraction - earlier.MissingFraction) > MinMissingChange
             && Differ(

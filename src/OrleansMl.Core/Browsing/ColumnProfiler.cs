@@ -131,10 +131,8 @@ internal static class ColumnProfiler
     private static double Interpolate(ColumnValues values, double fraction)
     {
         var position = fraction * (values.Count - 1);
-        var (below, above) = (
-            values.Sorted[(int)position],
-            values.Sorted[(int)Math.Ceiling(position)]
-        );
+        var below = values.Sorted[(int)position];
+        var above = values.Sorted[(int)Math.Ceiling(position)];
         return below == above ? below : double.Lerp(below, above, position % 1);
     }
 }

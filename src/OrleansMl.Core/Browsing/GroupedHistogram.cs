@@ -32,7 +32,8 @@ internal static class GroupedHistogram
         var step = isDate ? DateStep(high - low) : NumberStep(low, high, isInteger);
 
         var edges = isDate ? DateEdges(low, high, step) : NumberEdges(low, high, step);
-        var (first, count) = (Math.Round(edges[0] / step), edges.Length - 1);
+        var first = Math.Round(edges[0] / step);
+        var count = edges.Length - 1;
 
         var isSingle = isInteger && step == 1;
         var marks = new ChartScale([edges[0], edges[^1]], 0, 1, TargetBins);
@@ -89,18 +90,15 @@ internal static class GroupedHistogram
     // A few outliers would squeeze all other values into one bin.
     private static (double Low, double High) ChooseRange(List<ColumnValues> groups)
     {
-        var (min, max) = (
-            groups.Min(group => group.Sorted[0]),
-            groups.Max(group => group.Sorted[^1])
-        );
-        var (low, high) = (
-            groups.Min(group => group.Quantile(Tail)),
-            groups.Max(group => group.Quantile(1 - Tail))
-        );
+        var min = groups.Min(group => group.Sorted[0]);
+        var max = groups.Max(group => group.Sorted[^1]);
+        var low = groups.Min(group => group.Quantile(Tail));
+        var high = groups.Max(group => group.Quantile(1 - Tail));
         if (high > low)
         {
             var margin = (high - low) / 2;
-            (min, max) = (low - min > margin ? low : min, max - high > margin ? high : max);
+            min = low - min > margin ? low : min;
+            max = max - high > margin ? high : max;
         }
 
         // Differences of larger numbers would overflow.

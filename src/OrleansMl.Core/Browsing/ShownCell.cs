@@ -60,9 +60,12 @@ public sealed record ShownCell(string? Text, string? Image = null)
 
     private static ShownCell OfImage(IReadOnlyList<int> shape, byte[] images, int row)
     {
-        var (height, width, channels) = (shape[0], shape[1], shape[2]);
+        var height = shape[0];
+        var width = shape[1];
+        var channels = shape[2];
         var stride = (Math.Max(height, width) + MaxSide - 1) / MaxSide;
-        var (rows, columns) = ((height + stride - 1) / stride, (width + stride - 1) / stride);
+        var rows = (height + stride - 1) / stride;
+        var columns = (width + stride - 1) / stride;
 
         // PNG has at most four channels. Of more, the first three are shown as colors.
         var kept = channels <= 4 ? channels : 3;

@@ -77,13 +77,16 @@ internal static class BarChartSvg
         if (!double.IsFinite(value))
             return;
 
-        var (zero, end, middle) = (scale.Place(0), scale.Place(value), top + (BarHeight / 2));
+        var zero = scale.Place(0);
+        var end = scale.Place(value);
+        var middle = top + (BarHeight / 2);
         svg.Add(
             $"<rect class=\"{style} column\" x=\"{Math.Min(zero, end)}\" y=\"{top + 0.5}\" width=\"{Math.Abs(end - zero)}\" height=\"{BarHeight - 1}\"/>"
         );
         ChartSvg.AddText(svg, ChartLabels.Number(value), (ChartSvg.Width - 1, middle + 4), "end");
 
-        var (low, high) = (ChartSvg.At(series.Low, row), ChartSvg.At(series.High, row));
+        var low = ChartSvg.At(series.Low, row);
+        var high = ChartSvg.At(series.High, row);
         if (double.IsFinite(low) && double.IsFinite(high))
             ChartSvg.AddLine(
                 svg,

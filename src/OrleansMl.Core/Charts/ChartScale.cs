@@ -23,12 +23,20 @@ public sealed class ChartScale
         (double Min, double Max)? range = null
     )
     {
-        (_from, _to) = (from, to);
-        var (low, high) = (double.PositiveInfinity, double.NegativeInfinity);
+        _from = from;
+        _to = to;
+        var low = double.PositiveInfinity;
+        var high = double.NegativeInfinity;
         foreach (var value in values.Where(double.IsFinite))
-            (low, high) = (Math.Min(low, value), Math.Max(high, value));
+        {
+            low = Math.Min(low, value);
+            high = Math.Max(high, value);
+        }
         if (low > high)
-            (low, high) = (0, 1);
+        {
+            low = 0;
+            high = 1;
+        }
         var (min, max) =
             range is { } possible && low >= possible.Min && high <= possible.Max
                 ? possible
@@ -38,12 +46,14 @@ public sealed class ChartScale
         if (high - low <= Math.Abs(low) * 1e-12)
         {
             var around = low == 0 ? 1 : Math.Abs(low) * 0.1;
-            (low, high) = (Math.Max(min, low - around), Math.Min(max, high + around));
+            low = Math.Max(min, low - around);
+            high = Math.Min(max, high + around);
         }
         Step = Round((high - low) / marks);
         var first = Math.Floor(low / Step) * Step;
         var last = Math.Ceiling(high / Step) * Step;
-        (_low, _high) = (Math.Max(min, first), Math.Min(max, last));
+        _low = Math.Max(min, first);
+        _high = Math.Min(max, last);
         var count = (int)Math.Round((last - first) / Step);
         Marks =
         [

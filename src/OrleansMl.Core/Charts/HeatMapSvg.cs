@@ -54,7 +54,8 @@ internal static class HeatMapSvg
                             ? 0
                             : MaxOpacity * Math.Pow(Math.Abs(value) / largest, areCounts ? 0.5 : 1)
                     );
-                var (x, text) = (left + (column * width), Format(value));
+                var x = left + (column * width);
+                var text = Format(value);
                 svg.Add(
                     $"<rect class=\"{(value < 0 ? "c1" : "c0")}\" x=\"{x}\" y=\"{y}\" width=\"{width * 0.98}\" height=\"{height * 0.97}\" fill-opacity=\"{opacity}\">"
                 );

@@ -48,7 +48,8 @@ public sealed record NumberAxis(
             .Where(value => value > 0 && double.IsFinite(value))
             .DefaultIfEmpty(1)
             .ToList();
-        var (min, max) = (Math.Log10(shown.Min()), Math.Log10(shown.Max()));
+        var min = Math.Log10(shown.Min());
+        var max = Math.Log10(shown.Max());
         var firstDecade = (int)Math.Floor(min) - 1;
         double[] factors = max - min > 2 ? [1] : [1, 2, 5];
         var round = Enumerable

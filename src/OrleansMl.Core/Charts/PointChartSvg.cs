@@ -29,7 +29,8 @@ internal sealed class PointChartSvg
 
     private PointChartSvg(Markup svg, ReportChart chart)
     {
-        (_svg, _chart) = (svg, chart);
+        _svg = svg;
+        _chart = chart;
         _hasColumns = chart.Categories.Count > 0 && chart.Series.All(series => series.X.Count == 0);
         _hasRows = chart is { Kind: ChartKind.Scatter, Categories.Count: > 0 } && !_hasColumns;
 
@@ -136,7 +137,8 @@ internal sealed class PointChartSvg
         _svg.Add($"<g class=\"{style}\"><title>{series.Name}</title>");
         foreach (var (i, x, _) in points)
         {
-            var (low, high) = (ChartSvg.At(series.Low, i), ChartSvg.At(series.High, i));
+            var low = ChartSvg.At(series.Low, i);
+            var high = ChartSvg.At(series.High, i);
             if (double.IsFinite(low) && double.IsFinite(high))
                 ChartSvg.AddLine(_svg, "interval", (x, PlaceY(low)), (x, PlaceY(high)));
         }

@@ -21,7 +21,8 @@ public sealed partial class CodePaths
     private CodePaths(string text, IEnumerable<MappingNode> tasks)
     {
         var all = tasks.DistinctBy(task => (task.Line, task.Column)).ToList();
-        (_text, RunsCode) = (text, all.Count > 0);
+        _text = text;
+        RunsCode = all.Count > 0;
         _tasks = all.FindAll(task =>
             task.Find(Key) is ScalarNode { IsNull: false } code && IsPath(code.Text)
         );

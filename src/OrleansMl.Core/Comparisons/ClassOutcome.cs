@@ -24,7 +24,8 @@ internal sealed record ClassOutcome(float[] Probabilities, int Predicted, int Ta
             return null;
 
         var labels = probabilities.Keys.Order(StringComparer.Ordinal).ToList();
-        var (predicted, target) = (labels.IndexOf(prediction.Label!), labels.IndexOf(groundTruth));
+        var predicted = labels.IndexOf(prediction.Label!);
+        var target = labels.IndexOf(groundTruth);
         var positiveIndex = labels[0] == positive ? 0 : 1;
         return predicted < 0 || target < 0
             ? null

@@ -47,7 +47,8 @@ public sealed class ObjectiveScorer
             is [_, { Transform: ImageTransform { Mask: not null } mask, Column: var masks }]
         )
         {
-            (_mask, _inputs) = (mask, DatasetInputs.Of(PlanSignature.Of(plan), schema));
+            _mask = mask;
+            _inputs = DatasetInputs.Of(PlanSignature.Of(plan), schema);
             Columns =
             [
                 _inputs.Columns[0],

@@ -34,7 +34,10 @@ internal sealed class OutputComparisonAccumulator(IReadOnlyList<string> slices)
         {
             var value = valueOf(i) ?? Missing;
             if (!_values[i].TryGetValue(value, out var accumulator))
-                _values[i][value] = accumulator = Begin(slices[i], value);
+            {
+                accumulator = Begin(slices[i], value);
+                _values[i][value] = accumulator;
+            }
             accumulator.Add(model, other);
         }
     }

@@ -53,7 +53,8 @@ internal static class PaddedRows
 
             for (var i = 0; i < own[axis]; i++)
             {
-                var (from, to) = (source.Length / (int)own[axis], target.Length / (int)shape[axis]);
+                var from = source.Length / (int)own[axis];
+                var to = target.Length / (int)shape[axis];
                 Copy(source.Slice(i * from, from), target.Slice(i * to, to), own, axis + 1);
             }
         }

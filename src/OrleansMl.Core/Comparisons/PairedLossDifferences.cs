@@ -35,7 +35,8 @@ internal sealed class PairedLossDifferences
             return (null, null);
 
         // Use the variance of the paired differences, not of the losses, so rows that are hard for both models add no noise.
-        var (count, mean) = (_summary.Count, _summary.Mean);
+        var count = _summary.Count;
+        var mean = _summary.Mean;
         List<Variance?> variances = [new Variance(_summary.Variance / count, count - 1)];
 
         var dependence = _keys.ToDependence();

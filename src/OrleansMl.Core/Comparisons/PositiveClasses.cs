@@ -29,7 +29,8 @@ public static class PositiveClasses
     public static int? FindByName(IReadOnlyList<string> classes)
     {
         ArgumentNullException.ThrowIfNull(classes);
-        var (first, second) = (BooleanText.Read(classes[0]), BooleanText.Read(classes[1]));
+        var first = BooleanText.Read(classes[0]);
+        var second = BooleanText.Read(classes[1]);
         if (first is { } isFirst && second == !isFirst)
             return isFirst ? 0 : 1;
 

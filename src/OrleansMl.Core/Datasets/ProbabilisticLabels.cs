@@ -62,7 +62,8 @@ public sealed record ProbabilisticLabels
     /// <summary>Finds the columns that accompany a label column; null if it has ordinary labels.</summary>
     public static ProbabilisticLabels? Find(DatasetManifest dataset, string label)
     {
-        var (source, prefix) = (SourceColumn(label), ProbabilityColumn(label, ""));
+        var source = SourceColumn(label);
+        var prefix = ProbabilityColumn(label, "");
         if (!dataset.Schema.Any(column => column.Name == source && column.Kind is ColumnKind.Text))
             return null;
 

@@ -40,7 +40,8 @@ internal static class QuantilePoints
         if (left.Count == 0 || right.Count == 0)
             return left.Count == 0 ? right : left;
         var points = new List<QuantilePoint>(left.Count + right.Count);
-        var (i, j) = (0, 0);
+        var i = 0;
+        var j = 0;
         while (i < left.Count || j < right.Count)
         {
             var value =
@@ -66,12 +67,13 @@ internal static class QuantilePoints
     public static IReadOnlyList<QuantilePoint> Of(IEnumerable<(double Value, long Count)> values)
     {
         var rank = 0L;
-        return
-        [
-            .. values
-                .OrderBy(v => v.Value)
-                .Select(v => new QuantilePoint { Value = v.Value, Rank = rank += v.Count }),
-        ];
+        List<QuantilePoint> points = [];
+        foreach (var (value, count) in values.OrderBy(v => v.Value))
+        {
+            rank += count;
+            points.Add(new QuantilePoint { Value = value, Rank = rank });
+        }
+        return [.. points];
     }
 
     /// <summary>Returns a quantile: the smallest point whose rank reaches the given fraction of the count.</summary>

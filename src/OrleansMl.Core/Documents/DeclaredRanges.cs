@@ -67,7 +67,8 @@ public static class DeclaredRanges
         var number = isTime ? ((TimeSpan)value).TotalSeconds : Convert.ToDouble(value);
         if (range.Contains(number))
             return null;
-        var (least, most) = (Write(range.Least, isTime), Write(range.Most, isTime));
+        var least = Write(range.Least, isTime);
+        var most = Write(range.Most, isTime);
         var expected = (range.Above, range.Most) switch
         {
             (false, double.PositiveInfinity) => $"{least} or more",

@@ -107,7 +107,8 @@ internal sealed class DocumentReader
     private DocumentNode ReadNode(Parser parser, int depth)
     {
         var (line, column) = GetPosition(parser.Current!.Start);
-        (_line, _column) = (line, column);
+        _line = line;
+        _column = column;
         if (depth > _limits.MaxDepth)
             throw new StopReadingException(
                 line,

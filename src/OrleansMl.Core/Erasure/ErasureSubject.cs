@@ -12,8 +12,12 @@ public sealed class ErasureSubject
     private readonly ErasureMatch _match;
     private readonly IReadOnlyList<TypedValue> _typed;
 
-    private ErasureSubject(string value, ErasureMatch match, IReadOnlyList<TypedValue> typed) =>
-        (_value, _match, _typed) = (value, match, typed);
+    private ErasureSubject(string value, ErasureMatch match, IReadOnlyList<TypedValue> typed)
+    {
+        _value = value;
+        _match = match;
+        _typed = typed;
+    }
 
     /// <summary>Parses a request's values.</summary>
     /// <exception cref="InvalidInputException">A value stands for two numbers or dates, and the request does not say which.</exception>

@@ -25,7 +25,8 @@ internal static class IdentifierSpellings
     /// <summary>Returns the spellings that cells and texts may hold.</summary>
     public static IEnumerable<string> Of(string value)
     {
-        var (plain, canonical) = (IdentifierText.Plain(value), Canonical(value));
+        var plain = IdentifierText.Plain(value);
+        var canonical = Canonical(value);
         List<string> spellings = [value, plain, Accents.Split(plain), canonical];
         if (IsInteger(canonical))
             spellings.Add($"{canonical}.0");

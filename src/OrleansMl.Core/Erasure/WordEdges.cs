@@ -28,7 +28,8 @@ internal static class WordEdges
         var before = Last(bytes[..start], out var size);
         var leading = Last(bytes[..(start - size)], out _);
         var rest = bytes[(start + length)..];
-        var (after, trailing) = (First(rest), rest.IsEmpty ? 0 : First(rest[1..]));
+        var after = First(rest);
+        var trailing = rest.IsEmpty ? 0 : First(rest[1..]);
         if (!IdentifierSpellings.IsAddress(value))
             return Joins(before, leading, value) || Joins(after, trailing, value);
 

@@ -139,10 +139,8 @@ public static class ExactShap
 
     private static bool TryAddBit(int[] players, int bit, double[][] own, double[][] mixed)
     {
-        var (differsFromOwn, differsFromNext) = (
-            new bool[players.Length],
-            new bool[players.Length]
-        );
+        var differsFromOwn = new bool[players.Length];
+        var differsFromNext = new bool[players.Length];
         for (var row = 0; row < own.Length; row++)
         {
             var next = own[(row + 1) % own.Length];

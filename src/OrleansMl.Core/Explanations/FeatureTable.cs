@@ -178,7 +178,10 @@ public sealed class FeatureTable
         }
 
         if (map.Shape is [var down, var across])
-            (Patches, PatchSide) = (((int)down, (int)across), map.Side);
+        {
+            Patches = ((int)down, (int)across);
+            PatchSide = map.Side;
+        }
         _features.AddRange(
             Enumerable
                 .Range(0, map.Count)

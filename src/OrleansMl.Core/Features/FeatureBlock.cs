@@ -52,7 +52,8 @@ public readonly ref struct FeatureBlock
     {
         if (!_layout.HasKnown)
             return CountOccurredBy(at) - 1;
-        var (low, high) = (0, Count);
+        var low = 0;
+        var high = Count;
         while (low < high)
         {
             var middle = low + ((high - low) / 2);
@@ -74,7 +75,8 @@ public readonly ref struct FeatureBlock
     /// <summary>Counts the events that had occurred by a timestamp, whether or not they were available. The count is also their exclusive end index.</summary>
     public int CountOccurredBy(long at)
     {
-        var (low, high) = (0, Count);
+        var low = 0;
+        var high = Count;
         while (low < high)
         {
             var middle = low + ((high - low) / 2);

@@ -244,7 +244,10 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         var since = new long[entries.Length];
         var best = new int[entries.Length];
         for (var i = 0; i < entries.Length; i++)
-            (since[i], best[i]) = (Math.Max(entries[i].Time, entries[i].Known), i);
+        {
+            since[i] = Math.Max(entries[i].Time, entries[i].Known);
+            best[i] = i;
+        }
         Array.Sort(since, best);
         for (var i = 0; i < entries.Length; i++)
         {

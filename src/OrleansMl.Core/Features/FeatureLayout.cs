@@ -13,7 +13,8 @@ public sealed class FeatureLayout
     public FeatureLayout(IReadOnlyList<ColumnKind> kinds, bool hasKnown)
     {
         ArgumentNullException.ThrowIfNull(kinds);
-        (Kinds, HasKnown) = (kinds, hasKnown);
+        Kinds = kinds;
+        HasKnown = hasKnown;
         MissingAt = hasKnown ? 2 * sizeof(long) : sizeof(long);
         ValuesAt = MissingAt + ((kinds.Count + 63) / 64 * sizeof(long));
         EventSize = ValuesAt + (kinds.Count * sizeof(long));

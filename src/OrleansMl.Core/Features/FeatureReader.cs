@@ -37,12 +37,16 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
             moment = default;
         var ofView = FindNewest(events, moment, _minGap, timelines);
 
-        var (gap, newest) = (_minGap, ofView);
+        var gap = _minGap;
+        var newest = ofView;
         for (var i = 0; i < requested.Length; i++)
         {
             var feature = _features[requested[i]];
             if (feature.Gap != gap)
-                (gap, newest) = (feature.Gap, FindNewest(events, moment, feature.Gap, timelines));
+            {
+                gap = feature.Gap;
+                newest = FindNewest(events, moment, feature.Gap, timelines);
+            }
 
             if (newest.Status is not FeatureStatus.Known)
                 WriteEmpty(feature, i, ref sink);

@@ -28,7 +28,8 @@ public static class FlowPlaceholders
 
     private static string? Check(FlowPlan plan, PlannedStep step, string reference)
     {
-        var (flow, path) = (plan.Document, reference.Split('.'));
+        var flow = plan.Document;
+        var path = reference.Split('.');
         if (flow.Steps.ContainsKey(path[0]))
             return null;
         if (path.Length > 1 && Scalars.Contains(path[0]))

@@ -29,8 +29,11 @@ public sealed partial class FlowPlan
         "failure",
     ];
 
-    private FlowPlan(FlowDocument document, IReadOnlyList<PlannedStep> steps) =>
-        (Document, Steps) = (document, steps);
+    private FlowPlan(FlowDocument document, IReadOnlyList<PlannedStep> steps)
+    {
+        Document = document;
+        Steps = steps;
+    }
 
     /// <summary>The source document.</summary>
     public FlowDocument Document { get; }

@@ -39,7 +39,9 @@ public sealed class FlowRunScheduler
         TimeProvider time
     )
     {
-        (_run, _plan, _time) = (run, plan, time);
+        _run = run;
+        _plan = plan;
+        _time = time;
         _values = StepValues.Begin(run, id, plan);
         _retainedResults = new StepResultTruncation(plan);
 
@@ -130,7 +132,8 @@ public sealed class FlowRunScheduler
         ArgumentNullException.ThrowIfNull(step);
         var name = step.Name.Split('[')[0];
         int? items = name == step.Name ? null : _itemCounts[name];
-        _steps[step.Name] = step = _retainedResults.Fit(step, name, items);
+        step = _retainedResults.Fit(step, name, items);
+        _steps[step.Name] = step;
         if (items is not null)
             EndForEachIfComplete(name);
         else if (step is { Phase: FlowStepPhase.Succeeded, Result: { } result })

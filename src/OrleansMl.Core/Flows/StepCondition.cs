@@ -53,7 +53,8 @@ public sealed class StepCondition
             case ExpressionKind.Comparison:
                 return Compare(part);
             default:
-                var (left, right) = (Number(part.Parts[0]), Number(part.Parts[1]));
+                var left = Number(part.Parts[0]);
+                var right = Number(part.Parts[1]);
                 return part.Text switch
                 {
                     "+" => left + right,
@@ -71,7 +72,8 @@ public sealed class StepCondition
 
         bool Compare(Expression comparison)
         {
-            var (a, b) = (Evaluate(comparison.Parts[0], find), Evaluate(comparison.Parts[1], find));
+            var a = Evaluate(comparison.Parts[0], find);
+            var b = Evaluate(comparison.Parts[1], find);
             if (comparison.Text is "==" or "!=")
                 return Equals(a, b) == (comparison.Text == "==");
             if (a is not double x || b is not double y)

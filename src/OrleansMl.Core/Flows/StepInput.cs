@@ -91,7 +91,8 @@ public sealed partial class StepInput
     /// <summary>Parses text as a document value: <c>3</c> is a number and <c>[a, b]</c> a list.</summary>
     internal static JsonElement Read(string text)
     {
-        var (limits, node) = (new DocumentLimits(), (DocumentNode?)null);
+        var limits = new DocumentLimits();
+        DocumentNode? node = null;
         var reading = new DocumentParseContext(limits);
         node = text.Length == 0 ? null : DocumentReader.Read(text, limits, reading);
         return node is null || reading.Failed

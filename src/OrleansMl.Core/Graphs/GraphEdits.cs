@@ -31,10 +31,8 @@ public static class GraphEdits
         var writer = new GraphWriter(graph);
         foreach (var node in graph.Node.Where(IsCubic).ToList())
         {
-            var (flat, shape) = (
-                writer.Node("Flatten", [node.Input[0]]),
-                writer.Node("Shape", [node.Input[0]])
-            );
+            var flat = writer.Node("Flatten", [node.Input[0]]);
+            var shape = writer.Node("Shape", [node.Input[0]]);
             node.Input[0] = writer.Node("Reshape", [flat, shape]);
         }
 

@@ -47,7 +47,8 @@ public sealed class GraphWriter(GraphProto graph)
         var name = $"{_prefix}{operatorType.ToLowerInvariant()}/{graph.Node.Count}";
         string[] outputs = [name, .. Enumerable.Range(1, count - 1).Select(i => $"{name}/{i}")];
         Add(operation, outputs);
-        return _outputs[operation] = outputs;
+        _outputs[operation] = outputs;
+        return outputs;
     }
 
     /// <summary>Adds weights, row-major, under their own name.</summary>
@@ -209,6 +210,7 @@ public sealed class GraphWriter(GraphProto graph)
         var named = value.Clone();
         named.Name = $"{_prefix}constant/{graph.Initializer.Count}";
         graph.Initializer.Add(named);
-        return _constants[value] = named.Name;
+        _constants[value] = named.Name;
+        return named.Name;
     }
 }

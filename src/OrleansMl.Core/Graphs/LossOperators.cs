@@ -16,7 +16,8 @@ internal static class LossOperators
             return;
 
         OpsetUpgrade.Apply(model, GraphGradients.MinOpset);
-        var (writer, constants) = (new GraphWriter(graph), graph.Initializer.Count);
+        var writer = new GraphWriter(graph);
+        var constants = graph.Initializer.Count;
         var losses = graph.Node.Where(IsLoss).ToList();
         losses.ForEach(node => Expand(writer, node));
         graph.Node.RemoveWhere(IsLoss);

@@ -16,8 +16,12 @@ public sealed class OnnxModel
 
     private readonly List<Func<Stream>> _files;
 
-    private OnnxModel(ModelProto proto, List<Func<Stream>> files, IEnumerable<string> literals) =>
-        (Proto, _files, Literals) = (proto, files, new HashSet<string>(literals));
+    private OnnxModel(ModelProto proto, List<Func<Stream>> files, IEnumerable<string> literals)
+    {
+        Proto = proto;
+        _files = files;
+        Literals = new HashSet<string>(literals);
+    }
 
     /// <summary>The model. Read the elements of its tensors with <see cref="ReadBytes(TensorProto)"/>.</summary>
     public ModelProto Proto { get; }
@@ -204,7 +208,8 @@ public sealed class OnnxModel
         LengthOf(tensor);
         var stored = StoredData.Of(tensor);
         var type = stored?.Type ?? tensor.Type();
-        var (element, value) = (new byte[type.Size()], new float[1]);
+        var element = new byte[type.Size()];
+        var value = new float[1];
         using Stream source = stored is null
             ? new MemoryStream(ReadBytes(tensor))
             : _files[stored.Source]();

@@ -79,7 +79,8 @@ internal sealed class OnnxStructure
 
     private void CopyBytes(OnnxMessage parent, OnnxField content, MemoryStream copy)
     {
-        var (field, length) = (content.Number, content.Length);
+        var field = content.Number;
+        var length = content.Length;
         if (parent is OnnxMessage.Tensor && OnnxTensor.IsData(field) && length > MaxInlineBytes)
         {
             Count(LargeObjectBytes);
@@ -124,7 +125,8 @@ internal sealed class OnnxStructure
 
     private void Count(long bytes)
     {
-        if ((_bytes += bytes) > MaxBytes)
+        _bytes += bytes;
+        if (_bytes > MaxBytes)
             throw new InvalidDataException(
                 $"its nodes, attributes and small constants take more than {MaxBytes >> 20} MiB."
             );

@@ -11,8 +11,12 @@ public sealed class OpsetUpgrade
     private readonly long _from;
     private readonly long _to;
 
-    private OpsetUpgrade(GraphProto graph, long from, long to) =>
-        (_graph, _from, _to) = (graph, from, to);
+    private OpsetUpgrade(GraphProto graph, long from, long to)
+    {
+        _graph = graph;
+        _from = from;
+        _to = to;
+    }
 
     /// <summary>Raises a model's opset. A model that already has this opset or a later one stays unchanged.</summary>
     /// <exception cref="InvalidDataException">The model cannot be converted. The message is a clause about the model.</exception>

@@ -54,7 +54,8 @@ internal sealed class ParameterFinder
 
     private ParameterFinder(OnnxModel model)
     {
-        (_model, _index) = (model, new GraphIndex(model.Graph));
+        _model = model;
+        _index = new GraphIndex(model.Graph);
         _keepsNames = model.Graph.Initializer.Any(tensor => HasParameterName(tensor.Name));
         _activations = [.. model.Graph.Input.Select(input => input.Name)];
         foreach (var node in _index.NodesFor(model.Graph.Output.Select(output => output.Name)))
@@ -201,7 +202,8 @@ internal sealed class ParameterFinder
         {
             foreach (var (node, input) in _index.DirectUsesOf(tensor))
             {
-                if ((_visits += node.Input.Count + node.Output.Count) > MaxVisits)
+                _visits += node.Input.Count + node.Output.Count;
+                if (_visits > MaxVisits)
                     throw new InvalidDataException(
                         "its constants pass through too many nodes to find its parameters."
                     );

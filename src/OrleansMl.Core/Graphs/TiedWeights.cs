@@ -110,7 +110,8 @@ internal static class TiedWeights
     /// <summary>Returns evenly spaced elements as text; null if too few are distinct to identify the tensor.</summary>
     private static string? Fingerprint(OnnxModel model, TensorProto tensor, bool transposes = false)
     {
-        var (elements, rows) = (tensor.Elements(), tensor.Dims[0]);
+        var elements = tensor.Elements();
+        var rows = tensor.Dims[0];
         var count = Math.Min(Samples, elements);
         var positions = Enumerable.Range(0, count).Select(i => i * (elements - 1L) / (count - 1));
         var values = model.SampleFloats(

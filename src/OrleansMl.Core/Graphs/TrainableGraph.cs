@@ -56,7 +56,8 @@ public sealed class TrainableGraph
         }
         (Parameters, _doubtful) = ParameterFinder.Find(model, declared);
         NarrowDoubles(model, Parameters);
-        (Model, Index) = (model, new GraphIndex(graph));
+        Model = model;
+        Index = new GraphIndex(graph);
     }
 
     /// <summary>The prepared model. Clone it before editing.</summary>

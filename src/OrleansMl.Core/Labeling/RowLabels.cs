@@ -24,7 +24,10 @@ public sealed class RowLabels
         UnlabeledRows unlabeled
     )
     {
-        (_classes, _human, _probabilities, Unlabeled) = (classes, human, probabilities, unlabeled);
+        _classes = classes;
+        _human = human;
+        _probabilities = probabilities;
+        Unlabeled = unlabeled;
 
         var isCovered = new bool[human.Length];
         foreach (var column in votes)
@@ -78,7 +81,8 @@ public sealed class RowLabels
     /// <summary>Returns the values of <see cref="LabelingColumns.Added"/> for some rows.</summary>
     public IReadOnlyList<ColumnBatch> ToColumns(int[] rows)
     {
-        var (labels, sources) = (new string?[rows.Length], new string?[rows.Length]);
+        var labels = new string?[rows.Length];
+        var sources = new string?[rows.Length];
         double[][] probabilities = [.. _classes.Select(_ => new double[rows.Length])];
         for (var i = 0; i < rows.Length; i++)
         {

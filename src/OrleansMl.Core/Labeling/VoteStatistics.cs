@@ -24,7 +24,9 @@ public sealed class VoteStatistics
         IReadOnlyList<string> classes
     )
     {
-        (_known, _splits, _classes) = (known, splits, classes);
+        _known = known;
+        _splits = splits;
+        _classes = classes;
         _rows = new Agreement[known.Length];
 
         var firstVotes = new short[known.Length];
@@ -36,7 +38,10 @@ public sealed class VoteStatistics
                     continue;
 
                 if (_rows[row] is Agreement.NoVote)
-                    (_rows[row], firstVotes[row]) = (Agreement.OneVote, column[row]);
+                {
+                    _rows[row] = Agreement.OneVote;
+                    firstVotes[row] = column[row];
+                }
                 else if (_rows[row] is not Agreement.Conflict)
                     _rows[row] =
                         column[row] == firstVotes[row] ? Agreement.Overlap : Agreement.Conflict;
@@ -58,7 +63,11 @@ public sealed class VoteStatistics
     /// <summary>Analyzes one of the functions. The examples have no values yet.</summary>
     public FunctionAnalysis Analyze(LabelingFunction function, short[] votes, int examples)
     {
-        var (count, overlaps, conflicts, correct, incorrect) = (0, 0, 0, 0, 0);
+        var count = 0;
+        var overlaps = 0;
+        var conflicts = 0;
+        var correct = 0;
+        var incorrect = 0;
         var isVoted = new bool[_classes.Count];
         for (var row = 0; row < votes.Length; row++)
         {

@@ -65,7 +65,8 @@ public sealed class LimitShares
         var claimed = held > 0 && double.IsFinite(share) ? Math.Clamp(share, 0, 1) : 0;
         if (!_entries.TryGetValue(instance, out var entry))
         {
-            _entries[instance] = entry = new Entry { Granted = claimed, Outstanding = claimed };
+            entry = new Entry { Granted = claimed, Outstanding = claimed };
+            _entries[instance] = entry;
         }
         else if (held == entry.Number)
         {

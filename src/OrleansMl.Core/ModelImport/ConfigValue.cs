@@ -45,7 +45,8 @@ internal readonly record struct ConfigValue(string File, string Path, JsonElemen
 
     public IReadOnlyList<ConfigValue> Items()
     {
-        var (file, path) = (File, Path);
+        var file = File;
+        var path = Path;
         return As(JsonValueKind.Array, "a list")
                 ?.EnumerateArray()
                 .Select((item, i) => new ConfigValue(file, $"{path}[{i}]", item))
@@ -55,7 +56,8 @@ internal readonly record struct ConfigValue(string File, string Path, JsonElemen
 
     public IReadOnlyList<(string Key, ConfigValue Value)> Entries()
     {
-        var (file, path) = (File, Path);
+        var file = File;
+        var path = Path;
         return As(JsonValueKind.Object, "an object")
                 ?.EnumerateObject()
                 .Select(entry =>

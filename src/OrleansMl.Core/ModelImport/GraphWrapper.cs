@@ -17,7 +17,8 @@ internal sealed class GraphWrapper
 
     public GraphWrapper(OnnxModel model)
     {
-        (_model, _writer) = (model, new GraphWriter(model.Graph));
+        _model = model;
+        _writer = new GraphWriter(model.Graph);
         _constants = [.. model.Graph.Initializer.Select(tensor => tensor.Name)];
         model.Graph.Input.RemoveWhere(input => _constants.Contains(input.Name));
         model.Proto.IrVersion = Math.Max(model.Proto.IrVersion, MinIrVersion);

@@ -37,7 +37,8 @@ internal static class ImageWrapping
                 ? (declared[1], declared[2], declared[3])
                 : (declared[2], declared[3], declared[1])
         );
-        var (mean, std) = (settings.Mean, settings.Std);
+        var mean = settings.Mean;
+        var std = settings.Std;
         if (
             new[] { mean, std }.Any(values => values.Count != 1 && values.Count != size.Channels)
             || std.Any(value => value <= 0)

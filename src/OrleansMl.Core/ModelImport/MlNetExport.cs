@@ -103,7 +103,8 @@ public sealed class MlNetExport
 
     private void Reduce()
     {
-        var (label, score) = (FindOutput(Label), FindOutput(Score));
+        var label = FindOutput(Label);
+        var score = FindOutput(Score);
         var width = score?.Shape() is [_, var scores] ? scores : 0;
         _isRegression = label is null && width == 1;
         if (label?.Type() is DataType.Bool)

@@ -44,7 +44,8 @@ internal sealed class PaddingProbe(
         if (first is null || second is null)
             return false;
 
-        var (a, b) = (TensorValues.Numbers(first), TensorValues.Numbers(second));
+        var a = TensorValues.Numbers(first);
+        var b = TensorValues.Numbers(second);
         var tolerance = first.Datatype is "FP16" ? 1e-2 : 1e-3;
         var limit = tolerance * Math.Abs(TensorPrimitives.MaxMagnitude<double>(a));
         return a.Zip(b).Any(pair => Math.Abs(pair.First - pair.Second) > limit);

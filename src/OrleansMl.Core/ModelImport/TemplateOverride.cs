@@ -25,7 +25,8 @@ internal static class TemplateOverride
         List<string> notes
     )
     {
-        var (config, settings) = (files.Json("tokenizer_config.json"), files.Settings.Text);
+        var config = files.Json("tokenizer_config.json");
+        var settings = files.Settings.Text;
         var isRebuilt = RebuiltFamilies.Contains(
             config["tokenizer_class"].Text()?.Split("Tokenizer")[0],
             StringComparer.Ordinal

@@ -30,10 +30,8 @@ internal sealed record TextPadding(int PadId, int? Length, bool IsHarmless)
         var ofGraph = FindGraphPadId(files, tokenizer);
 
         // A graph recognizes padding by the ID in config.json. One that reads the padding was trained with the tokenizer's.
-        var (masked, read) = (
-            ofGraph ?? ofTokenizer ?? tokenizer.PadId,
-            ofTokenizer ?? ofGraph ?? tokenizer.PadId
-        );
+        var masked = ofGraph ?? ofTokenizer ?? tokenizer.PadId;
+        var read = ofTokenizer ?? ofGraph ?? tokenizer.PadId;
         var length = inputs.Ids.Shape()![1] is > 0 and var size
             ? int.CreateSaturating(size)
             : (int?)null;

@@ -88,7 +88,10 @@ internal static class TextWrapping
     {
         var (maxTokens, source) = limit;
         if (fixedLength is { } length && (length < maxTokens || source is null))
-            (maxTokens, source) = (length, "the graph's fixed length");
+        {
+            maxTokens = length;
+            source = "the graph's fixed length";
+        }
 
         var reason = "the model's files state none";
         if (
@@ -99,7 +102,8 @@ internal static class TextWrapping
         {
             reason =
                 $"one text of the {maxTokens:N0} that the model allows can take gigabytes of memory";
-            (maxTokens, source) = (SafeMaxTokens, null);
+            maxTokens = SafeMaxTokens;
+            source = null;
         }
         if (maxTokens <= tokenizer.SpecialTokenCount)
             throw new InvalidInputException(

@@ -26,7 +26,8 @@ internal static class TokenClassifierWrapping
         List<string> notes
     )
     {
-        var (tags, count) = (files.Labels(), logits.Shape[2]);
+        var tags = files.Labels();
+        var count = logits.Shape[2];
         if (tags.Length != count)
             throw new InvalidInputException(
                 $"config.json has {tags.Length} labels in id2label, but the output '{logits.Name}' has {count} scores per token."

@@ -114,11 +114,9 @@ internal sealed class TokenizerFiles(ModelConfiguration files, List<string> note
             vocab[line.TrimEnd('\r')] = id;
 
         var isMPNet = vocab.GetValueOrDefault("<s>", -1) == 0;
-        var (unknown, first, last) = (
-            Required("unk", "[UNK]"),
-            Required("cls", isMPNet ? "<s>" : "[CLS]"),
-            Required("sep", isMPNet ? "</s>" : "[SEP]")
-        );
+        var unknown = Required("unk", "[UNK]");
+        var first = Required("cls", isMPNet ? "<s>" : "[CLS]");
+        var last = Required("sep", isMPNet ? "</s>" : "[SEP]");
         string[] special =
         [
             unknown,

@@ -92,7 +92,8 @@ public static class SignatureChanges
         if (tensor.Tag is not null && successor.Tag is not null && tensor.Tag != successor.Tag)
             return $"uses the {role} '{tensor.Name}' for the tag '{successor.Tag}' instead of '{tensor.Tag}'";
 
-        var (before, after) = (ColumnOf(tensor), ColumnOf(successor));
+        var before = ColumnOf(tensor);
+        var after = ColumnOf(successor);
         if (before == after)
             return null;
         var isRenamed =

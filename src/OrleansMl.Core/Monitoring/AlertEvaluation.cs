@@ -104,7 +104,8 @@ public static class AlertEvaluation
         if (measure == WatchMeasure.OutOfDistributionShare)
             return WatchMeasures.OutOfDistributionShare(counts);
 
-        var (feature, counted) = (profile.Features[index], counts.Features[index]);
+        var feature = profile.Features[index];
+        var counted = counts.Features[index];
         if (measure == WatchMeasure.MissingDifference)
             return WatchMeasures.MissingShare(feature, counted, counts.Rows)
                 - (feature.ExpectedMissing ?? 0);

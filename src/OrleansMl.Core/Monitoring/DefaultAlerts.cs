@@ -133,7 +133,8 @@ public static class DefaultAlerts
         double? value
     )
     {
-        var (version, feature) = (profile.Version.Version, profile.Features[index].Name);
+        var version = profile.Version.Version;
+        var feature = profile.Features[index].Name;
         evaluator.Evaluate(
             rule,
             version,
@@ -161,7 +162,8 @@ public static class DefaultAlerts
 
         var size = 1 / ((1.0 / rows) + (1.0 / feature.ReferenceRows));
         var usual = ((expected * feature.ReferenceRows) + 1) / (feature.ReferenceRows + 2);
-        var (low, high) = (usual, 1.0);
+        var low = usual;
+        var high = 1.0;
         while (high - low > 1e-4)
         {
             var share = (low + high) / 2;

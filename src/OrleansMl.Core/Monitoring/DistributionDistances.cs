@@ -54,7 +54,8 @@ public static class DistributionDistances
         var sum = 0.0;
         for (var i = 0; i < live.Count; i++)
         {
-            var (p, q) = (Share(live[i], n), Share(reference[i], m));
+            var p = Share(live[i], n);
+            var q = Share(reference[i], m);
             var middle = (p + q) / 2;
             if (p > 0)
                 sum += p * Math.Log2(p / middle);
@@ -116,7 +117,8 @@ public static class DistributionDistances
                 $"The live histogram has {live.Count} bins, but the reference histogram has {reference.Count}.",
                 nameof(live)
             );
-        var (n, m) = (live.Sum(double.CreateChecked), reference.Sum(double.CreateChecked));
+        var n = live.Sum(double.CreateChecked);
+        var m = reference.Sum(double.CreateChecked);
         return n > 0 && m > 0
             ? (n, m)
             : throw new ArgumentException(

@@ -115,7 +115,8 @@ public sealed record FeatureProfile
         if (isSingle && Edges.Count == 2 && (float)Edges[0] == value && (float)Edges[1] == value)
             return 1;
 
-        var (low, high) = (0, Edges.Count);
+        var low = 0;
+        var high = Edges.Count;
         while (low < high)
         {
             var middle = (low + high) / 2;

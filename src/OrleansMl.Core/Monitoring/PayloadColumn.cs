@@ -18,8 +18,12 @@ internal sealed class PayloadColumn
     private readonly List<byte> _pixels = [];
     private readonly List<float> _floats = [];
 
-    private PayloadColumn(DatasetColumn column, string datatype, int width) =>
-        (Column, _datatype, _width) = (column, datatype, width);
+    private PayloadColumn(DatasetColumn column, string datatype, int width)
+    {
+        Column = column;
+        _datatype = datatype;
+        _width = width;
+    }
 
     public DatasetColumn Column { get; }
 

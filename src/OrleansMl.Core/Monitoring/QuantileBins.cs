@@ -57,7 +57,8 @@ internal static class QuantileBins
             if (points[i].Rank - (i == 0 ? 0 : points[i - 1].Rank) < tiedRows)
                 continue;
 
-            var (value, neighbor) = (points[i].Value, points[i == 0 ? 1 : i - 1].Value);
+            var value = points[i].Value;
+            var neighbor = points[i == 0 ? 1 : i - 1].Value;
             var gap = Math.Abs(value - neighbor);
             var margin = Math.Max(gap / 1_000, Math.Abs(value) * RelativeRounding(datatype));
 
@@ -73,7 +74,8 @@ internal static class QuantileBins
     public static long[] Count(IReadOnlyList<QuantilePoint> points, double[] edges)
     {
         var expected = new long[edges.Length + 1];
-        var (before, at) = (0L, 0);
+        var before = 0L;
+        var at = 0;
         for (var bin = 0; bin < edges.Length; bin++)
         {
             var rank = before;

@@ -23,7 +23,9 @@ internal sealed class RowScores
     {
         if (!(score > _scores[row]))
             return;
-        (_scores[row], _features[row], _values[row]) = (score, feature, value);
+        _scores[row] = score;
+        _features[row] = feature;
+        _values[row] = value;
     }
 
     /// <summary>Records a numeric value's score, formatting the value only if it is kept.</summary>

@@ -52,7 +52,8 @@ public sealed class VersionCounter(
             var number = Math.Max(profile.WindowOf(call.At), _durable + 1);
             if (!_windows.TryGetValue(number, out var window))
             {
-                _windows[number] = window = new WindowCounter(profile, number);
+                window = new WindowCounter(profile, number);
+                _windows[number] = window;
                 while (_windows.Count > limit)
                     _windows.Remove(_windows.First().Key);
             }

@@ -50,8 +50,11 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
 
     public void AddOutlier() => _outliers++;
 
-    public void AddDistances(int measured, int distant) =>
-        (_measured, _distant) = (_measured + measured, _distant + distant);
+    public void AddDistances(int measured, int distant)
+    {
+        _measured = _measured + measured;
+        _distant = _distant + distant;
+    }
 
     public WindowCounts ToCounts() =>
         new()
@@ -171,7 +174,9 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
         var counter = _features[index];
         var data = tensor.Data.Span;
         var step = SamplingStep(width);
-        var (sum, count, largest) = (0.0, 0, double.NegativeInfinity);
+        var sum = 0.0;
+        var count = 0;
+        var largest = double.NegativeInfinity;
         for (var i = 0; i < width; i += step)
         {
             var value =

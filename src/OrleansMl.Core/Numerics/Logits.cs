@@ -12,9 +12,13 @@ public static class Logits
     /// <summary>Replaces logits with their probabilities. The sum is sequential, so the result does not depend on the CPU's vector width.</summary>
     public static void Softmax(Span<double> values)
     {
-        var (largest, sum) = (Max(values), 0.0);
+        var largest = Max(values);
+        var sum = 0.0;
         foreach (ref var value in values)
-            sum += value = Math.Exp(value - largest);
+        {
+            value = Math.Exp(value - largest);
+            sum += value;
+        }
         foreach (ref var value in values)
             value /= sum;
     }
@@ -35,7 +39,8 @@ public static class Logits
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static double LogSumExp(ReadOnlySpan<double> logits)
     {
-        var (largest, sum) = (Max(logits), 0.0);
+        var largest = Max(logits);
+        var sum = 0.0;
         foreach (var logit in logits)
             sum += Math.Exp(logit - largest);
         return largest + Math.Log(sum);

@@ -32,7 +32,8 @@ public static class OrderStatistics
 
     private static int Rank(ReadOnlySpan<double> sorted, double bound, bool orEqual)
     {
-        var (low, high) = (0, sorted.Length);
+        var low = 0;
+        var high = sorted.Length;
         while (low < high)
         {
             var middle = low + ((high - low) / 2);

@@ -49,7 +49,8 @@ internal sealed class FileWindow(Stream stream)
     private void MoveTo(long position)
     {
         _count = 0;
-        stream.Position = _start = position;
+        _start = position;
+        stream.Position = position;
         _count = stream.ReadAtLeast(_buffer, 1);
     }
 }

@@ -108,7 +108,8 @@ public readonly struct OnnxField
     public FilePiece? Edit(Func<OnnxField, FilePiece?> replace)
     {
         List<FilePiece> pieces = [];
-        var (copied, start) = (Offset, Offset);
+        var copied = Offset;
+        var start = Offset;
         foreach (var field in Fields())
         {
             if (replace(field) is { } replacement)
@@ -133,7 +134,8 @@ public readonly struct OnnxField
     {
         var position = start;
         var key = _file.ReadVarint(ref position, End);
-        var (number, wire) = (key >> WireTypeBits, (WireType)(key & WireTypeMask));
+        var number = key >> WireTypeBits;
+        var wire = (WireType)(key & WireTypeMask);
         var length = (number is > 0 and <= MaxNumber, wire) switch
         {
             (true, WireType.Varint) => MeasureVarint(position),

@@ -10,12 +10,12 @@ public sealed class Integration
     private readonly string _package;
     private readonly Lazy<bool> _isInstalled;
 
-    private Integration(string subject, string package, params string[] assemblies) =>
-        (_subject, _package, _isInstalled) = (
-            subject,
-            package,
-            new(() => Array.TrueForAll(assemblies, CanLoad))
-        );
+    private Integration(string subject, string package, params string[] assemblies)
+    {
+        _subject = subject;
+        _package = package;
+        _isInstalled = new(() => Array.TrueForAll(assemblies, CanLoad));
+    }
 
     public static Integration Kafka { get; } = new("Kafka", "Kafka", "Confluent.Kafka");
 

@@ -21,8 +21,12 @@ public sealed class OutageDeadline
     private volatile bool _hasExpired;
     private volatile Task<string>? _earlierOutage;
 
-    private OutageDeadline(ClusterLinks links, TimeProvider time) =>
-        (_links, _time, _started) = (links, time, time.GetTimestamp());
+    private OutageDeadline(ClusterLinks links, TimeProvider time)
+    {
+        _links = links;
+        _time = time;
+        _started = time.GetTimestamp();
+    }
 
     /// <summary>The deadline of the request that the caller serves, or null.</summary>
     public static OutageDeadline? Current => Ambient.Value;

@@ -69,10 +69,8 @@ public sealed record ChatTemplate(string Source, IReadOnlyDictionary<string, str
     /// <summary>A turn follows the prompt of the messages before it, and lasts as far as a conversation that ends with it agrees with the whole.</summary>
     private Range FindTurn(IReadOnlyList<JsonElement> messages, int index, string text)
     {
-        var (prompt, shorter) = (
-            Render(messages, index, addsPrompt: true),
-            Render(messages, index + 1, addsPrompt: false)
-        );
+        var prompt = Render(messages, index, addsPrompt: true);
+        var shorter = Render(messages, index + 1, addsPrompt: false);
         var start = text.AsSpan().CommonPrefixLength(prompt);
         if (start == prompt.Length && text.StartsWith(shorter, StringComparison.Ordinal))
             return start..shorter.Length;
@@ -194,9 +192,10 @@ public sealed record ChatTemplate(string Source, IReadOnlyDictionary<string, str
         foreach (var (name, token) in SpecialTokens)
             scope[name] = token;
 
-        (scope["tools"], scope["documents"]) = (null, null);
-        scope["namespace"] = scope["dict"] = object? (TemplateArguments arguments) =>
-            arguments.Named;
+        scope["tools"] = null;
+        scope["documents"] = null;
+        scope["dict"] = object? (TemplateArguments arguments) => arguments.Named;
+        scope["namespace"] = scope["dict"];
         scope["raise_exception"] = object? (TemplateArguments arguments) =>
             throw new FormatException(TemplateValues.ToText(arguments.Get(0)).TrimEnd('.'));
         scope[DateFunction] = object? (TemplateArguments arguments) =>

@@ -132,12 +132,14 @@ public static class ImageDecoder
             return stored.ToArray();
 
         var (flipsY, flipsX) = FlipsOf(origin);
-        var (height, width) = (header.Height, header.Width);
+        var height = header.Height;
+        var width = header.Width;
         var pixels = new uint[stored.Length];
         for (var i = 0; i < pixels.Length; i++)
         {
             var (y, x) = Math.DivRem(i, width);
-            (y, x) = (flipsY ? height - 1 - y : y, flipsX ? width - 1 - x : x);
+            y = flipsY ? height - 1 - y : y;
+            x = flipsX ? width - 1 - x : x;
             pixels[i] = stored[IsTransposed(origin) ? (x * height) + y : (y * width) + x];
         }
         return pixels;
@@ -152,7 +154,8 @@ public static class ImageDecoder
         using var data = SKData.CreateCopy(file);
         var codec = SKCodec.Create(data) ?? throw Damaged(name, format);
 
-        var (height, width) = (codec.Info.Height, codec.Info.Width);
+        var height = codec.Info.Height;
+        var width = codec.Info.Width;
         header = IsTransposed(OriginOf(codec, file))
             ? new(format, width, height)
             : new(format, height, width);

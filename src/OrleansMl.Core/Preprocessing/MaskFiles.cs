@@ -25,10 +25,8 @@ public static class MaskFiles
             );
 
         var header = ImageContainers.FindPngChunk(file, "IHDR"u8).ToArray();
-        var (isWide, hasOneChannel) = (
-            header[BitDepth] > 8,
-            header[ColorType] is Gray or PngEncoder.PaletteType
-        );
+        var isWide = header[BitDepth] > 8;
+        var hasOneChannel = header[ColorType] is Gray or PngEncoder.PaletteType;
         if (isWide && !hasOneChannel)
             throw new InvalidInputException(
                 $"{name} has several 16-bit channels, expected one class value per pixel."
@@ -55,10 +53,8 @@ public static class MaskFiles
         ReadOnlySpan<byte> image
     )
     {
-        var (mask, size) = (
-            Decode(file, name),
-            ImageDecoder.Inspect(image, $"The image of {name}")
-        );
+        var mask = Decode(file, name);
+        var size = ImageDecoder.Inspect(image, $"The image of {name}");
         if ((mask.Height, mask.Width) == (size.Height, size.Width))
             return mask;
 

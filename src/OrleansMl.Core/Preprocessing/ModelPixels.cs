@@ -19,8 +19,10 @@ public static class ModelPixels
     {
         ArgumentNullException.ThrowIfNull(resize);
         var size = resize.SizeBeforeCrop(1, 1);
-        var (height, width) = ((int)size.Height, (int)size.Width);
-        var (top, left) = ((height - resize.Height) / 2, (width - resize.Width) / 2);
+        var height = (int)size.Height;
+        var width = (int)size.Width;
+        var top = (height - resize.Height) / 2;
+        var left = (width - resize.Width) / 2;
         var line = resize.Width * resize.Channels;
         var padded = new byte[height * width * resize.Channels];
         for (var y = 0; y < resize.Height; y++)

@@ -16,14 +16,18 @@ internal sealed class FourierTransform
         if (!BitOperations.IsPow2(length))
             throw new ArgumentException($"{length} is not a power of 2.", nameof(length));
 
-        (_cos, _sin) = (new double[length], new double[length]);
+        _cos = new double[length];
+        _sin = new double[length];
 
         // Compute each root directly; multiplying roots would accumulate rounding errors.
         var half = length / 2;
         for (var i = 0; i < half; i++)
             (_sin[half + i], _cos[half + i]) = Math.SinCos(-2 * Math.PI * i / length);
         for (var i = half - 1; i > 0; i--)
-            (_sin[i], _cos[i]) = (_sin[2 * i], _cos[2 * i]);
+        {
+            _sin[i] = _sin[2 * i];
+            _cos[i] = _cos[2 * i];
+        }
     }
 
     /// <summary>Computes the transform with the kernel e^(−2πi·jk/n).</summary>
@@ -68,8 +72,10 @@ internal sealed class FourierTransform
         for (var begin = 0; begin < real.Length; begin += 2 * half)
         for (var i = 0; i < half; i++)
         {
-            var (even, odd) = (begin + i, begin + i + half);
-            var (cos, sin) = (_cos[half + i], _sin[half + i]);
+            var even = begin + i;
+            var odd = begin + i + half;
+            var cos = _cos[half + i];
+            var sin = _sin[half + i];
             var x = (real[odd] * cos) - (imaginary[odd] * sin);
             var y = (imaginary[odd] * cos) + (real[odd] * sin);
             (real[even], real[odd]) = (real[even] + x, real[even] - x);
@@ -83,7 +89,8 @@ internal sealed class FourierTransform
         for (var begin = 0; begin < real.Length; begin += 2 * half)
         for (var i = 0; i < half; i += Vector<double>.Count)
         {
-            var (even, odd) = (begin + i, begin + i + half);
+            var even = begin + i;
+            var odd = begin + i + half;
             Vector<double> cos = new(_cos, half + i),
                 sin = new(_sin, half + i);
             Vector<double> oddX = new(real, odd),

@@ -71,7 +71,8 @@ public static class NoiseCalibration
     internal static double Search(double start, double epsilon, Func<double, double> epsilonOf)
     {
         List<(double Noise, double Epsilon)> points = [];
-        var (tooLow, enough) = (0.0, double.PositiveInfinity);
+        var tooLow = 0.0;
+        var enough = double.PositiveInfinity;
         Suffices(start);
         while (points.Count < MaxGuesses)
         {

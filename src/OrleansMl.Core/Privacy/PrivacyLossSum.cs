@@ -28,14 +28,21 @@ internal sealed class PrivacyLossSum
         IReadOnlyList<(SampledGaussian Round, long Steps)> rounds,
         bool added,
         double delta
-    ) => (_rounds, _added, _delta) = (rounds, added, delta);
+    )
+    {
+        _rounds = rounds;
+        _added = added;
+        _delta = delta;
+    }
 
     /// <summary>The ε at which δ is reached.</summary>
     public double Epsilon()
     {
-        var (least, most) = (-Bound(-1), Bound(1));
+        var least = -Bound(-1);
+        var most = Bound(1);
         var step = (most - least) / Grid;
-        var (real, imaginary) = (new double[Grid], new double[Grid]);
+        var real = new double[Grid];
+        var imaginary = new double[Grid];
         Array.Fill(real, 1);
         var lost = 2 * CutOff * _delta;
         foreach (var (round, steps) in _rounds)
@@ -80,8 +87,10 @@ internal sealed class PrivacyLossSum
                     ? Complex.Zero
                     : new Complex(real[i], imaginary[i])
                         * Power(new Complex(losses[i], sines[i]), steps);
-            (real[Wrap(-i)], imaginary[Wrap(-i)]) = (product.Real, -product.Imaginary);
-            (real[i], imaginary[i]) = (product.Real, product.Imaginary);
+            real[Wrap(-i)] = product.Real;
+            imaginary[Wrap(-i)] = -product.Imaginary;
+            real[i] = product.Real;
+            imaginary[i] = product.Imaginary;
         }
     }
 

@@ -77,7 +77,10 @@ public sealed class RdpAccountant : IPrivacyAccountant
         {
             // Most rounds have the same parameters as the previous one.
             if (round != last)
-                (last, divergence) = (round, round.LogMoment(order) / (order - 1));
+            {
+                last = round;
+                divergence = round.LogMoment(order) / (order - 1);
+            }
             sum +=
                 steps
                 * (unamplified > 0 ? Mix(order, divergence, round.Noise, unamplified) : divergence);

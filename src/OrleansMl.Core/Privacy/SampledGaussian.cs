@@ -75,7 +75,8 @@ internal readonly record struct SampledGaussian(double Noise, double Rate)
     {
         if (Rate == 1)
             return power;
-        var (low, high) = (power, 0.0);
+        var low = power;
+        var high = 0.0;
         for (var i = 0; i < 60; i++)
         {
             var middle = (low + high) / 2;

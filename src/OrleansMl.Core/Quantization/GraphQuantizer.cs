@@ -40,7 +40,10 @@ public sealed class GraphQuantizer
 
     private GraphQuantizer(OnnxModel model, HashSet<string> inputs)
     {
-        (_model, _index, _graph, _inputs) = (model, new(model.Graph), new(model.Graph), inputs);
+        _model = model;
+        _index = new(model.Graph);
+        _graph = new(model.Graph);
+        _inputs = inputs;
         _features = FindFeatures(model.Graph);
     }
 
@@ -226,7 +229,8 @@ public sealed class GraphQuantizer
         if (!isTransposed)
             return new Weights(values, [.. tensor.Dims]);
 
-        var (rows, columns) = (tensor.Dims[0], tensor.Dims[1]);
+        var rows = tensor.Dims[0];
+        var columns = tensor.Dims[1];
         var transposed = new float[values.Length];
         for (var i = 0; i < values.Length; i++)
             transposed[(i % columns * rows) + (i / columns)] = values[i];

@@ -40,7 +40,8 @@ internal sealed record Int8Weights(byte[] Values, float[] Scales)
     public List<int> FindLostInputs(float[] weights, int axis)
     {
         var inputs = weights.Length / Scales.Length;
-        var (squares, errors) = (new double[inputs], new double[inputs]);
+        var squares = new double[inputs];
+        var errors = new double[inputs];
         for (var i = 0; i < weights.Length; i++)
         {
             var (input, channel) =

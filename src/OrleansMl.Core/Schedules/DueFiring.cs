@@ -67,7 +67,10 @@ public sealed record DueFiring(DateTimeOffset? Fire, ScheduleFiring? Missed, Dat
                 yield return fires;
         }
         while (times.After(cursor) is { } next)
-            yield return cursor = next;
+        {
+            cursor = next;
+            yield return next;
+        }
     }
 
     /// <summary>Returns the first time that is due and not late.</summary>

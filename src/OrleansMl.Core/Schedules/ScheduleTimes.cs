@@ -40,7 +40,9 @@ public sealed class ScheduleTimes
 
     private ScheduleTimes(string name, Timetable spec, CronExpression cron, TimeZoneInfo zone)
     {
-        (_name, _cron, _zone) = (name, cron, zone);
+        _name = name;
+        _cron = cron;
+        _zone = zone;
         _from = spec.From ?? DateTimeOffset.MinValue;
         _until = spec.Until ?? DateTimeOffset.MaxValue;
         _jitter = spec.Jitter;
@@ -105,10 +107,8 @@ public sealed class ScheduleTimes
     /// <summary>Returns the latest scheduled time after <paramref name="after"/> and at or before the given time, or null.</summary>
     public DateTimeOffset? Newest(DateTimeOffset after, DateTimeOffset time)
     {
-        var (low, high) = (
-            after < _from ? _from.AddTicks(-1) : after,
-            time < _until ? time : _until
-        );
+        var low = after < _from ? _from.AddTicks(-1) : after;
+        var high = time < _until ? time : _until;
         foreach (var span in Spans)
         {
             if (high <= low)
@@ -130,7 +130,8 @@ public sealed class ScheduleTimes
     /// <summary>Counts the scheduled times strictly between two times, up to <see cref="MaxCounted"/>, and returns the first.</summary>
     public (int Count, DateTimeOffset First) Between(DateTimeOffset after, DateTimeOffset before)
     {
-        var (count, first) = (0, after);
+        var count = 0;
+        var first = after;
         for (
             var next = After(after);
             next is { } at && at < before && count < MaxCounted;

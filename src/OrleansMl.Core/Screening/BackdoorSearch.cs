@@ -24,7 +24,8 @@ public sealed class BackdoorSearch
 
     private BackdoorSearch(LabeledImages images, Action pulse)
     {
-        (_images, _pulse) = (images, pulse);
+        _images = images;
+        _pulse = pulse;
         _clusters = new ImageClusters(images, pulse);
         _all = [.. Enumerable.Range(0, images.Labels.Length)];
         _minRows = Math.Max(15, _all.Length / 2_000);
@@ -129,7 +130,8 @@ public sealed class BackdoorSearch
     /// <summary>Lists the rule's pixels, and those that nearly all poisoned images share with each other but not with most other images.</summary>
     private List<TriggerPixel> Describe(PixelRule rule, int[] rows)
     {
-        var (poisoned, background) = (Sample(rows), Sample(_all));
+        var poisoned = Sample(rows);
+        var background = Sample(_all);
         List<TriggerPixel> pixels = [];
         for (var index = 0; index < _images.Size && pixels.Count < MaxDescribedPixels; index++)
         {

@@ -32,7 +32,8 @@ internal sealed class ImageClusters
         var sample = new float[Math.Min(rows, MaxFittedRows)][];
         for (var i = 0; i < sample.Length; i++)
             sample[i] = Thumbnail(images, (int)random.NextBelow(rows));
-        var (low, high) = (Quantiles(sample, Clipped), Quantiles(sample, 1 - Clipped));
+        var low = Quantiles(sample, Clipped);
+        var high = Quantiles(sample, 1 - Clipped);
         foreach (var thumbnail in sample)
             TensorPrimitives.Clamp(thumbnail, low, high, thumbnail);
         var centers = FindCenters(
@@ -119,12 +120,16 @@ internal sealed class ImageClusters
 
     private static int Nearest(float[][] centers, float[] thumbnail)
     {
-        var (nearest, least) = (0, float.MaxValue);
+        var nearest = 0;
+        var least = float.MaxValue;
         for (var i = 0; i < centers.Length; i++)
         {
             var distance = TensorPrimitives.Distance(centers[i], thumbnail);
             if (distance < least)
-                (nearest, least) = (i, distance);
+            {
+                nearest = i;
+                least = distance;
+            }
         }
         return nearest;
     }

@@ -48,7 +48,8 @@ public sealed class LabelNoiseModel
                 )
             ),
         ];
-        (_labels, _classes) = (labels, classes);
+        _labels = labels;
+        _classes = classes;
         _weights = [.. predictions.Select(_ => 1.0 / predictions.Count), 0];
 
         var counts = new int[classes];
@@ -103,14 +104,14 @@ public sealed class LabelNoiseModel
     private void Optimize(int[] rows)
     {
         var probabilities = new float[_classes];
-        var (steps, previous) = (
-            Array.ConvertAll(_weights, _ => 0.05),
-            new double[_weights.Length]
-        );
+        var steps = Array.ConvertAll(_weights, _ => 0.05);
+        var previous = new double[_weights.Length];
         for (var iteration = 0; iteration < Iterations; iteration++)
         {
             var gradient = new double[_weights.Length];
-            var (wrong, loss, entropy) = (0.0, 0.0, 0.0);
+            var wrong = 0.0;
+            var loss = 0.0;
+            var entropy = 0.0;
             foreach (var row in rows)
             {
                 Predict(row, probabilities);

@@ -69,12 +69,14 @@ public sealed class RowRanking
         if (minScore is { } least)
             return descending.TakeWhile(score => score >= least).Count();
 
-        var (count, sum) = (0, 0.0);
+        var count = 0;
+        var sum = 0.0;
         foreach (var score in descending)
         {
             if (score < MinAutomaticScore || sum + score < MinPrecision * (count + 1))
                 break;
-            (count, sum) = (count + 1, sum + score);
+            count = count + 1;
+            sum = sum + score;
         }
         return count;
     }

@@ -21,30 +21,24 @@ internal sealed class RuleSearch(LabeledImages images, int[] suspects, int[] oth
     public PixelRule Find(int shift, Action pulse)
     {
         var rule = new PixelRule(shift, []);
-        var (matched, mistaken) = (suspects, others);
+        var matched = suspects;
+        var mistaken = others;
         while (
             rule.Terms.Count < MaxTerms && FindBestTerm(matched, mistaken, shift, pulse) is { } term
         )
         {
             var next = new PixelRule(shift, [term]);
-            var (fewer, fewerMistaken) = (
-                next.Filter(images, matched),
-                next.Filter(images, mistaken)
-            );
+            var fewer = next.Filter(images, matched);
+            var fewerMistaken = next.Filter(images, mistaken);
             if (
                 Evidence(fewer.Length, fewerMistaken.Length)
                 < Evidence(matched.Length, mistaken.Length) + MinGain
             )
                 break;
 
-            (rule, matched, mistaken) = (
-                rule with
-                {
-                    Terms = [.. rule.Terms, term],
-                },
-                fewer,
-                fewerMistaken
-            );
+            rule = rule with { Terms = [.. rule.Terms, term] };
+            matched = fewer;
+            mistaken = fewerMistaken;
         }
 
         // An early term may be no part of the trigger, and would then hide some poisoned rows.
@@ -78,7 +72,10 @@ internal sealed class RuleSearch(LabeledImages images, int[] suspects, int[] oth
 
                 var evidence = Evidence(hits[cell] * hitWeight, misses[cell] * missWeight);
                 if (evidence > max)
-                    (max, best) = (evidence, (start + (cell / Values), cell % Values));
+                {
+                    max = evidence;
+                    best = (start + (cell / Values), cell % Values);
+                }
             }
         }
         return best;

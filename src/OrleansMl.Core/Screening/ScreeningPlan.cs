@@ -74,7 +74,8 @@ public sealed record ScreeningPlan(
             new() { ["model_type"] = "network" },
             encoders
         );
-        var (inputs, classes) = (all.Model.Inputs, all.Model.Heads[0].Classes.Count);
+        var inputs = all.Model.Inputs;
+        var classes = all.Model.Heads[0].Classes.Count;
         RequireSize(dataset, job.Target, classes);
 
         // Without its companion columns, a label from labeling functions is an ordinary label.

@@ -53,7 +53,8 @@ internal sealed class EnsembleChoice
     {
         var counts = new int[_outcomes.Length];
         var sum = new double[_outcomes[0].Length];
-        var (best, bestLoss) = (counts.ToArray(), double.MaxValue);
+        var best = counts.ToArray();
+        var bestLoss = double.MaxValue;
 
         // A round without a gain does not end the selection: a weaker model may help only with a small weight.
         for (var round = 1; round <= Rounds; round++)
@@ -70,7 +71,10 @@ internal sealed class EnsembleChoice
             for (var row = 0; row < sum.Length; row++)
                 sum[row] += _outcomes[next][row];
             if (loss < bestLoss - (MinGain * Math.Abs(bestLoss)))
-                (best, bestLoss) = (counts.ToArray(), loss);
+            {
+                best = counts.ToArray();
+                bestLoss = loss;
+            }
         }
         return best;
     }

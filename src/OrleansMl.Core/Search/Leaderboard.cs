@@ -28,7 +28,8 @@ public sealed class Leaderboard
 
     private Leaderboard(SearchState state, WorkSnapshot task)
     {
-        (State, Search) = (state, task);
+        State = state;
+        Search = task;
         _customSpace = new(() => SearchForm.TryRead(task.Spec.Document)?.Training);
         Metrics =
         [

@@ -50,7 +50,8 @@ internal static class ParzenSampler
 
     private static double Draw(double[] good, double[] others, ref SplitMix64 random)
     {
-        var (best, most) = (0.5, double.NegativeInfinity);
+        var best = 0.5;
+        var most = double.NegativeInfinity;
         for (var i = 0; i < Candidates; i++)
         {
             // One mixture component is uniform, matching the prior in the densities.
@@ -63,7 +64,10 @@ internal static class ParzenSampler
                 continue;
             var gain = Math.Log(Density(good, place)) - Math.Log(Density(others, place));
             if (gain > most)
-                (best, most) = (place, gain);
+            {
+                best = place;
+                most = gain;
+            }
         }
         return best;
     }

@@ -83,7 +83,8 @@ internal sealed record SearchDimension(string Path)
             || keys.Except(["from", "to", "scale"]).Any()
         )
             return null;
-        var (from, to) = (mapping.Find("from") as ScalarNode, mapping.Find("to") as ScalarNode);
+        var from = mapping.Find("from") as ScalarNode;
+        var to = mapping.Find("to") as ScalarNode;
         var scale = (mapping.Find("scale") as ScalarNode)?.Text;
         var isLogarithmic = scale == "log";
         if (

@@ -41,10 +41,8 @@ internal static class SearchFolds
     {
         var targets = StatisticsOf(dataset, target);
         var rows = CountLabeledRows(dataset, target);
-        var (time, group) = (
-            document.Time ?? dataset.Splits.Time,
-            document.Group ?? dataset.Splits.Group
-        );
+        var time = document.Time ?? dataset.Splits.Time;
+        var group = document.Group ?? dataset.Splits.Group;
         var isLarge =
             rows
             >= Math.Max(FewRows, Math.Min(ManyRows, RowsPerSecond * document.Budget.TotalSeconds));

@@ -8,8 +8,11 @@ public sealed class SearchSpace
 {
     private readonly MappingNode _root;
 
-    private SearchSpace(MappingNode root, IReadOnlyList<SearchDimension> dimensions) =>
-        (_root, Dimensions) = (root, dimensions);
+    private SearchSpace(MappingNode root, IReadOnlyList<SearchDimension> dimensions)
+    {
+        _root = root;
+        Dimensions = dimensions;
+    }
 
     internal IReadOnlyList<SearchDimension> Dimensions { get; }
 

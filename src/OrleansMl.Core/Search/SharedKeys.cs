@@ -28,7 +28,10 @@ internal sealed class SharedKeys
         bool isAnytime
     )
     {
-        (_document, _dataset, _model, _isAnytime) = (document, dataset, model, isAnytime);
+        _document = document;
+        _dataset = dataset;
+        _model = model;
+        _isAnytime = isAnytime;
         _time = document.Time ?? dataset.Splits.Time;
         Outputs = ChooseOutputs(isAnytime ? document : document with { Optimize = [] }, dataset);
 

@@ -23,7 +23,9 @@ public sealed class AccessGrant
         IReadOnlyDictionary<string, Permission>? projects = null
     )
     {
-        (Name, Unqualified, Models) = (name, unqualified, models);
+        Name = name;
+        Unqualified = unqualified;
+        Models = models;
         _projects =
             projects?.ToFrozenDictionary(StringComparer.Ordinal)
             ?? FrozenDictionary<string, Permission>.Empty;

@@ -15,8 +15,12 @@ public sealed class ChangeNotes
     private readonly AccessRule _rule;
     private readonly AccessPolicy _policy;
 
-    private ChangeNotes(AccessGrant grant, AccessRule rule, AccessPolicy policy) =>
-        (_grant, _rule, _policy) = (grant, rule, policy);
+    private ChangeNotes(AccessGrant grant, AccessRule rule, AccessPolicy policy)
+    {
+        _grant = grant;
+        _rule = rule;
+        _policy = policy;
+    }
 
     /// <summary>The permissions of the calling client; null if the caller is a silo.</summary>
     public static AccessGrant? Grant => Current.Value?._grant;

@@ -62,7 +62,8 @@ public sealed class DatasetInputs
     {
         ArgumentNullException.ThrowIfNull(model);
         var (matched, note) = ImportedColumns.Match(model, table);
-        var (signature, schema) = (PackedInputs.Expand(matched), table.Schema);
+        var signature = PackedInputs.Expand(matched);
+        var schema = table.Schema;
         var inputs = ModelInputs.Of(signature);
         var byName = new Dictionary<string, DatasetColumn>(schema.Count);
         foreach (var column in schema)
@@ -198,14 +199,16 @@ public sealed class DatasetInputs
 
     private static IEnumerable<int[]> SplitBySize(int[] rows, int maxRows, Func<int, long> sizeOf)
     {
-        var (first, bytes) = (0, 0L);
+        var first = 0;
+        var bytes = 0L;
         for (var i = 0; i < rows.Length; i++)
         {
             var size = sizeOf(rows[i]);
             if (i > first && (i - first == maxRows || bytes + size > MaxImageBytes))
             {
                 yield return rows[first..i];
-                (first, bytes) = (i, 0);
+                first = i;
+                bytes = 0;
             }
             bytes += size;
         }

@@ -14,7 +14,12 @@ public sealed class InputBatch
         DatasetInputs mapping,
         IReadOnlyList<ColumnBatch> columns,
         JoinedFeatures? features
-    ) => (_mapping, _columns, _features) = (mapping, columns, features);
+    )
+    {
+        _mapping = mapping;
+        _columns = columns;
+        _features = features;
+    }
 
     /// <summary>The values of each column of the mapping.</summary>
     internal IReadOnlyList<ColumnBatch> Columns => _columns;

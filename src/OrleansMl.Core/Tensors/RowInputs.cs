@@ -23,7 +23,9 @@ public sealed class RowInputs : IDisposable
     public RowInputs(ModelSignature signature, RowSource source, IFeatureJoin? join = null)
     {
         ArgumentNullException.ThrowIfNull(source);
-        (Signature, Source, Join) = (signature, source, join);
+        Signature = signature;
+        Source = source;
+        Join = join;
 
         var features = (join?.Features ?? []).Index().ToDictionary(f => f.Item.Name, f => f.Index);
         Mapping = DatasetInputs.Of(

@@ -10,7 +10,8 @@ internal sealed class Agreement
 
     public Agreement(IEnumerable<double[]> values, IEnumerable<double[]> said, Range rows)
     {
-        (_values, _predictions) = (Standardize(values, rows), Standardize(said, rows));
+        _values = Standardize(values, rows);
+        _predictions = Standardize(said, rows);
         Correlation = Products(0).Average();
     }
 

@@ -26,7 +26,9 @@ internal sealed class CheckedColumn
         ColumnExpectation expected
     )
     {
-        (Column, Statistics, Expected) = (column, statistics, expected);
+        Column = column;
+        Statistics = statistics;
+        Expected = expected;
         var profile = ProfileBuilder.OfColumn(column, statistics, Bins);
         if (
             !profile.IsCategory
@@ -43,7 +45,8 @@ internal sealed class CheckedColumn
                 ],
             };
             var range = Math.Max(most - least, double.Epsilon);
-            (Least, Most) = (expected.Least ?? least, expected.Most ?? most);
+            Least = expected.Least ?? least;
+            Most = expected.Most ?? most;
             // Heavy-tailed data, such as incomes or town sizes, naturally exceeds the reference range by a lot.
             var tail = statistics.StandardDeviation is > 0 and var deviation
                 ? range / deviation / UsualDeviations
@@ -61,10 +64,8 @@ internal sealed class CheckedColumn
                     ? Math.Min(0, least - range)
                     : least - far;
             // Values within the configured bounds are never outliers.
-            (FarBelow, FarAbove) = (
-                Math.Min(Least, Math.Max(below, least - far)),
-                Math.Max(Most, most + far)
-            );
+            FarBelow = Math.Min(Least, Math.Max(below, least - far));
+            FarAbove = Math.Max(Most, most + far);
         }
         Profile = profile;
         if (

@@ -24,10 +24,8 @@ public sealed class DateOrders
                 .Select(pair => (pair.place, pair.column.Name)),
         ];
         _rows = new long[_dates.Count, _dates.Count];
-        (_isBroken, _isLess) = (
-            new bool[_dates.Count, _dates.Count],
-            new bool[_dates.Count, _dates.Count]
-        );
+        _isBroken = new bool[_dates.Count, _dates.Count];
+        _isLess = new bool[_dates.Count, _dates.Count];
     }
 
     /// <summary>Adds a batch that contains all schema columns.</summary>
@@ -38,10 +36,8 @@ public sealed class DateOrders
         {
             for (var j = 0; j < _dates.Count; j++)
             {
-                var (first, second) = (
-                    batch.Columns[_dates[i].Place],
-                    batch.Columns[_dates[j].Place]
-                );
+                var first = batch.Columns[_dates[i].Place];
+                var second = batch.Columns[_dates[j].Place];
                 for (var row = 0; i != j && row < batch.Rows; row++)
                 {
                     if (first.Missing?[row] == true || second.Missing?[row] == true)

@@ -132,7 +132,8 @@ internal sealed class DriftSeverity(
         )
             return null;
 
-        var (now, earlier) = (rows.Sample.Present(index), before.Sample.Present(index));
+        var now = rows.Sample.Present(index);
+        var earlier = before.Sample.Present(index);
         if (now.Length == 0 || earlier.Length == 0)
             return null;
         var conversion = UnitChange.Find(now, earlier);
@@ -164,7 +165,8 @@ internal sealed class DriftSeverity(
         )
             return null;
 
-        var (here, there) = (rows.CountsOf(index), before.CountsOf(index));
+        var here = rows.CountsOf(index);
+        var there = before.CountsOf(index);
         var periods = TimeOrder.SplitIntoPeriods(before.Sample.Present(index));
         var gone = Enumerable
             .Range(0, here.Bins.Count - 2)

@@ -46,10 +46,8 @@ internal sealed record FractionIncrease(
         // When one value dominates, all others fall into one or two bins.
         var heap = counts[0].Value > (here.Length + there.Length) / 4 ? counts[0].Key : double.NaN;
         var among = double.IsNaN(heap) ? All : $"the values other than {heap}";
-        var (now, before) = (
-            Array.FindAll(here, value => value != heap),
-            Array.FindAll(there, value => value != heap)
-        );
+        var now = Array.FindAll(here, value => value != heap);
+        var before = Array.FindAll(there, value => value != heap);
         double[] rest = [.. now.Concat(before).Order()];
         for (var i = 1; i < Bounds && rest.Length > 0; i++)
         {
@@ -90,7 +88,8 @@ internal sealed record FractionIncrease(
         double[] there
     )
     {
-        var (now, before) = (here.Count(holds), there.Count(holds));
+        var now = here.Count(holds);
+        var before = there.Count(holds);
         return new(among, what, holds, [now, here.Length - now], [before, there.Length - before]);
     }
 

@@ -22,10 +22,14 @@ internal static class MutualRegression
         for (var i = 0; i < x.Length; i++)
         {
             for (var j = 0; j <= i; j++)
-                inverse[i][j] = inverse[j][i] = TensorPrimitives.Dot<double>(
+            {
+                var product = TensorPrimitives.Dot<double>(
                     x[i].AsSpan(0, before),
                     x[j].AsSpan(0, before)
                 );
+                inverse[j][i] = product;
+                inverse[i][j] = product;
+            }
             inverse[i][i] += ridge;
         }
         var z = Multiply(Invert(inverse), x);
@@ -73,13 +77,15 @@ internal static class MutualRegression
     {
         for (var i = 0; i < matrix.Length; i++)
         {
-            (var pivot, matrix[i][i]) = (matrix[i][i], 1);
+            var pivot = matrix[i][i];
+            matrix[i][i] = 1;
             TensorPrimitives.Divide(matrix[i], pivot, matrix[i]);
             for (var j = 0; j < matrix.Length; j++)
             {
                 if (j == i)
                     continue;
-                (var factor, matrix[j][i]) = (matrix[j][i], 0);
+                var factor = matrix[j][i];
+                matrix[j][i] = 0;
                 TensorPrimitives.MultiplyAdd<double>(matrix[i], -factor, matrix[j], matrix[j]);
             }
         }

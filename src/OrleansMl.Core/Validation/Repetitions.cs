@@ -11,7 +11,8 @@ internal static class Repetitions
 
     public static DataAnomaly? Find(RowCounts rows, RowCounts before)
     {
-        var (known, shared) = (rows.Known.Count, before.Repeated.RepeatedRows);
+        var known = rows.Known.Count;
+        var shared = before.Repeated.RepeatedRows;
         var usual = (double)shared / Math.Max(1, before.Repeated.Rows);
         // Reference duplicates occur in pairs, which halves the effective sample size.
         if (

@@ -24,7 +24,8 @@ public sealed class RowCheck : IDisposable
     )
     {
         ArgumentNullException.ThrowIfNull(expected);
-        (_expected, _expressions) = (expected, expressions);
+        _expected = expected;
+        _expressions = expressions;
         RequireColumns(expected, schema);
         if (expected.Conditions.Count > 0)
             ConditionCheck.Require(expected, schema, expressions);
@@ -73,18 +74,19 @@ public sealed class RowCheck : IDisposable
     {
         IRowProgram? program = null;
         if (_expected.Conditions.Count > 0)
-            _programs.Add(
-                program = _expressions.Prepare(
-                    schema,
-                    [
-                        .. _expected.Conditions.Select(condition => new RowExpression(
-                            condition,
-                            condition,
-                            ColumnKind.Boolean
-                        )),
-                    ]
-                )
+        {
+            program = _expressions.Prepare(
+                schema,
+                [
+                    .. _expected.Conditions.Select(condition => new RowExpression(
+                        condition,
+                        condition,
+                        ColumnKind.Boolean
+                    )),
+                ]
             );
+            _programs.Add(program);
+        }
         return new RowCounts(
             _columns,
             schema,

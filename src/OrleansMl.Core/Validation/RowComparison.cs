@@ -55,7 +55,8 @@ internal sealed class RowComparison(
         var relations = new ColumnRelations(columns, rows.Sample, before.Sample);
         for (var i = 0; i < columns.Count; i++)
         {
-            var (found, measured) = (_violations.Count + _differences.Count, _distances.Count);
+            var found = _violations.Count + _differences.Count;
+            var measured = _distances.Count;
             CompareColumn(i, columns[i]);
             if (
                 columns[i] is not { IsSingle: true, Expected.Moves: false }
@@ -133,7 +134,8 @@ internal sealed class RowComparison(
 
     private void CompareValues(int index, CheckedColumn column, ColumnStatistics? statistics)
     {
-        var (here, there) = (rows.CountsOf(index), before.CountsOf(index));
+        var here = rows.CountsOf(index);
+        var there = before.CountsOf(index);
         CompareMissing(index, column, here.Missing, there);
         if (here.Count == 0 || there.Count == 0)
             return;
@@ -174,10 +176,8 @@ internal sealed class RowComparison(
 
     private void CompareMissing(int index, CheckedColumn column, long missing, FeatureCounts there)
     {
-        var (share, shareBefore) = (
-            (double)missing / rows.Rows,
-            (double)there.Missing / before.Rows
-        );
+        var share = (double)missing / rows.Rows;
+        var shareBefore = (double)there.Missing / before.Rows;
         if (
             column.Expected.Missing is null
             && share > shareBefore + (column.Expected.Strict ? 0 : MinMissing)
@@ -350,7 +350,8 @@ internal sealed class RowComparison(
 
     private void CompareRange(int index, CheckedColumn column, FeatureCounts there, bool moves)
     {
-        var (beyond, far) = (rows.Beyond[index], rows.Far[index]);
+        var beyond = rows.Beyond[index];
+        var far = rows.Far[index];
         var isBeyond = !moves && IsTooMany(column, beyond.Count, before.Beyond[index].Count);
         if (!isBeyond && (far.Count == 0 || (moves && column.Column.Kind is not ColumnKind.Date)))
             return;

@@ -38,7 +38,9 @@ public sealed class RowCounts
         DuplicateCounter<ulong>? earlier
     )
     {
-        (_columns, _schema, _conditions) = (columns, schema, conditions);
+        _columns = columns;
+        _schema = schema;
+        _conditions = conditions;
         _places =
         [
             .. columns.Select(column =>
@@ -155,7 +157,8 @@ public sealed class RowCounts
             // Equal rows are naturally adjacent in a sorted table.
             if (Rows > 2 && hash != _before)
                 Threes.Add(Mix(Mix(_secondPrevious, _before), hash));
-            (_secondPrevious, _before) = (_before, hash);
+            _secondPrevious = _before;
+            _before = hash;
         }
         Check(batch);
 
@@ -197,7 +200,8 @@ public sealed class RowCounts
         int row
     )
     {
-        var (column, counter) = (_columns[index], _counters[index]);
+        var column = _columns[index];
+        var counter = _counters[index];
         if (column.IsCategory)
         {
             if (column.TextOf(_schema[_places[index]], values, row) is not { } text)

@@ -48,14 +48,16 @@ internal static class TwoSampleTests
     public static double OfLess(double[] scores, double[] others)
     {
         var all = scores.Length + others.Length;
-        var (share, mean) = ((double)scores.Length / all, (scores.Sum() + others.Sum()) / all);
+        var share = (double)scores.Length / all;
+        var mean = (scores.Sum() + others.Sum()) / all;
         double[] lacks = [.. scores.Concat(others).Select(score => mean - score)];
         var seen = lacks.Take(scores.Length).Sum();
         var variance = share * (1 - share) * lacks.Sum(lack => lack * lack);
         if (seen <= Math.Sqrt(variance))
             return 1;
         // Find the exponential tilt whose mean is the observed statistic.
-        var (low, high) = (0.0, 20 * seen / variance);
+        var low = 0.0;
+        var high = 20 * seen / variance;
         for (var i = 0; i < 24; i++)
         {
             var middle = (low + high) / 2;

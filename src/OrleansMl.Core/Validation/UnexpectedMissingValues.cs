@@ -42,8 +42,10 @@ internal sealed record UnexpectedMissingValues(
                         mark > 0 ? Math.Pow(Math.Clamp((mark - told) / step, 0, 1), 2) : 0
                 ),
             ];
-            var (now, before) = (odd[rowsBefore..], odd[..rowsBefore]);
-            var (share, shareBefore) = (ShareOf(marks[rowsBefore..]), ShareOf(marks[..rowsBefore]));
+            var now = odd[rowsBefore..];
+            var before = odd[..rowsBefore];
+            var share = ShareOf(marks[rowsBefore..]);
+            var shareBefore = ShareOf(marks[..rowsBefore]);
             if (
                 share > shareBefore
                 && now.Average()

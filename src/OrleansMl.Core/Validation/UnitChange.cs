@@ -29,7 +29,8 @@ internal static class UnitChange
     /// <summary>Returns the temperature conversion that closes a jump from the latest earlier values to the new ones, which must follow them in time.</summary>
     public static UnitConversion? FindTemperature(double[] now, double[] before)
     {
-        var (level, recent) = (now.Average(), before.TakeLast(RecentRows).Average());
+        var level = now.Average();
+        var recent = before.TakeLast(RecentRows).Average();
         return UnitConversion
             .Common.Where(each =>
                 each.Offset != 0
@@ -49,7 +50,8 @@ internal static class UnitChange
         if (Math.Min(now.Distinct().Count(), before.Distinct().Count()) < MinDistinct)
             return null;
 
-        var (level, shift) = (now.Average(), now.Average() - before.Average());
+        var level = now.Average();
+        var shift = now.Average() - before.Average();
         double[] periods =
         [
             .. TimeOrder.SplitIntoPeriods(before).Select(period => period.Average()),
@@ -59,8 +61,10 @@ internal static class UnitChange
         if (Math.Abs(level - before.TakeLast(RecentRows).Average()) < Math.Abs(shift) / 2)
             return null;
 
-        var (here, there) = (QuantilesOf(now), QuantilesOf(before));
-        var (width, widthBefore) = (here[^1] - here[0], there[^1] - there[0]);
+        var here = QuantilesOf(now);
+        var there = QuantilesOf(before);
+        var width = here[^1] - here[0];
+        var widthBefore = there[^1] - there[0];
         var nearest = UnitConversion
             .Common.Where(each => each.Offset == 0)
             .MinBy(each => Math.Abs(Math.Log(each.Factor) - shift));

@@ -49,7 +49,8 @@ internal sealed class WrittenChecks(
     /// <summary>Checks a column that the new rows have.</summary>
     public IEnumerable<DataAnomaly> CheckColumn(int index, ColumnStatistics? statistics)
     {
-        var (column, found) = (columns[index], rows.Violations[index]);
+        var column = columns[index];
+        var found = rows.Violations[index];
         var name = column.Column.Name;
 
         if (column.Expected.FindMismatch(column.Column) is { } mismatch)

@@ -23,10 +23,8 @@ public sealed partial class SlotLeasing
         )
             return false;
 
-        var (held, granted) = (
-            new ProjectSlots(Projects, Leases.Where(other => other.Work != work)),
-            _times[lease.LeaseId].GrantedAt
-        );
+        var held = new ProjectSlots(Projects, Leases.Where(other => other.Work != work));
+        var granted = _times[lease.LeaseId].GrantedAt;
         var waiting = Queue.Where(other =>
             IsReady(other, now)
             && own.CanRun(other)

@@ -76,7 +76,10 @@ internal sealed class BucketConnector(IBuckets buckets, IOptions<DataOptions> op
                 is { } first
             && first.Key == key
         )
-            (folder, listing) = (ObjectLedger.FolderOf(key), [first]);
+        {
+            folder = ObjectLedger.FolderOf(key);
+            listing = [first];
+        }
 
         return (
             folder,

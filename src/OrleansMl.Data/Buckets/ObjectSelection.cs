@@ -30,7 +30,8 @@ internal sealed class ObjectSelection
                 $"skipped {Plurals.Count(skipped.Count, "object that is", "objects that are")} hidden, empty or of another format: {ImageNames.List(skipped)}"
             );
 
-        var (isFirst, hasNew) = (request.Position.IsEmpty, Tables.Count + Images.Count > 0);
+        var isFirst = request.Position.IsEmpty;
+        var hasNew = Tables.Count + Images.Count > 0;
         if (isFirst && !hasNew)
             throw new InvalidInputException(
                 $"Expected tables or images under '{request.Source.Prefix}' in connection '{request.Connection}', got {(skipped.Count == 0 ? "no objects. The prefix must be an entire folder name or key" : $"only {ImageNames.List(skipped)}")}."

@@ -154,7 +154,8 @@ internal sealed class ImportRun : IDisposable
         var splitter = new RowSplitter(_request, source.Schema, schema, source.ProvidesTestSplit);
         var duplicates = new DuplicateImages(schema, splits, _known);
         var statistics = new DatasetStatistics(schema, _options.StatisticsLimits);
-        var masks = images.Masks = new MaskInventory(schema);
+        var masks = new MaskInventory(schema);
+        images.Masks = masks;
 
         foreach (var batch in source.ReadBatches(cancellationToken))
         {

@@ -24,7 +24,8 @@ internal sealed class ProtectedSource : IRowSource
     public ProtectedSource(IRowSource source, DatasetImportRequest request)
     {
         PersonalDataChecks.Check(request, source.Schema);
-        (_source, _plan) = (source, request.PersonalData);
+        _source = source;
+        _plan = request.PersonalData;
         _rows = new(source, request.CreateFilter?.Invoke(source.Schema), request.AllowsEmpty);
 
         _kept =

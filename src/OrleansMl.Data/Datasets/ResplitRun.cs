@@ -32,8 +32,11 @@ internal sealed class ResplitRun
         CancellationToken cancellationToken
     )
     {
-        (_schema, _before, _shards) = (schema, before, shards);
-        (_limits, _cancellationToken) = (limits, cancellationToken);
+        _schema = schema;
+        _before = before;
+        _shards = shards;
+        _limits = limits;
+        _cancellationToken = cancellationToken;
         _statistics = new DatasetStatistics(schema, limits);
         _keys = new SplitKeys(policy, columns => shards.SelectMany(s => Read(s.Path, columns)));
 
@@ -104,12 +107,14 @@ internal sealed class ResplitRun
     private (List<byte> Splits, bool IsChanged, bool HadHoldout) Assign(string path, bool isAdded)
     {
         List<byte> splits = [];
-        var (isChanged, hadHoldout) = (false, false);
+        var isChanged = false;
+        var hadHoldout = false;
         foreach (var batch in Read(path, _keys.Columns))
         {
             for (var row = 0; row < batch.Rows; row++)
             {
-                var (key, before) = (_keys.Of(batch.Columns, row), batch.Splits[row]);
+                var key = _keys.Of(batch.Columns, row);
+                var before = batch.Splits[row];
                 var time = Policy.Time is null ? null : SplitKeys.TimeOf(batch.Columns[0], row);
                 var split = isAdded ? key.SplitIn(Policy) : Math.Min(before, key.SplitIn(Policy));
                 if (isAdded)

@@ -60,11 +60,9 @@ internal sealed class ParquetCellSearch : IParquetCells
     private static IEnumerable<string> Read<T>(ColumnReader<T> reader, Func<T, string> format)
         where T : unmanaged
     {
-        var (values, definitions, repetitions) = (
-            new T[BatchSize],
-            new short[BatchSize],
-            new short[BatchSize]
-        );
+        var values = new T[BatchSize];
+        var definitions = new short[BatchSize];
+        var repetitions = new short[BatchSize];
         while (reader.HasNext)
         {
             reader.ReadBatch(BatchSize, definitions, repetitions, values, out var count);

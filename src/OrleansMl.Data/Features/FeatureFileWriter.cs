@@ -42,7 +42,9 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
         long memory = 512L << 20
     )
     {
-        (_layout, _byContent, _memory) = (layout, byContent, memory);
+        _layout = layout;
+        _byContent = byContent;
+        _memory = memory;
         _folder = new ImportDirectory(scratch);
         _bits = Math.Clamp(
             BitOperations.Log2((ulong)Math.Max(1, events / PartEvents)) + 1,
@@ -90,8 +92,11 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
         );
         file.Write(FeatureFiles.Mark);
         var places = new byte[_parts.Length * FeatureFiles.EntrySize];
-        var (keys, events, newest) = (0L, 0L, (long?)null);
-        var (corrected, sameTime) = (0L, 0L);
+        var keys = 0L;
+        var events = 0L;
+        long? newest = null;
+        var corrected = 0L;
+        var sameTime = 0L;
         var ordered = _parts
             .AsParallel()
             .AsOrdered()
@@ -132,7 +137,8 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
             places,
             JsonSerializer.SerializeToUtf8Bytes(metadata, ContractsJson.Options)
         );
-        return Facts = metadata;
+        Facts = metadata;
+        return metadata;
     }
 
     private void WriteEnd(FileStream file, byte[] places, byte[] metadata)
@@ -172,7 +178,8 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
             var slot = hash & (places - 1);
             while (table[(2 * slot) + 1] != 0)
                 slot = (slot + 1) & (places - 1);
-            (table[2 * slot], table[(2 * slot) + 1]) = (hash, (ulong)(start + at));
+            table[2 * slot] = hash;
+            table[(2 * slot) + 1] = (ulong)(start + at);
         }
         Write(file, System.Runtime.InteropServices.MemoryMarshal.AsBytes(table.AsSpan()));
         return (long)places;

@@ -31,7 +31,8 @@ internal sealed class FileCache(string folder)
             != file.Sha256
         )
             return false;
-        return _verified[file.Sha256] = true;
+        _verified[file.Sha256] = true;
+        return true;
     }
 
     /// <summary>Stores content whose hash the caller has verified.</summary>

@@ -65,7 +65,11 @@ internal sealed class BoundGraph : IDisposable
         foreach (var (input, name) in _session.Inputs.Index())
         {
             if (weights is not null && trained.Contains(name))
-                _weights.Add(_inputs[input] = Pin(weights, name));
+            {
+                var pinned = Pin(weights, name);
+                _inputs[input] = pinned;
+                _weights.Add(pinned);
+            }
             else
                 _feeds.Add(
                     (input, Array.FindIndex(_columns, column => column.Tensors.Contains(name)))

@@ -25,7 +25,9 @@ internal sealed class GraphModel : IDisposable
         if (NativeRuntime.Failure is { } failure)
             throw new NotSupportedException(failure);
 
-        (Manifest, _folder, _threads) = (manifest, folder, threads);
+        Manifest = manifest;
+        _folder = folder;
+        _threads = threads;
         Features = new FeatureCache(featureBytes);
         Columns =
         [
@@ -57,11 +59,13 @@ internal sealed class GraphModel : IDisposable
                 return session;
 
             var isAccelerated = graph == Manifest.Training || graph == Manifest.Features;
-            return _sessions[graph] = new GraphSession(
+            var created = new GraphSession(
                 PathOf(graph),
                 _threads,
                 isAccelerated ? Provider : null
             );
+            _sessions[graph] = created;
+            return created;
         }
     }
 

@@ -65,7 +65,8 @@ internal sealed class RowReader(
         if (row.Features is null)
         {
             // Both rows share the dictionary that the encoder's run fills.
-            row.Features = input.Features = [];
+            input.Features = [];
+            row.Features = input.Features;
             unseen.Add(input);
         }
         return row;

@@ -76,10 +76,8 @@ internal static class TensorPadding
                 return;
             }
 
-            var (from, to) = (
-                source.Length / (int)cell.Shape[axis],
-                target.Length / (int)shape[axis]
-            );
+            var from = source.Length / (int)cell.Shape[axis];
+            var to = target.Length / (int)shape[axis];
             for (var i = 0; i < cell.Shape[axis]; i++)
                 Copy(source.Slice(i * from, from), target.Slice(i * to, to), axis + 1);
         }

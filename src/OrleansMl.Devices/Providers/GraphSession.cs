@@ -18,9 +18,12 @@ internal sealed class GraphSession : IDisposable
     /// <exception cref="NotSupportedException">The runtime cannot load the graph.</exception>
     public GraphSession(string path, int threads, Provider? provider)
     {
-        (_path, _threads, _provider) = (path, threads, provider);
+        _path = path;
+        _threads = threads;
+        _provider = provider;
         var session = Load(onProvider: false);
-        (Inputs, Outputs) = (session.InputNames, session.OutputNames);
+        Inputs = session.InputNames;
+        Outputs = session.OutputNames;
     }
 
     public IReadOnlyList<string> Inputs { get; }
@@ -81,7 +84,10 @@ internal sealed class GraphSession : IDisposable
     )
     {
         if (!provider.Unchecked.TryGetValue(_path, out var zeros))
-            zeros = provider.Unchecked[_path] = Check(provider, options, inputs);
+        {
+            zeros = Check(provider, options, inputs);
+            provider.Unchecked[_path] = zeros;
+        }
 
         var results = Load(onProvider: true).Run(options, Inputs, inputs, outputs);
         try
@@ -150,7 +156,8 @@ internal sealed class GraphSession : IDisposable
     {
         lock (_isOnProvider ? Provider.Gate : new Lock())
             _session?.Dispose();
-        (_session, _isOnProvider) = (null, false);
+        _session = null;
+        _isOnProvider = false;
     }
 
     private InferenceSession Load(bool onProvider)
@@ -162,7 +169,8 @@ internal sealed class GraphSession : IDisposable
         using var options = CreateOptions(onProvider ? _provider : null);
         try
         {
-            (_session, _isOnProvider) = (new InferenceSession(_path, options), onProvider);
+            _session = new InferenceSession(_path, options);
+            _isOnProvider = onProvider;
             return _session;
         }
         catch (OnnxRuntimeException error) when (!onProvider)

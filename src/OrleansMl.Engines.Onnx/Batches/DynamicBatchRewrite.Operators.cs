@@ -46,7 +46,8 @@ internal sealed partial class DynamicBatchRewrite
 
     private int InProduct(NodeProto node, int input, int axis)
     {
-        var (rank, other) = (RankOf(node.Input[input]), RankOf(node.Input[1 - input]));
+        var rank = RankOf(node.Input[input]);
+        var other = RankOf(node.Input[1 - input]);
         if (rank == 1 || axis == rank - 1 - input)
             return -1;
 

@@ -48,7 +48,8 @@ internal sealed partial class DynamicBatchRewrite
 
     private void FollowReshape(NodeProto node)
     {
-        var (data, shape) = (node.Input[0], _trace.ShapeOf(node.Output[0]));
+        var data = node.Input[0];
+        var shape = _trace.ShapeOf(node.Output[0]);
         var batch =
             OnlyFirst(node).AfterReshape(_trace.ShapeOf(data), shape, _batchSize)
             ?? throw MixesRows(node);
@@ -106,7 +107,8 @@ internal sealed partial class DynamicBatchRewrite
 
     private BatchAxis FollowExpand(NodeProto node)
     {
-        var (batch, rank) = (OnlyFirst(node), RankOf(node.Output[0]));
+        var batch = OnlyFirst(node);
+        var rank = RankOf(node.Output[0]);
         var axis = batch.Axis + rank - RankOf(node.Input[0]);
         var length = (int)_trace.ShapeOf(node.Input[1])[0];
         if (_batchSize > 1 || _trace.ShapeOf(node.Output[0])[axis] > 1)
@@ -126,7 +128,8 @@ internal sealed partial class DynamicBatchRewrite
 
     private BatchAxis FollowResize(NodeProto node)
     {
-        var (batch, shape) = (OnlyFirst(node), _trace.ShapeOf(node.Input[0]));
+        var batch = OnlyFirst(node);
+        var shape = _trace.ShapeOf(node.Input[0]);
         if (node.Input is [_, _, _, { Length: > 0 } sizes] && node.Find("axes") is null)
             node.Input[3] = _edits.WithEntry(
                 sizes,
@@ -139,7 +142,8 @@ internal sealed partial class DynamicBatchRewrite
 
     private void FollowGather(NodeProto node)
     {
-        var (data, indices) = (node.Input[0], node.Input[1]);
+        var data = node.Input[0];
+        var indices = node.Input[1];
         var isPlain = node.OpType == "Gather";
         var axis = isPlain ? Positive(node.Integer("axis"), RankOf(data)) : 0;
         switch (Find(data), Find(indices))
@@ -184,7 +188,8 @@ internal sealed partial class DynamicBatchRewrite
     /// </summary>
     private void GatherFromFlattened(NodeProto node)
     {
-        var (data, indices) = (node.Input[0], node.Input[1]);
+        var data = node.Input[0];
+        var indices = node.Input[1];
         var apart = _edits.WithEntry([0, -1, .. _trace.ShapeOf(data)[1..]], 0, Rows);
         var rows = _edits.Node("Reshape", [data, apart]);
         if (_batches.ContainsKey(indices))
@@ -210,8 +215,10 @@ internal sealed partial class DynamicBatchRewrite
     /// <summary>Replaces constant coordinates that enumerate the rows, as in a transformer's mask, by the first row's offsets within each row.</summary>
     private void GatherWithinRows(NodeProto node, BatchAxis batch)
     {
-        var (shape, indexShape) = (_trace.ShapeOf(node.Input[0]), _trace.ShapeOf(node.Input[1]));
-        var (depth, positions) = ((int)indexShape[^1], indexShape[..^1]);
+        var shape = _trace.ShapeOf(node.Input[0]);
+        var indexShape = _trace.ShapeOf(node.Input[1]);
+        var depth = (int)indexShape[^1];
+        var positions = indexShape[..^1];
         if (positions[0] != _batchSize || shape[0] != _batchSize * batch.Inner)
             throw MixesRows(node);
 

@@ -33,7 +33,10 @@ internal sealed partial class DynamicBatchRewrite
 
     private DynamicBatchRewrite(OnnxModel model, GraphTrace trace, long batchSize)
     {
-        (_model, _trace, _edits, _batchSize) = (model, trace, new NodeAppender(model), batchSize);
+        _model = model;
+        _trace = trace;
+        _edits = new NodeAppender(model);
+        _batchSize = batchSize;
         HashSet<string> constants = [.. model.Graph.Initializer.Select(tensor => tensor.Name)];
         _inputs = [.. model.Graph.Input.Where(input => !constants.Contains(input.Name))];
         _isStatic = _inputs.TrueForAll(input => input.Shape()?.Contains(-1) == false);
@@ -158,7 +161,8 @@ internal sealed partial class DynamicBatchRewrite
     /// <summary>Returns the first row of a constant that has the batch's size, repeated for each row of a request.</summary>
     private string Repeat(string constant, BatchAxis batch, bool broadcasts)
     {
-        var (shape, axis) = (_trace.ShapeOf(constant), batch.Axis);
+        var shape = _trace.ShapeOf(constant);
+        var axis = batch.Axis;
         if (shape[axis] == _batchSize)
             return broadcasts ? FirstRow(constant, axis) : RepeatRow(constant, shape.Length, axis);
 

@@ -184,7 +184,8 @@ internal sealed class GraphOutline
 
     private void ReadInitializer(OnnxTensor tensor)
     {
-        var (type, name) = (tensor.Type, tensor.Name);
+        var type = tensor.Type;
+        var name = tensor.Name;
         _initializers[name] = tensor;
         HasHalfWeights |= (DataType)type is DataType.Float16 or DataType.Bfloat16;
         if (OnnxSchema.BitsOf(type) is > 0 and < 32 and var bits)

@@ -55,7 +55,8 @@ internal static class ScoreLayers
 
     private static ScoreLayer? ReadProduct(ModelGraph graph, GraphNode node)
     {
-        var (matrix, attributes) = (graph.Constant(node.Inputs[1]), new NodeAttributes(node));
+        var matrix = graph.Constant(node.Inputs[1]);
+        var attributes = new NodeAttributes(node);
         if (matrix.Values.Length == 0 || matrix.Shape.Count is not (1 or 2))
             return null;
 

@@ -13,7 +13,8 @@ internal sealed partial class OnnxInferenceEngine
 {
     private ForeignModel ReadHere(IReadOnlyList<ModelSourceFile> files, string target)
     {
-        var (name, original) = (files[0].Name, UniteFiles(files, target));
+        var name = files[0].Name;
+        var original = UniteFiles(files, target);
         using var file = File.OpenRead(original);
         var graph = ReadOutline(file, name);
         var rewrite = new GraphRewrite(graph);

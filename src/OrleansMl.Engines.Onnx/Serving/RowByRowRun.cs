@@ -22,10 +22,8 @@ internal static class RowByRowRun
     )
     {
         var rows = inputs[0].Shape[0];
-        var (most, unit) = (
-            (long)MaxRuns * rowsPerRun,
-            rowsPerRun == 1 ? "one row" : $"{rowsPerRun:N0} rows"
-        );
+        var most = (long)MaxRuns * rowsPerRun;
+        var unit = rowsPerRun == 1 ? "one row" : $"{rowsPerRun:N0} rows";
         if (rows > most || inputs.Any(input => input.Shape.Count == 0 || input.Shape[0] != rows))
             throw new InvalidInputException(
                 $"this model runs {unit} at a time, so a request can have at most {most:N0} rows. All inputs must have the same number of rows. The first input, '{inputs[0].Name}', has {rows:N0} rows."

@@ -17,7 +17,11 @@ internal sealed class PerturbedBatch
     public PerturbedBatch(Batch origin, IReadOnlyList<GroupBounds> bounds)
         : this(origin, [.. bounds.Select(group => Begin(group, origin.Features[group.Group]))]) { }
 
-    private PerturbedBatch(Batch origin, Part[] parts) => (_origin, _parts) = (origin, parts);
+    private PerturbedBatch(Batch origin, Part[] parts)
+    {
+        _origin = origin;
+        _parts = parts;
+    }
 
     /// <summary>Returns the step size as a fraction of ε. The steps can cross the allowed box, and a single step from the center is FGSM.</summary>
     public static double StepSize(int steps) => Math.Min(1.25, 2.5 / steps);

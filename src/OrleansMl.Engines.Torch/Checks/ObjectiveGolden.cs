@@ -30,7 +30,8 @@ internal static class ObjectiveGolden
     /// <summary>Returns the sample for the tables' raw rows.</summary>
     public static GoldenSample Of(TrainedModelParameters trained, TrainingTables tables)
     {
-        var (plan, graph) = (trained.Plan, trained.Plan.Graph!);
+        var plan = trained.Plan;
+        var graph = trained.Plan.Graph!;
         var model = GraphAssembly.ForServing(trained.Graph!, graph).Model;
         GraphAssembly.AddAdapters(model.Graph, graph.Adapters);
 

@@ -9,7 +9,10 @@ internal sealed unsafe class Activations
     /// <summary>Allocates room for the largest batch.</summary>
     public Activations(Workspace workspace, int maxRows, int channels, int height, int width)
     {
-        (Channels, Height, Width, Size) = (channels, height, width, channels * height * width);
+        Channels = channels;
+        Height = height;
+        Width = width;
+        Size = channels * height * width;
         _values = workspace.Allocate((long)maxRows * Size);
         _gradients = workspace.Allocate((long)maxRows * Size);
     }

@@ -18,7 +18,9 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
 
     public CpuLayerCompiler(NetworkParameters parameters, int maxRows, long maxBytes)
     {
-        (_source, _maxRows, _workspace) = (parameters, maxRows, new Workspace(maxBytes));
+        _source = parameters;
+        _maxRows = maxRows;
+        _workspace = new Workspace(maxBytes);
         _multiplier = new MatrixMultiplier(_workspace);
         Masks = new DropoutMasks(_workspace);
         Parameters = [.. parameters.Trained.Select(array => new CpuParameter(array, _workspace))];

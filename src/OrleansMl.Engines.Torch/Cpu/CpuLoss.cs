@@ -54,14 +54,18 @@ internal sealed unsafe class CpuLoss(HeadPlan head, int index, Activations outpu
                 totalWeight += _weights[c] * Label(labels, soft, row, c);
         }
 
-        var (values, gradients) = (output.Values(labels.Length), output.Gradients(labels.Length));
-        var (scale, loss) = (totalWeight > 0 ? (float)(head.Weight / totalWeight) : 0, 0.0);
-        var (kept, spread) = (1 - head.LabelSmoothing, head.LabelSmoothing / _classes.Length);
+        var values = output.Values(labels.Length);
+        var gradients = output.Gradients(labels.Length);
+        var scale = totalWeight > 0 ? (float)(head.Weight / totalWeight) : 0;
+        var loss = 0.0;
+        var kept = 1 - head.LabelSmoothing;
+        var spread = head.LabelSmoothing / _classes.Length;
         for (var row = 0; row < labels.Length; row++)
         {
             var logits = values[row];
             var (largest, sum) = Exponentiate(logits);
-            var (logSum, mass) = (MathF.Log(sum), 0f);
+            var logSum = MathF.Log(sum);
+            var mass = 0f;
             foreach (var c in _classes)
             {
                 var target = _weights[c] * ((Label(labels, soft, row, c) * kept) + spread);
@@ -88,11 +92,15 @@ internal sealed unsafe class CpuLoss(HeadPlan head, int index, Activations outpu
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private (float Largest, float Sum) Exponentiate(float* logits)
     {
-        var (largest, sum) = (float.NegativeInfinity, 0f);
+        var largest = float.NegativeInfinity;
+        var sum = 0f;
         foreach (var c in _classes)
             largest = MathF.Max(largest, logits[c]);
         foreach (var c in _classes)
-            sum += _exponentials[c] = Exp(logits[c] - largest);
+        {
+            _exponentials[c] = Exp(logits[c] - largest);
+            sum += _exponentials[c];
+        }
         return (largest, sum);
     }
 
@@ -101,7 +109,9 @@ internal sealed unsafe class CpuLoss(HeadPlan head, int index, Activations outpu
     {
         var logits = output.Values(flags.Length).Data;
         var gradients = output.Gradients(flags.Length).Data;
-        var (scale, smoothing, loss) = (head.Weight / flags.Length, head.LabelSmoothing, 0.0);
+        var scale = head.Weight / flags.Length;
+        var smoothing = head.LabelSmoothing;
+        var loss = 0.0;
         for (var row = 0; row < flags.Length; row++)
         {
             var (no, yes) = soft.IsEmpty
@@ -125,7 +135,8 @@ internal sealed unsafe class CpuLoss(HeadPlan head, int index, Activations outpu
     {
         var values = output.Values(targets.Length).Data;
         var gradients = output.Gradients(targets.Length).Data;
-        var (scale, loss) = (head.Weight / targets.Length, 0.0);
+        var scale = head.Weight / targets.Length;
+        var loss = 0.0;
         for (var row = 0; row < targets.Length; row++)
         {
             var (value, slope) = OfError(values[row] - targets[row]);

@@ -29,8 +29,11 @@ internal sealed class CpuNetwork : IDisposable
 
     private CpuNetwork(CpuLayerCompiler compiler, CpuLoss[] losses, int maxRows)
     {
-        (_compiler, _losses, _maxRows) = (compiler, losses, maxRows);
-        (_layers, _parameters) = ([.. compiler.Layers], [.. compiler.Parameters]);
+        _compiler = compiler;
+        _losses = losses;
+        _maxRows = maxRows;
+        _layers = [.. compiler.Layers];
+        _parameters = [.. compiler.Parameters];
         _activations = [.. _layers.Select(layer => layer.Output).Distinct()];
         _gradients = new FloatBuffer[_parameters.Length];
         _outputs = new FloatBuffer[losses.Length];

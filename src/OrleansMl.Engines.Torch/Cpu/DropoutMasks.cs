@@ -24,9 +24,13 @@ internal sealed unsafe class DropoutMasks(Workspace workspace)
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Seed(long seed)
     {
-        var word = _state[0] = (uint)seed;
+        _state[0] = (uint)seed;
+        var word = _state[0];
         for (var i = 1u; i < Words; i++)
-            _state[i] = word = (1_812_433_253 * (word ^ (word >> 30))) + i;
+        {
+            word = (1_812_433_253 * (word ^ (word >> 30))) + i;
+            _state[i] = word;
+        }
         _used = Draws;
     }
 

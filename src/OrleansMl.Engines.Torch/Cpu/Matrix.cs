@@ -16,7 +16,10 @@ internal readonly unsafe struct Matrix
     private Matrix(float* data, int rows, int columns, nint rowStride, nint columnStride)
     {
         Data = data;
-        (Rows, Columns, RowStride, ColumnStride) = (rows, columns, rowStride, columnStride);
+        Rows = rows;
+        Columns = columns;
+        RowStride = rowStride;
+        ColumnStride = columnStride;
     }
 
     public float* Data { get; }
@@ -124,8 +127,10 @@ internal readonly unsafe struct Matrix
             var c = Join(source + (2 * sourceStride), far + (2 * sourceStride));
             var d = Join(source + (3 * sourceStride), far + (3 * sourceStride));
 
-            var (lowAb, highAb) = (Avx.UnpackLow(a, b), Avx.UnpackHigh(a, b));
-            var (lowCd, highCd) = (Avx.UnpackLow(c, d), Avx.UnpackHigh(c, d));
+            var lowAb = Avx.UnpackLow(a, b);
+            var highAb = Avx.UnpackHigh(a, b);
+            var lowCd = Avx.UnpackLow(c, d);
+            var highCd = Avx.UnpackHigh(c, d);
             Avx.Shuffle(lowAb, lowCd, 0x44).Store(target);
             Avx.Shuffle(lowAb, lowCd, 0xEE).Store(target + stride);
             Avx.Shuffle(highAb, highCd, 0x44).Store(target + (2 * stride));

@@ -85,7 +85,9 @@ internal static unsafe class ProductKernels<TWidth, TVector>
         int column
     )
     {
-        var (rows, stride, depth) = (block.Rows - row, block.RowStride, (nint)block.Columns);
+        var rows = block.Rows - row;
+        var stride = block.RowStride;
+        var depth = (nint)block.Columns;
         var row0 = block[row];
 
         // The first row stands in for rows beyond the block, whose sums are discarded.
@@ -133,16 +135,33 @@ internal static unsafe class ProductKernels<TWidth, TVector>
 
         var start = addend[row] + column;
         var sums = target[row] + column;
-        var (startStride, sumStride) = (addend.RowStride, target.RowStride);
+        var startStride = addend.RowStride;
+        var sumStride = target.RowStride;
         StoreSums(c0a, c0b, start, sums);
         if (rows > 1)
-            StoreSums(c1a, c1b, start += startStride, sums += sumStride);
+        {
+            start += startStride;
+            sums += sumStride;
+            StoreSums(c1a, c1b, start, sums);
+        }
         if (rows > 2)
-            StoreSums(c2a, c2b, start += startStride, sums += sumStride);
+        {
+            start += startStride;
+            sums += sumStride;
+            StoreSums(c2a, c2b, start, sums);
+        }
         if (rows > 3)
-            StoreSums(c3a, c3b, start += startStride, sums += sumStride);
+        {
+            start += startStride;
+            sums += sumStride;
+            StoreSums(c3a, c3b, start, sums);
+        }
         if (rows > 4)
-            StoreSums(c4a, c4b, start += startStride, sums += sumStride);
+        {
+            start += startStride;
+            sums += sumStride;
+            StoreSums(c4a, c4b, start, sums);
+        }
         if (rows > 5)
             StoreSums(c5a, c5b, start + startStride, sums + sumStride);
     }

@@ -43,7 +43,9 @@ internal sealed class DecodedImages(string path) : IDisposable
             _buffer = new byte[resize.Length()];
         var pixels = _buffer.AsSpan(0, resize.Length());
         Decode(files, hash, resize, pixels);
-        return _offsets[(hash, resize)] = _buffered = Add(pixels);
+        _buffered = Add(pixels);
+        _offsets[(hash, resize)] = _buffered;
+        return _buffered;
     }
 
     /// <summary>Stores pixels, and returns their offset.</summary>

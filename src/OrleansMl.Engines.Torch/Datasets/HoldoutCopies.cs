@@ -65,7 +65,8 @@ internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget)
 
     private (int[] Train, int[] Validation)? Search(TrainingTables tables)
     {
-        var (train, validation) = (tables.Train.Rows, tables.Validation.Rows);
+        var train = tables.Train.Rows;
+        var validation = tables.Validation.Rows;
         // Cross-validation trains on the validation rows too.
         var trained = plan.CrossValidation is null ? train : train + validation;
         var all = tables.Train.Concat(tables.Validation.Concat(tables.Test));

@@ -19,7 +19,11 @@ internal sealed class IdenticalInputs
     /// <summary>Equal rows are no coincidence if the columns allow this many times more combinations than occur.</summary>
     private const double Sparsity = 10;
 
-    private IdenticalInputs(int[] first, bool areCopies) => (First, AreCopies) = (first, areCopies);
+    private IdenticalInputs(int[] first, bool areCopies)
+    {
+        First = first;
+        AreCopies = areCopies;
+    }
 
     /// <summary>For each row, the first row with the same inputs.</summary>
     public int[] First { get; }
@@ -71,7 +75,8 @@ internal sealed class IdenticalInputs
             .Select(row => TargetsOf(table, row))
             .ToArray();
         var previous = new int[table.Rows];
-        var (pairs, equal) = (0, 0);
+        var pairs = 0;
+        var equal = 0;
         for (var row = 0; row < table.Rows; row++)
         {
             if (first[row] != row)
@@ -106,7 +111,8 @@ internal sealed class IdenticalInputs
 
     private static bool IsSparse(SplitTable table, HashSet<int> distinct)
     {
-        var (combinations, needed) = (1.0, Sparsity * distinct.Count);
+        var combinations = 1.0;
+        var needed = Sparsity * distinct.Count;
         foreach (var feature in table.Features)
         {
             if (feature is FeatureColumn.Image or FeatureColumn.Sparse)

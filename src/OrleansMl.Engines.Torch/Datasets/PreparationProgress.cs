@@ -41,7 +41,8 @@ internal sealed class PreparationProgress(
         if (time.GetElapsedTime(_reportedAt) < Period)
             return;
 
-        (_reportedAt, _hasReported) = (time.GetTimestamp(), true);
+        _reportedAt = time.GetTimestamp();
+        _hasReported = true;
         observer.OnProgress(Of(activity, done, rows), []);
     }
 

@@ -63,11 +63,12 @@ internal sealed class ProbabilityLoader
                 continue;
 
             var values = table.Targets[head].Probabilities![index];
-            var (sum, isValid) = (0f, true);
+            var sum = 0f;
+            var isValid = true;
             for (var k = 0; k < values.Length; k++)
             {
-                sum += values[k] = (float)
-                    TableColumnWriter.RawNumber(batch.Columns[columns[k]], row);
+                values[k] = (float)TableColumnWriter.RawNumber(batch.Columns[columns[k]], row);
+                sum += values[k];
                 isValid &= values[k] is >= 0 and <= 1;
             }
             if (!isValid || sum == 0)

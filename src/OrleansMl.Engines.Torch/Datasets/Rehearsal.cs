@@ -65,7 +65,10 @@ internal static class Rehearsal
                 _ => "",
             };
             if (!found.TryGetValue(label, out var rows))
-                found[label] = rows = [];
+            {
+                rows = [];
+                found[label] = rows;
+            }
             rows.Add(row);
         }
         return found;

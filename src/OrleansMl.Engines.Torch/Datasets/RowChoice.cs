@@ -59,11 +59,10 @@ internal sealed class RowChoice
             continuation.Replay > 0 ? continuation.Replay
             : continuation.Consolidation > 0 ? Sample
             : 0;
-        var (classes, earlier) = (
-            new Dictionary<string, long>(),
-            new Dictionary<string, PriorityQueue<long, ulong>>()
-        );
-        var (place, newRows) = (0L, 0L);
+        var classes = new Dictionary<string, long>();
+        var earlier = new Dictionary<string, PriorityQueue<long, ulong>>();
+        var place = 0L;
+        var newRows = 0L;
         var heldOutBefore = NewlyTrainableRows.Find(
             reader,
             continuation.Start,
@@ -104,7 +103,10 @@ internal sealed class RowChoice
         void Add(string label, long row)
         {
             if (!earlier.TryGetValue(label, out var drawn))
-                earlier[label] = drawn = new();
+            {
+                drawn = new();
+                earlier[label] = drawn;
+            }
             // Keep the rows with the largest random keys, so that later rows do not change the ranking of earlier ones.
             var number = SplitMix64.For(seed, RandomPurpose.Replay, row).Next();
             if (drawn.Count < max)

@@ -24,11 +24,13 @@ internal sealed class RowStore<T> : IRowStore
     public RowStore(long rows, int width, SpillDirectory? spill = null)
     {
         Width = width;
-        Rows = _own = rows;
+        _own = rows;
+        Rows = rows;
         _rowsPerPiece = Math.Max(1, PieceElements / width);
         if (spill is not null && rows > 0)
         {
-            (_file, _pieces) = (spill.Create(rows, RowBytes), []);
+            _file = spill.Create(rows, RowBytes);
+            _pieces = [];
             return;
         }
 
@@ -42,19 +44,20 @@ internal sealed class RowStore<T> : IRowStore
 
     private RowStore(RowStore<T> store, int rows)
     {
-        (_pieces, _rowsPerPiece, _file) = (store._pieces, store._rowsPerPiece, store._file);
+        _pieces = store._pieces;
+        _rowsPerPiece = store._rowsPerPiece;
+        _file = store._file;
         Width = store.Width;
-        Rows = _own = rows;
+        _own = rows;
+        Rows = rows;
     }
 
     private RowStore(RowStore<T> first, RowStore<T> more)
     {
-        (_pieces, _rowsPerPiece, _own, _more) = (
-            first._pieces,
-            first._rowsPerPiece,
-            first.Rows,
-            more
-        );
+        _pieces = first._pieces;
+        _rowsPerPiece = first._rowsPerPiece;
+        _own = first.Rows;
+        _more = more;
         _file = first._file;
         Width = first.Width;
         Rows = first.Rows + more.Rows;

@@ -43,7 +43,10 @@ internal sealed class ShuffleBuffer
         long seed
     )
     {
-        (_spill, _rows, _length, _seed) = (table.Spill!, rows, length, seed);
+        _spill = table.Spill!;
+        _rows = rows;
+        _length = length;
+        _seed = seed;
         var rowBytes = sizeof(int) + table.Stores.Sum(store => (long)store.RowBytes);
         var batches = Math.Clamp(
             _spill.Budget.BufferBytes / rowBytes / length.BatchSize,

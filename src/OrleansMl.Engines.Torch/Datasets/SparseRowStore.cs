@@ -18,8 +18,12 @@ internal sealed class SparseRowStore : IRowStore
     public SparseRowStore(long rows, int width, int entries)
         : this(new SparseEntry[]?[rows], width, BytesOf(entries)) { }
 
-    private SparseRowStore(SparseEntry[]?[] rows, int width, int rowBytes) =>
-        (_rows, Width, RowBytes) = (rows, width, rowBytes);
+    private SparseRowStore(SparseEntry[]?[] rows, int width, int rowBytes)
+    {
+        _rows = rows;
+        Width = width;
+        RowBytes = rowBytes;
+    }
 
     public int Width { get; }
 

@@ -26,7 +26,9 @@ internal sealed unsafe class SpillFile : IDisposable
     /// <exception cref="IOException">The disk is too full.</exception>
     public SpillFile(SpillDirectory directory, string path, long rows, int rowBytes)
     {
-        (Directory, _rows, _rowBytes) = (directory, rows, rowBytes);
+        Directory = directory;
+        _rows = rows;
+        _rowBytes = rowBytes;
         _windowRows = Math.Clamp(MaxWindowBytes / rowBytes, 1, WindowRows);
 
         // The space is reserved now: a write to a mapped page of a full disk would kill the process.
@@ -80,7 +82,8 @@ internal sealed unsafe class SpillFile : IDisposable
         // Closing the handle first keeps the view from waiting until its pages are on disk.
         _view?.SafeMemoryMappedViewHandle.Dispose();
         _view?.Dispose();
-        (_view, _count) = (null, 0);
+        _view = null;
+        _count = 0;
     }
 
     public void Dispose()
@@ -102,6 +105,7 @@ internal sealed unsafe class SpillFile : IDisposable
         _view = _mapping.CreateViewAccessor((long)first * _rowBytes, (long)count * _rowBytes);
         _window =
             (byte*)_view.SafeMemoryMappedViewHandle.DangerousGetHandle() + _view.PointerOffset;
-        (_first, _count) = (first, count);
+        _first = first;
+        _count = count;
     }
 }

@@ -105,7 +105,8 @@ internal sealed record SplitTable(
         var rows = new int[count];
         for (var i = 0; i < count; i++)
         {
-            var (start, end) = ((long)i * Rows / count, (i + 1L) * Rows / count);
+            var start = (long)i * Rows / count;
+            var end = (i + 1L) * Rows / count;
             rows[i] = (int)(start + random.NextBelow(end - start));
         }
 

@@ -20,7 +20,11 @@ internal sealed class TableCache
     public TableCache()
         : this(new Store(), "") { }
 
-    private TableCache(Store? store, string prefix) => (_store, _prefix) = (store, prefix);
+    private TableCache(Store? store, string prefix)
+    {
+        _store = store;
+        _prefix = prefix;
+    }
 
     /// <summary>A cache that keeps nothing.</summary>
     public static TableCache None { get; } = new(null, "");
@@ -93,7 +97,8 @@ internal sealed class TableCache
                 foreach (var value in _values.Values.OfType<IDisposable>())
                     value.Dispose();
                 _values.Clear();
-                (Dataset, _freeBytes) = (dataset, freeBytes);
+                Dataset = dataset;
+                _freeBytes = freeBytes;
             }
         }
 

@@ -51,7 +51,10 @@ internal sealed class TableFiller
         ProbabilityLoader probabilities
     )
     {
-        (_counted, _choice, _part, _probabilities) = (counted, choice, part, probabilities);
+        _counted = counted;
+        _choice = choice;
+        _part = part;
+        _probabilities = probabilities;
         _filled = new int[tables.Length];
         _seen = new long[counted.Count];
         _parts = [.. tables.Select(_ => new List<(int, int)>())];

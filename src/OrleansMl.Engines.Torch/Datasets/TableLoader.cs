@@ -67,9 +67,13 @@ internal sealed class TableLoader(
         long[] rows = choice is null
             ? [.. counted, 0]
             : [choice.New, .. counted.Skip(1), choice.Earlier];
-        (rows[0], rows[3]) = (part.RowsOf(rows[0]), part.RowsOf(rows[3]));
+        rows[0] = part.RowsOf(rows[0]);
+        rows[3] = part.RowsOf(rows[3]);
         if (part.Follows)
-            (rows[1], rows[2]) = (0, 0);
+        {
+            rows[1] = 0;
+            rows[2] = 0;
+        }
         if (rows.Max() > int.MaxValue)
             throw new InvalidInputException(
                 $"One of the splits of {dataset.Id} has {rows.Max():N0} rows, but training supports at most {int.MaxValue:N0} rows per split."

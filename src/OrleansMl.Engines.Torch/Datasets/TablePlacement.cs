@@ -71,7 +71,8 @@ internal sealed class TablePlacement(
         _notes.Add(
             "Because the data was streamed, duplicates of held-out rows were not removed from the training split. The leakage checks still look for such duplicates in a sample."
         );
-        return Spill = new SpillDirectory(job.ScratchDirectory, budget, _pulse);
+        Spill = new SpillDirectory(job.ScratchDirectory, budget, _pulse);
+        return Spill;
     }
 
     /// <summary>Returns the tables with samples to score in place of the splits that have too many rows.</summary>

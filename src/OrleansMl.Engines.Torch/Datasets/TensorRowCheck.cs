@@ -51,10 +51,8 @@ internal sealed class TensorRowCheck(ModelPlan plan)
         foreach (var axes in _shared)
         foreach (var other in axes.AsSpan(1))
         {
-            var (expected, length) = (
-                columns[axes[0].Input].Tensors![row]!.Shape[axes[0].Axis],
-                columns[other.Input].Tensors![row]!.Shape[other.Axis]
-            );
+            var expected = columns[axes[0].Input].Tensors![row]!.Shape[axes[0].Axis];
+            var length = columns[other.Input].Tensors![row]!.Shape[other.Axis];
             if (length != expected)
                 throw new InvalidInputException(
                     $"In row {place} of the dataset, '{plan.Inputs[axes[0].Input].Column}' has the length {expected}, but '{plan.Inputs[other.Input].Column}' has {length}. The graph needs them equal."

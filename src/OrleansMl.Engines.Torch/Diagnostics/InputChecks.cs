@@ -78,7 +78,8 @@ internal static class InputChecks
 
     private static double Magnitude(InputSlice input, int rows)
     {
-        var (count, sum) = (Math.Min(rows, ScaleRows), 0.0);
+        var count = Math.Min(rows, ScaleRows);
+        var sum = 0.0;
         for (var row = 0; row < count; row++)
         {
             for (var index = 0; index < input.Width; index++)

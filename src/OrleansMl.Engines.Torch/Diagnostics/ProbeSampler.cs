@@ -80,7 +80,9 @@ internal static class ProbeSampler
 
     private static void Standardize(float[] values, int feature, int width)
     {
-        var (count, mean, squares) = (0, 0.0, 0.0);
+        var count = 0;
+        var mean = 0.0;
+        var squares = 0.0;
         for (var i = feature; i < values.Length; i += width)
         {
             if (!float.IsFinite(values[i]))

@@ -25,8 +25,12 @@ internal sealed class RunDiagnosis
     private string _reported = "";
     private bool _isCheckingSanity;
 
-    private RunDiagnosis(TrainingJob job, TrainingPlan plan, ITrainingObserver observer) =>
-        (_job, _plan, _observer) = (job, plan, observer);
+    private RunDiagnosis(TrainingJob job, TrainingPlan plan, ITrainingObserver observer)
+    {
+        _job = job;
+        _plan = plan;
+        _observer = observer;
+    }
 
     /// <summary>Starts the diagnostics; null for a training that has none.</summary>
     public static RunDiagnosis? Start(
@@ -104,12 +108,15 @@ internal sealed class RunDiagnosis
     /// <summary>If the check fails, its network stays recorded, so that the findings can name the cause.</summary>
     private void CheckSanity(SanityCheck check)
     {
-        (_sanity, _isCheckingSanity) = (null, true);
+        _sanity = null;
+        _isCheckingSanity = true;
         var (passed, summary) = check.Run();
         if (!passed)
             throw new InvalidInputException(summary);
 
-        (_sanity, _recorder, _isCheckingSanity) = (summary, null, false);
+        _sanity = summary;
+        _recorder = null;
+        _isCheckingSanity = false;
     }
 
     private IReadOnlyList<TrainingFinding> FindNetworkFaults() =>

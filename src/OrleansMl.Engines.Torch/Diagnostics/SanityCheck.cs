@@ -153,7 +153,8 @@ internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, NetworkTr
     )
     {
         var width = prediction.Values.Length / rows;
-        var (model, constant) = (0.0, 0.0);
+        var model = 0.0;
+        var constant = 0.0;
         for (var index = 0; index < width; index++)
         {
             var truths = Enumerable

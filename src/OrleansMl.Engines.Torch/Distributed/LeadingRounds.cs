@@ -92,7 +92,8 @@ internal sealed class LeadingRounds
         for (var i = 0; i < own.Length; i++)
             own[i] -= _base[i];
         using var sum = new FixedPointSum(own.Length);
-        var (updates, total) = (0, 0L);
+        var updates = 0;
+        var total = 0L;
         Add(own, examples);
         _senders.Clear();
         foreach (var path in _rounds.Collect(_round, stop))
@@ -142,7 +143,8 @@ internal sealed class LeadingRounds
         var numbers = ArrayPool<double>.Shared.Rent(2 * Window);
         foreach (var (range, trained) in Parts())
         {
-            var (start, end) = (range.Start.Value, range.End.Value);
+            var start = range.Start.Value;
+            var end = range.End.Value;
             for (var offset = start; offset < end; offset += Window)
             {
                 var count = Math.Min(Window, end - offset);

@@ -60,7 +60,11 @@ internal sealed class FittedTraining : ITrainingAttempt
         TableCache cache
     )
     {
-        (_job, _plan, _observer, _time, _cache) = (job, plan, observer, time, cache);
+        _job = job;
+        _plan = plan;
+        _observer = observer;
+        _time = time;
+        _cache = cache;
         _members = plan.Members.Count > 0 ? plan.Members : [new MemberPlan(1, plan)];
         _lengths = new FoldLengths(_members.Count);
         _tables = [.. _members.Select(member => load(member.Plan))];

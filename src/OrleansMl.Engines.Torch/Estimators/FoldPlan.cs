@@ -20,8 +20,13 @@ internal sealed class FoldPlan
     private readonly int[] _folds;
     private readonly bool _byTime;
 
-    private FoldPlan(int[] folds, CrossValidationConfig config, IReadOnlyList<string> notes) =>
-        (_folds, _byTime, Folds, Notes) = (folds, config.Time is not null, config.Folds, notes);
+    private FoldPlan(int[] folds, CrossValidationConfig config, IReadOnlyList<string> notes)
+    {
+        _folds = folds;
+        _byTime = config.Time is not null;
+        Folds = config.Folds;
+        Notes = notes;
+    }
 
     /// <summary>The number of folds.</summary>
     public int Folds { get; }
@@ -156,7 +161,10 @@ internal sealed class FoldPlan
             if (unit.Any(row => ClassOf(table, row) != label))
                 label = MixedClasses;
             if (!byClass.TryGetValue(label, out var ofClass))
-                byClass[label] = ofClass = new int[count];
+            {
+                ofClass = new int[count];
+                byClass[label] = ofClass;
+            }
 
             var fold = Enumerable.Range(0, count).MinBy(i => (ofClass[i], sizes[i]));
             ofClass[fold] += unit.Length;
@@ -192,7 +200,8 @@ internal sealed class FoldPlan
         for (var fold = 0; fold < config.Folds; fold++)
         {
             var blocksAfter = config.Folds - fold;
-            var (rows, wanted) = (0, left / (blocksAfter + 1.0));
+            var rows = 0;
+            var wanted = left / (blocksAfter + 1.0);
             do
             {
                 foreach (var row in steps[next])

@@ -11,7 +11,10 @@ internal sealed class FoldUnits(int rows)
     public int Of(int row)
     {
         while (_parents[row] != row)
-            row = _parents[row] = _parents[_parents[row]];
+        {
+            _parents[row] = _parents[_parents[row]];
+            row = _parents[row];
+        }
         return row;
     }
 

@@ -38,7 +38,8 @@ internal sealed class MemberFits : IDisposable
         ITrainingObserver observer
     )
     {
-        (_members, _trainer) = (members, trainer);
+        _members = members;
+        _trainer = trainer;
         _rows = [.. members.Select((_, member) => rowsOf(member))];
 
         // LightGBM has one thread count per process. It is 1 for all small tables, so their fits cannot disturb each other.

@@ -32,7 +32,9 @@ internal sealed class OutOfFoldPredictions
 
     public OutOfFoldPredictions(IReadOnlyList<HeadPlan> heads, SplitTable table, FoldPlan folds)
     {
-        (_heads, _table, _folds) = (heads, table, folds);
+        _heads = heads;
+        _table = table;
+        _folds = folds;
         _baselines = TargetBaselines.Of(heads, table);
         _tunesThreshold = [.. heads.Select(head => head.ThresholdGoal is not null)];
         _values = [.. heads.Select(head => new float[table.Rows * WidthOf(head)])];

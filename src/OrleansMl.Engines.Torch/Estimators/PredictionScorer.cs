@@ -43,10 +43,12 @@ internal static class PredictionScorer
             return;
         }
 
-        var (loss, rows) = (0.0, 0);
+        var loss = 0.0;
+        var rows = 0;
         for (var i = 0; i < heads.Count; i++)
         {
-            var (head, prediction) = (heads[i], predictions[i]);
+            var head = heads[i];
+            var prediction = predictions[i];
             loss += head.Weight * Loss(head, prediction, table.Targets[i], first);
             switch (table.Targets[i])
             {
@@ -96,7 +98,8 @@ internal static class PredictionScorer
     {
         var rows =
             target is TargetColumn.Category ? prediction.Classes.Length : prediction.Values.Length;
-        var (sum, all) = (0.0, 0.0);
+        var sum = 0.0;
+        var all = 0.0;
         for (var row = 0; row < rows; row++)
         {
             (double loss, double weight) = target switch

@@ -22,7 +22,8 @@ internal static class GraphExporter
     /// <summary>Builds the model, which still has the nodes and the targets of an objective.</summary>
     public static ExportedModel Build(TrainedModelParameters trained)
     {
-        var (plan, source) = (trained.Plan, trained.Graph!);
+        var plan = trained.Plan;
+        var source = trained.Graph!;
         var assembly = GraphAssembly.ForServing(source, plan.Graph!);
         var arrays = trained.Parameters.ToDictionary(array => array.Name);
         WriteWeights(assembly.Model, plan.Graph!, arrays);
@@ -152,10 +153,8 @@ internal static class GraphExporter
     {
         var graph = assembly.Model.Graph;
         var writer = new GraphWriter(graph);
-        var (layers, decoder) = (
-            new LayerExporter(writer, name => arrays[name]),
-            new HeadExporter(writer, plan.Heads)
-        );
+        var layers = new LayerExporter(writer, name => arrays[name]);
+        var decoder = new HeadExporter(writer, plan.Heads);
         var readouts = plan.Graph!.Readouts().Zip(assembly.Readouts).ToDictionary();
         foreach (var (head, read) in plan.Heads.Zip(plan.Graph.Heads))
         {

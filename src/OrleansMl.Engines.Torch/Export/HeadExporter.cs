@@ -109,7 +109,8 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
             for (var i = next; i > 0; i--)
             {
                 string[] pair = [values[i - 1], values[i]];
-                (values[i - 1], values[i]) = (graph.Node("Min", pair), graph.Node("Max", pair));
+                values[i - 1] = graph.Node("Min", pair);
+                values[i] = graph.Node("Max", pair);
             }
         }
 

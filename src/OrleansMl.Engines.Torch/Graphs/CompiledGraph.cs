@@ -22,7 +22,9 @@ internal sealed class CompiledGraph : IDisposable
         Recomputation? recomputation
     )
     {
-        (_program, _mode, _mixedPrecision) = (program, mode, mixedPrecision);
+        _program = program;
+        _mode = mode;
+        _mixedPrecision = mixedPrecision;
         _recomputation = recomputation;
         _segments = recomputation is null ? null : new SegmentedProgram(program);
     }
@@ -127,7 +129,8 @@ internal sealed class CompiledGraph : IDisposable
     {
         using var scope = torch.NewDisposeScope();
         using var noGradient = torch.no_grad();
-        var (given, mode) = (Wrap(inputs), _mode with { IsMixed = _mixedPrecision });
+        var given = Wrap(inputs);
+        var mode = _mode with { IsMixed = _mixedPrecision };
         try
         {
             if (_segments is not null)

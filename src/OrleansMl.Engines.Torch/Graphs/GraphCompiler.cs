@@ -39,8 +39,11 @@ internal sealed class GraphCompiler : IDisposable
         GraphMemory memory
     )
     {
-        (_index, _parameters, _mode) = (new GraphIndex(graph), parameters, mode);
-        (_inputs, _memory) = ([.. inputs], memory);
+        _index = new GraphIndex(graph);
+        _parameters = parameters;
+        _mode = mode;
+        _inputs = [.. inputs];
+        _memory = memory;
     }
 
     /// <summary>Compiles the model's main graph or one of its subgraphs.</summary>

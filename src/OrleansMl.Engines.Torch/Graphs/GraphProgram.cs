@@ -25,7 +25,10 @@ internal sealed class GraphProgram : IDisposable
         IReadOnlyDictionary<string, GraphValue> held
     )
     {
-        (Nodes, Inputs, Outputs, Held) = (nodes, inputs, outputs, held);
+        Nodes = nodes;
+        Inputs = inputs;
+        Outputs = outputs;
+        Held = held;
         _inputs = SlotsOf(inputs);
         _outputs = SlotsOf(outputs);
         _steps =

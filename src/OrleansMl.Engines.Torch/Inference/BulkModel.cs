@@ -29,7 +29,8 @@ internal sealed class BulkModel : IBulkModel
         MicroBatcher? gpu
     )
     {
-        (_model, _outputs) = (model, outputs);
+        _model = model;
+        _outputs = outputs;
         if (
             gpu is not null
             && InferenceGraph.TryRead(

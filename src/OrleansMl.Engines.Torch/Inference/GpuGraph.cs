@@ -123,7 +123,8 @@ internal sealed class GpuGraph(InferenceGraph graph, MicroBatcher batcher)
         if (values.numel() == 0)
             return false;
         if (!_ranges.TryGetValue(input.Name, out var range))
-            _ranges[input.Name] = range = GraphInputRange.Of(
+        {
+            range = GraphInputRange.Of(
                 graph.Source,
                 new TensorSignature
                 {
@@ -132,6 +133,8 @@ internal sealed class GpuGraph(InferenceGraph graph, MicroBatcher batcher)
                     Shape = input.Shape,
                 }
             );
+            _ranges[input.Name] = range;
+        }
 
         return range is null
             || (values.min().ToDouble() >= range.Low && values.max().ToDouble() <= range.High);

@@ -19,8 +19,11 @@ internal sealed class EncoderNetwork : TrainableModel
         NetworkParameters parameters,
         Recomputation recomputation
     )
-        : base(network.Plan, parameters, recomputation) =>
-        (Network, _encoders) = (network, encoders);
+        : base(network.Plan, parameters, recomputation)
+    {
+        Network = network;
+        _encoders = encoders;
+    }
 
     /// <summary>The layers after the encoders.</summary>
     public Network Network { get; }
@@ -32,7 +35,9 @@ internal sealed class EncoderNetwork : TrainableModel
     /// <summary>Loads the encoders. All other weights are drawn from the run's seed.</summary>
     public static EncoderNetwork Load(TrainingPlan plan, torch.Device device)
     {
-        var (model, seed, recomputation) = (plan.Model, plan.Trainer.Seed, new Recomputation());
+        var model = plan.Model;
+        var seed = plan.Trainer.Seed;
+        var recomputation = new Recomputation();
         var encoders = model
             .Inputs.Where(input => input.Tuning is not null)
             .Select(input =>

@@ -30,11 +30,14 @@ internal static class GraphFeed
     public static List<torch.Tensor> Split(ModelPlan plan, Batch batch)
     {
         var groups = InputGroup.Of(plan);
-        var (group, feature, column) = (0, 0, 0L);
+        var group = 0;
+        var feature = 0;
+        var column = 0L;
         List<torch.Tensor> tensors = [];
         foreach (var input in plan.Graph!.Inputs)
         {
-            var (members, values) = (groups[group].Inputs, batch.Features[group]);
+            var members = groups[group].Inputs;
+            var values = batch.Features[group];
             var width = members
                 .Skip(feature)
                 .Take(input.Features)
@@ -43,9 +46,14 @@ internal static class GraphFeed
                 members[0].Transform is ImageTransform ? values : values.narrow(1, column, width)
             );
 
-            (feature, column) = (feature + input.Features, column + width);
+            feature = feature + input.Features;
+            column = column + width;
             if (feature == members.Count)
-                (group, feature, column) = (group + 1, 0, 0);
+            {
+                group = group + 1;
+                feature = 0;
+                column = 0;
+            }
         }
         return tensors;
     }

@@ -33,7 +33,9 @@ internal sealed class GraphModel : TrainableModel
     )
         : base(plan, parameters, recomputation)
     {
-        (_source, _graph, _readouts) = (source, plan.Graph!, plan.Graph!.Readouts());
+        _source = source;
+        _graph = plan.Graph!;
+        _readouts = plan.Graph!.Readouts();
         var assembly = GraphAssembly.ForTraining(source, _graph);
         List<string> inputs = [.. _graph.Inputs.SelectMany(input => input.TensorNames())];
         List<string> embeddings = [.. _graph.Inputs.SelectMany(input => input.Embeddings)];

@@ -17,7 +17,12 @@ internal abstract class TrainableModel : IDisposable
         ModelPlan plan,
         NetworkParameters parameters,
         Recomputation? recomputation = null
-    ) => (Plan, Parameters, Recomputation) = (plan, parameters, recomputation ?? new());
+    )
+    {
+        Plan = plan;
+        Parameters = parameters;
+        Recomputation = recomputation ?? new();
+    }
 
     /// <summary>The model's inputs and outputs. Threshold tuning replaces it.</summary>
     public ModelPlan Plan { get; set; }

@@ -75,7 +75,8 @@ internal sealed class EventScreen(ModelPlan plan, DatasetManifest dataset)
     public List<int> Check(DatasetColumn column, ColumnBatch values, int rows)
     {
         List<int> outliers = [];
-        var findings = Findings[column.Name] = Findings.GetValueOrDefault(column.Name) ?? new();
+        var findings = Findings.GetValueOrDefault(column.Name) ?? new();
+        Findings[column.Name] = findings;
         for (var row = 0; row < rows; row++)
         {
             if (TableColumnWriter.IsMissing(values, row))
@@ -173,10 +174,8 @@ internal sealed class EventScreen(ModelPlan plan, DatasetManifest dataset)
             if (input.Transform is not CategoryTransform category)
                 continue;
 
-            var (served, known) = (
-                new ModelInput(PlanSignature.Served(input)),
-                category.Values.ToHashSet()
-            );
+            var served = new ModelInput(PlanSignature.Served(input));
+            var known = category.Values.ToHashSet();
             tests.Add((input.Column, value => known.Contains(served.Spell(value))));
         }
 

@@ -24,12 +24,13 @@ internal sealed class GraphEventFilter
         foreach (var input in plan.Model.Graph?.Inputs ?? [])
         {
             var range = GraphInputRange.Of(plan.Continuation!.Start.Graph!.Source, input.Tensor);
-            foreach (var feature in plan.Model.Inputs.Take(next..(next += input.Features)))
+            foreach (var feature in plan.Model.Inputs.Take(next..(next + input.Features)))
                 _readers[feature.Column] =
                 [
                     .. _readers.GetValueOrDefault(feature.Column) ?? [],
                     (input, range),
                 ];
+            next += input.Features;
         }
     }
 

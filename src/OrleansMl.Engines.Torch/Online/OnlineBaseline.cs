@@ -34,7 +34,8 @@ internal sealed class OnlineBaseline(IReadOnlyList<HeadPlan> heads)
         for (var i = 0; i < heads.Count; i++)
         {
             var sums = Sums[i];
-            var (prediction, score) = (sums.Prediction, 0.0);
+            var prediction = sums.Prediction;
+            var score = 0.0;
             var isNumber = heads[i].Type is FeatureType.Number;
             foreach (var row in rows)
             {
@@ -97,7 +98,9 @@ internal sealed class OnlineBaseline(IReadOnlyList<HeadPlan> heads)
 
     private string Describe(int head, Evaluation evaluation)
     {
-        var (plan, sums, metric) = (heads[head], Sums[head], MetricOf(head));
+        var plan = heads[head];
+        var sums = Sums[head];
+        var metric = MetricOf(head);
         var constant = plan.Type is FeatureType.Number ? "the mean" : "the most frequent class";
         var comparison =
             $"a baseline that always predicts {constant}, on the {sums.Rows:N0} events ({metric} {evaluation.Metrics[metric]:0.####}, baseline {sums.Score / sums.Rows:0.####})";

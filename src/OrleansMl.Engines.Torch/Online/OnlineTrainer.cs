@@ -57,7 +57,11 @@ internal sealed class OnlineTrainer : TrainingAttempt
     )
         : base(job, plan, tables, observer, time, batcher)
     {
-        (_job, _plan, _config, _events, _tables) = (job, plan, plan.Online!, events, tables);
+        _job = job;
+        _plan = plan;
+        _config = plan.Online!;
+        _events = events;
+        _tables = tables;
         _optimizer = Optimizer.Create(Config, Network.Parameters, Device);
         if (plan.Continuation is { Rates: var rates })
             _optimizer.SetShares(name => rates.Of(name, epoch: 1));
@@ -371,9 +375,13 @@ internal sealed class OnlineTrainer : TrainingAttempt
     private void Restore(TrainingCheckpoint checkpoint)
     {
         var header = checkpoint.Header;
-        (_step, _position, _eventsConsumed) = (header.Step, header.Position!, header.Events);
-        (_reported, _gone) = (_eventsConsumed, header.Gone);
-        (_unread, _firstUnread) = (header.Unread, header.FirstUnread);
+        _step = header.Step;
+        _position = header.Position!;
+        _eventsConsumed = header.Events;
+        _reported = _eventsConsumed;
+        _gone = header.Gone;
+        _unread = header.Unread;
+        _firstUnread = header.FirstUnread;
         foreach (var (column, absent) in header.Absent ?? new Dictionary<string, long>())
             _absent[column] = absent;
         _screen.Findings = header.Findings ?? [];

@@ -38,10 +38,13 @@ internal sealed class PastWeights(TrainableModel network, Func<SplitTable, Model
     /// <summary>Ends a window. Returns true if the best weights were restored.</summary>
     public bool EndWindow()
     {
-        var (loss, least) = (_mean, CriticalZ * Math.Sqrt(_squares / _steps / _steps));
+        var loss = _mean;
+        var least = CriticalZ * Math.Sqrt(_squares / _steps / _steps);
         var rows = _rows.ToList();
         _rows.Clear();
-        (_steps, _mean, _squares) = (0, 0, 0);
+        _steps = 0;
+        _mean = 0;
+        _squares = 0;
         if (loss > _bestLoss + least && _useless < Patience)
         {
             var present = network.Parameters.ToArrays();
@@ -56,7 +59,10 @@ internal sealed class PastWeights(TrainableModel network, Func<SplitTable, Model
             return false;
         }
         if (loss <= _bestLoss || _useless >= Patience)
-            (_best, _bestLoss) = (network.Parameters.ToArrays(), loss);
+        {
+            _best = network.Parameters.ToArrays();
+            _bestLoss = loss;
+        }
         _useless = 0;
         return false;
     }

@@ -41,7 +41,9 @@ internal sealed class ForwardShapes
         IReadOnlyList<InferenceTensor> weights
     )
     {
-        (_plan, _forward, _index) = (plan, forward, new GraphIndex(forward.Model.Graph));
+        _plan = plan;
+        _forward = forward;
+        _index = new GraphIndex(forward.Model.Graph);
         _trained = forward.Downstream([.. plan.Parameters, .. plan.Statistics]);
 
         var examples = SampleBatch.Of(plan, forward, Rows, Tokens).Tensors;

@@ -81,7 +81,8 @@ internal static class GradientCheck
         Dictionary<string, double> errors = [];
         foreach (var name in names)
         {
-            var (error, norm) = (Distance(expected[name], actual[name]), Norm(expected[name]));
+            var error = Distance(expected[name], actual[name]);
+            var norm = Norm(expected[name]);
             var agrees =
                 error <= (Tolerance * norm) + floor
                 || error <= SensitivityFactor * Distance(expected[name], nearby.Value[name]);

@@ -116,7 +116,8 @@ internal sealed class LossExporter(OnnxModel model)
 
     private string CrossEntropy(HeadPlan head, string logits)
     {
-        var (count, target) = (head.Classes.Count, TargetOf(head).Tensor);
+        var count = head.Classes.Count;
+        var target = TargetOf(head).Tensor;
         var weights = _graph.Floats(
             [count],
             [.. head.ClassWeights.Count > 0 ? head.ClassWeights : Enumerable.Repeat(1f, count)]

@@ -27,7 +27,9 @@ internal sealed class LossGraph
     /// <param name="values">All tensors of the plan.</param>
     public LossGraph(PackagePlan plan, ExportedModel served, IReadOnlyList<NamedParameter> values)
     {
-        (_plan, Model, Scores) = (plan, served.Model, [.. served.Scores.Values]);
+        _plan = plan;
+        Model = served.Model;
+        Scores = [.. served.Scores.Values];
         GraphAssembly.AddAdapters(Model.Graph, ServedTensors.Adapters(plan.Model));
         OpsetUpgrade.Apply(Model, MinOpset);
         Model.Proto.IrVersion = Math.Max(Model.Proto.IrVersion, MinIrVersion);
@@ -106,7 +108,8 @@ internal sealed class LossGraph
             .ToList();
         var detached = WithOutputs(values);
 
-        var (index, writer) = (new GraphIndex(Model.Graph), new GraphWriter(Model.Graph));
+        var index = new GraphIndex(Model.Graph);
+        var writer = new GraphWriter(Model.Graph);
         foreach (var (tensor, value) in values)
         {
             var outputs = index.ProducerOf(tensor)!.Output;
@@ -157,7 +160,8 @@ internal sealed class LossGraph
             dropout
         );
 
-        var (graph, writer) = (model.Graph, new GraphWriter(model.Graph));
+        var graph = model.Graph;
+        var writer = new GraphWriter(model.Graph);
         foreach (
             var input in graph.Input.Where(input =>
                 !_plan.UpdatesStatistics && _plan.Statistics.Contains(input.Name)
@@ -193,7 +197,8 @@ internal sealed class LossGraph
     /// <summary>Gives the plan's tensors the names of the weights file. Those that rounds exchange become inputs, and the others constants.</summary>
     private void BindWeights(IReadOnlyList<NamedParameter> values)
     {
-        var (graph, names) = (Model.Graph, ServedTensors.Names(_plan.Model));
+        var graph = Model.Graph;
+        var names = ServedTensors.Names(_plan.Model);
         HashSet<string> replaced = [.. names.Values];
         HashSet<string> exchanged = [.. _plan.Parameters, .. _plan.Statistics];
         graph.Initializer.RemoveWhere(tensor => replaced.Contains(tensor.Name));

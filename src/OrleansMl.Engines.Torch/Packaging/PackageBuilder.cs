@@ -55,7 +55,9 @@ internal sealed class PackageBuilder
         Action pulse
     )
     {
-        (_plan, _reference, _folder) = (plan, reference, folder);
+        _plan = plan;
+        _reference = reference;
+        _folder = folder;
         _template = new ServedTemplate(plan, reference.InitialValues);
         _forward = new LossGraph(plan, _template.Build(withDropout: true), reference.InitialValues);
         _frozen = new FrozenTensors(_forward.Model, folder.Store);
@@ -147,7 +149,8 @@ internal sealed class PackageBuilder
                 ),
             ];
 
-        var (inference, evaluation) = (_forward.Inference(), _forward.Evaluation());
+        var inference = _forward.Inference();
+        var evaluation = _forward.Evaluation();
         if (_graphs.RunEach(inference, samples.Select(InputsOf)) is [_, _] predictions)
             RequireIndependentRows(predictions, rows);
 
@@ -317,7 +320,8 @@ internal sealed class PackageBuilder
                 .Where(pair => pair.First.Datatype == "FP32")
         )
         {
-            var (all, one) = (PackageGraphs.FloatsOf(batch), PackageGraphs.FloatsOf(single));
+            var all = PackageGraphs.FloatsOf(batch);
+            var one = PackageGraphs.FloatsOf(single);
             var allowed = 1e-3 * Math.Max(all.Max(Math.Abs), 1e-3);
             if (
                 all.Length != rows * one.Length

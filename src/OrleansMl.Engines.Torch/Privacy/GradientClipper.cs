@@ -24,7 +24,12 @@ internal sealed class GradientClipper : IGradientClipper
         NetworkParameters parameters,
         HeadLoss loss,
         double clipNorm
-    ) => (_network, _loss, _clipNorm) = (new Network(plan, parameters, wrap: Tap), loss, clipNorm);
+    )
+    {
+        _network = new Network(plan, parameters, wrap: Tap);
+        _loss = loss;
+        _clipNorm = clipNorm;
+    }
 
     /// <inheritdoc/>
     public void Accumulate(Batch batch, int rows, IReadOnlyDictionary<string, torch.Tensor> sums)

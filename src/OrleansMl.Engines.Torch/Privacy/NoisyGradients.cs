@@ -35,12 +35,10 @@ internal sealed class NoisyGradients : IDisposable
         torch.Device device
     )
     {
-        (_guarantee, _parameters, _device, _rows) = (
-            plan.Privacy!.Guarantee,
-            model.Parameters,
-            device,
-            train.Rows
-        );
+        _guarantee = plan.Privacy!.Guarantee;
+        _parameters = model.Parameters;
+        _device = device;
+        _rows = train.Rows;
         ExpectedRows = _guarantee.SamplingRate * plan.Privacy.Length.Rows;
         _clipper =
             model is Network

@@ -41,11 +41,9 @@ internal sealed class PrivateTrainer : TrainingAttempt
     )
         : base(job, plan, tables, observer, time, batcher)
     {
-        (_plan, _privacy, _isDatasetPrivate) = (
-            plan,
-            plan.Privacy!,
-            job.Dataset.Policy is not null
-        );
+        _plan = plan;
+        _privacy = plan.Privacy!;
+        _isDatasetPrivate = job.Dataset.Policy is not null;
         _optimizer = Optimizer.Create(Config, Network.Parameters, Device);
         _gradients = new NoisyGradients(plan, tables.Train, Network, Loss, Device);
         if (job.ResumeFrom is { } path)

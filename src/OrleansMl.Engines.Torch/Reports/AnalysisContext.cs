@@ -36,7 +36,10 @@ internal sealed class AnalysisContext
         Func<string, torch.Device> openDevice
     )
     {
-        (_job, _observer, _time, _budget) = (job, observer, time, budget);
+        _job = job;
+        _observer = observer;
+        _time = time;
+        _budget = budget;
 
         // This also loads torch's OpenMP, which must come before LightGBM's.
         torch.set_num_threads(job.Threads);

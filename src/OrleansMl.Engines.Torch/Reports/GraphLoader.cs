@@ -67,10 +67,8 @@ internal sealed class GraphLoader(
     private void Compare(GraphModel model, Batch batch)
     {
         using var noGradient = torch.no_grad();
-        var (head, raw) = (
-            graph.Plan.Heads[0],
-            model.Forward(batch, training: false)[0].cpu().to(torch.ScalarType.Float64)
-        );
+        var head = graph.Plan.Heads[0];
+        var raw = model.Forward(batch, training: false)[0].cpu().to(torch.ScalarType.Float64);
         var predicted = head.Type switch
         {
             FeatureType.Category => raw.softmax(1),

@@ -49,7 +49,8 @@ internal sealed class ScreeningFiles(
         foreach (var ranked in ranking.Rows)
         {
             pulse();
-            var (row, origin) = (Describe(ranked), origins[ranked.Index]);
+            var row = Describe(ranked);
+            var origin = origins[ranked.Index];
             line.Clear().Append(CultureInfo.InvariantCulture, $"{row.Row},{row.Split}");
             CsvText.Append(line, row.GivenLabel, isFirst: false);
             CsvText.Append(line, row.SuggestedLabel, isFirst: false);

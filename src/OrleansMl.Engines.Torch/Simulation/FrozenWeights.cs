@@ -44,6 +44,8 @@ internal sealed class FrozenWeights(string folder, torch.Device device) : IDispo
         file.Position = long.Parse(place["offset"]);
         file.ReadExactly(host.bytes);
         Bytes += host.bytes.Length;
-        return _tensors[key] = host.to(device).DetachFromDisposeScope();
+        var moved = host.to(device).DetachFromDisposeScope();
+        _tensors[key] = moved;
+        return moved;
     }
 }

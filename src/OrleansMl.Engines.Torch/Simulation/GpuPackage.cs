@@ -32,8 +32,13 @@ public sealed class GpuPackage : IDisposable
     private readonly Dictionary<DeviceFile, PackagedGraph?> _graphs = [];
     private volatile string[] _warnings = [];
 
-    internal GpuPackage(string folder, torch.Device device, Action<long>? afterRun = null) =>
-        (_folder, _device, _afterRun, _frozen) = (folder, device, afterRun, new(folder, device));
+    internal GpuPackage(string folder, torch.Device device, Action<long>? afterRun = null)
+    {
+        _folder = folder;
+        _device = device;
+        _afterRun = afterRun;
+        _frozen = new(folder, device);
+    }
 
     /// <summary>Why graphs ran on the CPU.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
@@ -112,7 +117,8 @@ public sealed class GpuPackage : IDisposable
         bool isRandom
     )
     {
-        var (error, norm) = (0.0, 0.0);
+        var error = 0.0;
+        var norm = 0.0;
         foreach (var (first, second) in expected.Zip(actual))
         {
             if (!first.Shape.SequenceEqual(second.Shape))
@@ -132,7 +138,8 @@ public sealed class GpuPackage : IDisposable
         }
 
         // The two engines draw different dropout masks, so such a graph only has to give numbers.
-        (error, norm) = (Math.Sqrt(error), Math.Sqrt(norm));
+        error = Math.Sqrt(error);
+        norm = Math.Sqrt(norm);
         var agrees = isRandom
             ? double.IsFinite(error)
             : error <= (Tolerance * norm) + RoundingFloor;
@@ -149,13 +156,14 @@ public sealed class GpuPackage : IDisposable
     )
     {
         var expected = onCpu();
-        var graph = _graphs[file] = new PackagedGraph(
+        var graph = new PackagedGraph(
             Path.Combine(_folder, file.Sha256.Hex),
             [.. inputs.Select(input => input.Name)],
             outputs,
             _frozen,
             _device
         );
+        _graphs[file] = graph;
         var actual = Compute(graph, inputs);
         return FindDifference(expected, actual, graph.IsRandom) is { } difference
             ? Abandon(file, difference)

@@ -35,7 +35,8 @@ internal sealed class PackagedGraph : IDisposable
                 .ToList()
         )
             IsRandom |= DrawMask(model, node);
-        (_outputs, _device) = (outputs, device);
+        _outputs = outputs;
+        _device = device;
         _compiled = CompiledGraph.Compile(model, inputs, outputs, frozen.Load(model.Graph), device);
     }
 
@@ -78,7 +79,8 @@ internal sealed class PackagedGraph : IDisposable
         if (mode is not null && model.ReadBytes(mode) is [0])
             return false;
 
-        var (mask, nodes) = (dropout.Output[1], model.Graph.Node);
+        var mask = dropout.Output[1];
+        var nodes = model.Graph.Node;
         nodes.Remove(dropout);
         nodes.Add(
             new NodeProto

@@ -33,7 +33,9 @@ internal sealed class BlockPreconditioner
     /// <summary>Estimates the cost of <see cref="Update"/> in passes over the rows; <see cref="int.MaxValue"/> if the blocks are too large.</summary>
     public static int CostInPasses(DesignRows rows, int outputs)
     {
-        var (numbers, marks, size) = (rows.Numbers, rows.MarksOfRow + 1.0, rows.Places.Count + 1.0);
+        var numbers = rows.Numbers;
+        var marks = rows.MarksOfRow + 1.0;
+        var size = rows.Places.Count + 1.0;
         if (rows.HasVocabulary || outputs * size * size * sizeof(double) > MaxBytes)
             return int.MaxValue;
 
@@ -97,7 +99,8 @@ internal sealed class BlockPreconditioner
             for (var i = _size - 1; i >= 0; i--)
             {
                 var row = block.AsSpan(i * _stride, i + 1);
-                var value = x[i] /= row[i];
+                x[i] /= row[i];
+                var value = x[i];
                 var whole = i - (i % Kernels.Lanes);
                 Kernels.Add(-value, row[..whole], x);
                 for (var j = whole; j < i; j++)

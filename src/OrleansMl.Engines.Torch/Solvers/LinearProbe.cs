@@ -32,7 +32,9 @@ internal static class LinearProbe
     /// <summary>Fits the linear heads that are new or have new classes. Models without a pretrained encoder are left unchanged.</summary>
     public static void Fit(StepContext context, ITrainingObserver observer)
     {
-        var (plan, model, train) = (context.Plan, context.Plan.Model, context.Tables.Train);
+        var plan = context.Plan;
+        var model = context.Plan.Model;
+        var train = context.Tables.Train;
         if (!model.RunsEncoders() || model.Combiner.Count > 0 || model.Graph?.Objective is not null)
             return;
 
@@ -50,10 +52,8 @@ internal static class LinearProbe
         var factors = Rescale(features, model);
         foreach (var (i, head) in heads)
         {
-            var (start, layer) = (
-                model.Graph?.StartOf(model.Graph.Heads[i]) ?? 0,
-                (LinearLayer)head.Layers[0]
-            );
+            var start = model.Graph?.StartOf(model.Graph.Heads[i]) ?? 0;
+            var layer = (LinearLayer)head.Layers[0];
             var solver = new SolvedHead(
                 head,
                 rows.Targets[i],
@@ -61,10 +61,8 @@ internal static class LinearProbe
                 penalty: 1,
                 Heartbeat
             );
-            var (weights, biases) = (
-                new double[layer.Outputs * layer.Inputs],
-                new double[layer.Outputs]
-            );
+            var weights = new double[layer.Outputs * layer.Inputs];
+            var biases = new double[layer.Outputs];
             for (var step = 0; step < MaxSteps; step++)
             {
                 if (!solver.Step(weights, biases))
@@ -119,7 +117,8 @@ internal static class LinearProbe
 
     private static float[][] Embed(StepContext context, SplitTable rows, CancellationToken stop)
     {
-        var (network, batcher) = (context.Network, context.Batcher);
+        var network = context.Network;
+        var batcher = context.Batcher;
         List<float[]> features = [];
         using var assembler = new BatchAssembler(rows, network.Plan);
         foreach (

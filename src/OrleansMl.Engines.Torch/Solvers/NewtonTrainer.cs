@@ -95,7 +95,9 @@ internal sealed class NewtonTrainer : TrainingAttempt
     /// <summary>Refits from the training solution with the validation rows added. An interrupted attempt restarts from that solution, so the result is bit-identical.</summary>
     private bool SolveWithValidation()
     {
-        var (step, weights, remainders) = (_step, Copy(_weights), Copy(_remainders));
+        var step = _step;
+        var weights = Copy(_weights);
+        var remainders = Copy(_remainders);
         _heads = HeadsOf(Tables.Train.Concat(Tables.AllValidation ?? Tables.Validation));
         _solved = false;
         _stepLimit = step + MaxSteps;
@@ -104,7 +106,9 @@ internal sealed class NewtonTrainer : TrainingAttempt
             TakeStep();
             if (!Observer.HandOverRequested)
                 continue;
-            (_step, _weights, _remainders) = (step, weights, remainders);
+            _step = step;
+            _weights = weights;
+            _remainders = remainders;
             WriteCheckpoint(ToCheckpoint);
             return false;
         }

@@ -222,7 +222,14 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
     private static bool IsClearlyMiddle(float[] probabilities)
     {
         var sum = 0f;
-        return probabilities.All(p => Math.Abs((sum += p) - 0.5f) > SmallestMargin);
+        foreach (var probability in probabilities)
+        {
+            sum += probability;
+            var isClear = Math.Abs(sum - 0.5f) > SmallestMargin;
+            if (!isClear)
+                return false;
+        }
+        return true;
     }
 
     private static byte[] LabelBytes(HeadPlan head, string label) =>

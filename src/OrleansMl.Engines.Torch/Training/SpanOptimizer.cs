@@ -47,7 +47,9 @@ internal sealed class SpanOptimizer : Optimizer
     public void Step(ReadOnlySpan<FloatBuffer> gradients, double rate, long number)
     {
         var scale = Clip(gradients);
-        var (share, own, delay) = (1.0, rate, 0L);
+        var share = 1.0;
+        var own = rate;
+        var delay = 0L;
         var (penalty, shrink) = Decay(rate);
         var adam = AdamStep.At(Config, rate, number);
         for (var i = 0; i < gradients.Length; i++)
@@ -57,7 +59,9 @@ internal sealed class SpanOptimizer : Optimizer
                 continue;
             if (Shares[i] != share || Delays[i] != delay)
             {
-                (share, own, delay) = (Shares[i], rate * Shares[i], Delays[i]);
+                share = Shares[i];
+                own = rate * Shares[i];
+                delay = Delays[i];
                 (penalty, shrink) = Decay(own);
                 adam = AdamStep.At(Config, own, Math.Max(1, number - delay));
             }

@@ -31,7 +31,9 @@ internal sealed class TensorOptimizer : Optimizer
         using var noGradient = torch.no_grad();
         var gradients = Trained.Select(parameter => parameter.Tensor.grad).ToArray();
         Clip([.. gradients.OfType<torch.Tensor>()]);
-        var (share, own, delay) = (1.0, rate, 0L);
+        var share = 1.0;
+        var own = rate;
+        var delay = 0L;
         var (penalty, shrink) = Decay(rate);
         var adam = AdamStep.At(Config, rate, number);
         for (var i = 0; i < gradients.Length; i++)
@@ -40,7 +42,9 @@ internal sealed class TensorOptimizer : Optimizer
                 continue;
             if (Shares[i] != share || Delays[i] != delay)
             {
-                (share, own, delay) = (Shares[i], rate * Shares[i], Delays[i]);
+                share = Shares[i];
+                own = rate * Shares[i];
+                delay = Delays[i];
                 (penalty, shrink) = Decay(own);
                 adam = AdamStep.At(Config, own, Math.Max(1, number - delay));
             }

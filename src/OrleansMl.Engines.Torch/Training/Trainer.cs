@@ -69,7 +69,9 @@ internal sealed class Trainer : TrainingAttempt
     )
         : base(job, plan, tables, observer, time, batcher)
     {
-        (_part, _workers, _folder) = (job.Part, plan.Workers, job.ScratchDirectory);
+        _part = job.Part;
+        _workers = plan.Workers;
+        _folder = job.ScratchDirectory;
         _rows = tables.Order;
         _continuation = plan.Continuation;
         _length = new TrainingLength(_rows?.Length ?? tables.Train.Rows, Config);
@@ -192,7 +194,8 @@ internal sealed class Trainer : TrainingAttempt
         new FollowedRounds(rounds, Network.Parameters, _workers!, _part.Place, _folder).Run(
             round =>
             {
-                (_step, _rowsTrained) = (round.Step, 0);
+                _step = round.Step;
+                _rowsTrained = 0;
                 if (_firstStep < 0)
                     _firstStep = _step;
                 while (_step < round.Until)
@@ -323,7 +326,8 @@ internal sealed class Trainer : TrainingAttempt
             Math.Min(_step + _workers!.StepsOf(_length.TotalSteps), epochEnd),
             _length.TotalSteps
         );
-        (_begun, _rowsTrained) = (_step, 0);
+        _begun = _step;
+        _rowsTrained = 0;
         _rounds.Open(_step, _until);
     }
 

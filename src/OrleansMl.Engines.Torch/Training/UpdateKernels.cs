@@ -47,7 +47,8 @@ internal static class UpdateKernels
             var slope = Vector512.LoadUnsafe(ref g, at) * scale;
             if (penalty != 0)
                 slope += Vector512.LoadUnsafe(ref w, at) * shrink * penalty;
-            var (mean, square) = (Vector512.LoadUnsafe(ref m, at), Vector512.LoadUnsafe(ref v, at));
+            var mean = Vector512.LoadUnsafe(ref m, at);
+            var square = Vector512.LoadUnsafe(ref v, at);
 
             // Most rows of an embedding table never get a gradient. Their moments then take no time and no physical memory.
             if ((slope | mean | square) == Vector512<float>.Zero)
@@ -75,7 +76,8 @@ internal static class UpdateKernels
             second[i] = (second[i] * step.Beta2) + (slope * slope * step.OneMinusBeta2);
             var root = (MathF.Sqrt(second[i]) * step.InverseRootCorrection2) + step.Epsilon;
             weights[i] = weight - (first[i] * step.CorrectedRate / root);
-            (first[i], second[i]) = (Flush(first[i]), Flush(second[i]));
+            first[i] = Flush(first[i]);
+            second[i] = Flush(second[i]);
         }
     }
 

@@ -65,15 +65,16 @@ internal sealed class Distillation : IDisposable
         IReadOnlyList<torch.Tensor> teacherOutputs
     )
     {
-        var (output, answer) = (outputs[head], teacherOutputs[head]);
+        var output = outputs[head];
+        var answer = teacherOutputs[head];
         switch (_teacher.Plan.Heads[head].Type)
         {
             case FeatureType.Category:
                 if (known is not null)
-                    (output, answer) = (
-                        output.index_select(1, known),
-                        answer.index_select(1, known)
-                    );
+                {
+                    output = output.index_select(1, known);
+                    answer = answer.index_select(1, known);
+                }
                 return answer
                     .div(Temperature)
                     .softmax(1)

@@ -45,8 +45,13 @@ internal static class StartWeights
             Graph = version.Graph with
             {
                 Measure = (inputs, tensor) =>
-                    shapes.GetValueOrDefault(tensor)
-                    ?? (shapes[tensor] = GraphFeed.MeasureRow(source, inputs, tensor)),
+                {
+                    var shape =
+                        shapes.GetValueOrDefault(tensor)
+                        ?? GraphFeed.MeasureRow(source, inputs, tensor);
+                    shapes[tensor] = shape;
+                    return shape;
+                },
             },
         };
     }
@@ -123,10 +128,8 @@ internal static class StartWeights
             var bias = ParameterNames.Parameter(last, ParameterNames.Bias);
             if (!continuation.Weights.Parameters.TryGetValue(bias, out var taken))
                 continue;
-            var (weights, shifts) = (
-                Copy(ParameterNames.Parameter(last, ParameterNames.Weight)),
-                Copy(bias)
-            );
+            var weights = Copy(ParameterNames.Parameter(last, ParameterNames.Weight));
+            var shifts = Copy(bias);
             for (var label = 0; label < head.Classes.Count; label++)
             {
                 if (taken.Rows?[label] != -1)
@@ -141,7 +144,8 @@ internal static class StartWeights
         float[] Copy(string name)
         {
             var place = specs.ToList().FindIndex(spec => spec.Name == name);
-            return arrays[place] = [.. arrays[place]];
+            arrays[place] = [.. arrays[place]];
+            return arrays[place];
         }
     }
 }

@@ -20,7 +20,8 @@ internal static class BundleCheck
         Dictionary<string, ModelSignature> earlier = [];
         foreach (var (index, entry) in bundle.Manifest.Versions.Index())
         {
-            var (version, isLast) = (entry.Version, index == bundle.Manifest.Versions.Count - 1);
+            var version = entry.Version;
+            var isLast = index == bundle.Manifest.Versions.Count - 1;
             if (
                 isLast
                     ? entry.Suffix.Length > 0

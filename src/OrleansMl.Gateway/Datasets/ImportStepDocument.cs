@@ -58,7 +58,8 @@ internal sealed record ImportStepDocument : IUsesResources
     /// <param name="current">The policy of the dataset's latest version, if there is one.</param>
     public SplitPolicy? SplitsAfter(SplitPolicy? current)
     {
-        var (time, group) = (Time ?? current?.Time, Group ?? current?.Group);
+        var time = Time ?? current?.Time;
+        var group = Group ?? current?.Group;
         if (time is null && group is null)
             return null;
         return (time, group) == (current?.Time, current?.Group)

@@ -44,7 +44,8 @@ internal static class DeletionAccess
             kind,
             name.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase)
         );
-        var (caller, whole) = (Caller.Of(context), resource.Whole().Name);
+        var caller = Caller.Of(context);
+        var whole = resource.Whole().Name;
         AuditTrail.AddDetail(context, $"{resource}", resource.Whole().Key());
 
         if (ResourceRefs.AccessKinds.TryGetValue(kind, out var accessKind))

@@ -12,7 +12,8 @@ internal sealed class DeltaFile : IDisposable
 
     public DeltaFile(SpoolFolder folder, string path)
     {
-        (_folder, _path) = (folder, path);
+        _folder = folder;
+        _path = path;
         using var file = File.OpenRead(path);
         Bytes = file.Length;
         Content = ArtifactId.FromDigest(SHA256.HashData(file));

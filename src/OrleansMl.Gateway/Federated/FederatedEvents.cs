@@ -76,7 +76,8 @@ internal sealed partial class FederatedEvents(
                 if (next.Revision != seen.Revision)
                     return next;
                 await stream.WriteHeartbeatAsync(cancellationToken);
-                (attempt, pause) = (0, InitialRetryDelay);
+                attempt = 0;
+                pause = InitialRetryDelay;
             }
             catch (Exception exception)
                 when (attempt < MaxAttempts

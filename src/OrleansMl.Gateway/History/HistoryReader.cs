@@ -159,7 +159,9 @@ internal sealed class HistoryReader(
         HistoryRange range
     )
     {
-        var (now, revision, none) = (time.GetUtcNow(), recorder.Revision, CancellationToken.None);
+        var now = time.GetUtcNow();
+        var revision = recorder.Revision;
+        var none = CancellationToken.None;
         var rows = await store.ReadAsync(scope, only?.Name, range, now, none);
         var uptime = await store.ReadAsync(
             HistorySubject.Uptime.Scope,

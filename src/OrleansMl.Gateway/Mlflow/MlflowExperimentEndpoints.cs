@@ -98,12 +98,11 @@ internal static class MlflowExperimentEndpoints
 
     private static async Task<object?> CreateAsync(MlflowCall call)
     {
-        var (name, location, tags) = (
-            call.Fields.Text("name"),
-            ArtifactLocation(call.Fields),
-            call.Fields.Pairs("tags")
-        );
-        var (fullName, project) = (call.Scope.FullName(name), call.Scope.ProjectOf(name));
+        var name = call.Fields.Text("name");
+        var location = ArtifactLocation(call.Fields);
+        var tags = call.Fields.Pairs("tags");
+        var fullName = call.Scope.FullName(name);
+        var project = call.Scope.ProjectOf(name);
         AuditTrail.AddDetail(call.Context, "", $"experiment/{fullName}");
         Caller.Require(call.Context, ResourceKind.Experiment, fullName);
 
@@ -152,7 +151,8 @@ internal static class MlflowExperimentEndpoints
 
     private static async Task<object?> GetByNameAsync(MlflowCall call)
     {
-        var (name, scope) = (call.Fields.Text("experiment_name"), call.Scope);
+        var name = call.Fields.Text("experiment_name");
+        var scope = call.Scope;
         Caller.Require(call.Context, ResourceKind.Experiment, scope.FullName(name));
         await scope.CatchUpAsync();
         await scope.Store.GetDefaultExperimentAsync(scope.ProjectOf(name), call.Aborted);
@@ -171,7 +171,8 @@ internal static class MlflowExperimentEndpoints
         var filter = SearchGrammar.Experiments.ParseFilter(fields.OptionalText("filter"));
         var order = SearchGrammar.Experiments.ParseOrderBy(fields.Texts("order_by"));
         var view = fields.OptionalEnum<LifecycleView>("view_type") ?? LifecycleView.ActiveOnly;
-        var (offset, limit) = (fields.Offset(), fields.MaxResults(1000, 50_000));
+        var offset = fields.Offset();
+        var limit = fields.MaxResults(1000, 50_000);
 
         await call.Scope.CatchUpAsync();
         var page = (await call.Scope.ListExperimentsAsync())

@@ -119,7 +119,8 @@ internal readonly struct MlflowFields(
         if (Find(name) is not { } value)
             return null;
 
-        var (text, members) = (value.ToString(), Enum.GetValues<T>());
+        var text = value.ToString();
+        var members = Enum.GetValues<T>();
         foreach (var member in members)
         {
             if (text == NameOf(member) || text == member.ToString("D"))

@@ -152,7 +152,8 @@ internal static class MlflowLoggingEndpoints
 
     private static async Task<object?> DeleteTagAsync(MlflowCall call)
     {
-        var (id, key) = (call.RunId(), call.Fields.Text("key"));
+        var id = call.RunId();
+        var key = call.Fields.Text("key");
         await call.Scope.RequireRunAsync(id);
 
         await call.Scope.Store.ChangeRunTagAsync(

@@ -37,11 +37,10 @@ internal static class MlflowMetricEndpoints
 
     private static async Task<object?> GetAsync(MlflowCall call)
     {
-        var (id, key) = (call.RunId(), call.Fields.Text("metric_key"));
-        var (offset, limit) = (
-            call.Fields.Offset(),
-            Math.Min(call.Fields.MaxResults(MaxPage, int.MaxValue), MaxPage)
-        );
+        var id = call.RunId();
+        var key = call.Fields.Text("metric_key");
+        var offset = call.Fields.Offset();
+        var limit = Math.Min(call.Fields.MaxResults(MaxPage, int.MaxValue), MaxPage);
         if (!await IsReadableAsync(call, id))
             return null;
 

@@ -43,10 +43,10 @@ internal static class MlflowRunEndpoints
     {
         var fields = call.Fields;
         var tags = TaskTags.Read(call);
-        var (name, nameTag) = (
-            fields.NonEmptyText("run_name"),
-            tags.LastOrDefault(tag => tag is { Key: TrackingTags.RunName, Value.Length: > 0 }).Value
-        );
+        var name = fields.NonEmptyText("run_name");
+        var nameTag = tags.LastOrDefault(tag =>
+            tag is { Key: TrackingTags.RunName, Value.Length: > 0 }
+        ).Value;
         if (name is not null && nameTag is not null && name != nameTag)
             throw new InvalidInputException(
                 $"Both 'run_name' argument and '{TrackingTags.RunName}' tag are specified, with the different values '{name}' and '{nameTag}'. Send only one."
@@ -109,7 +109,8 @@ internal static class MlflowRunEndpoints
 
     private static async Task<object?> UpdateAsync(MlflowCall call)
     {
-        var (id, fields) = (call.RunId(), call.Fields);
+        var id = call.RunId();
+        var fields = call.Fields;
         var batch = new RunBatch
         {
             Status = fields.OptionalEnum<TrackedRunStatus>("status"),

@@ -51,7 +51,8 @@ internal static class ImportedSignature
                 ProbabilitiesOutput = null,
             };
 
-        var (own, given) = (signature.ClassLabels, options.Labels);
+        var own = signature.ClassLabels;
+        var given = options.Labels;
         if (given.Count == 0 || given.SequenceEqual(own))
             return signature;
         if (own.Count == 0)

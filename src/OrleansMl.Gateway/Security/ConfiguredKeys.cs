@@ -42,7 +42,8 @@ internal sealed partial class ConfiguredKeys(IOptions<SecurityOptions> options)
         if (!match.Success || !roles.TrueForAll(role => RoleText.TryParse(role, out _, out _)))
             return false;
 
-        var (name, hex) = (match.Groups["name"].Value, match.Groups["digest"].Value);
+        var name = match.Groups["name"].Value;
+        var hex = match.Groups["digest"].Value;
         var grant = AccessGrant.FromRoles(
             name.Length > 0 ? name : $"key-{hex[..8].ToLowerInvariant()}",
             roles.DefaultIfEmpty("admin"),

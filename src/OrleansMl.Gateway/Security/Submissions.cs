@@ -59,10 +59,8 @@ internal static class Submissions
         if (projects.OwnerOf(id) is not ProjectSnapshot.DefaultName and var named)
             return named;
 
-        var (caller, permission) = (
-            Caller.Of(context).Grant,
-            RouteRule.Of(context.GetEndpoint()).Rule.Any
-        );
+        var caller = Caller.Of(context).Grant;
+        var permission = RouteRule.Of(context.GetEndpoint()).Rule.Any;
         var candidates = uses.Select(use => projects.OwnerOf(use.Name))
             .Concat(projects.Names)
             .Where(project => caller.Has(permission, project))

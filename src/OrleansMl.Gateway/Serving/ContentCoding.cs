@@ -60,7 +60,10 @@ internal sealed class ContentCoding
                 && value.Value.Value is { } name
                 && Find(name) is { } coding
             )
-                (best, max) = (coding, value.Quality ?? 1);
+            {
+                best = coding;
+                max = value.Quality ?? 1;
+            }
         }
         return best;
     }

@@ -23,13 +23,13 @@ internal sealed class PredictedClasses
         InferenceTensor? label,
         IReadOnlyList<string> labels,
         bool isBinary
-    ) =>
-        (_scores, _label, _labels, _isBinary) = (
-            scores is null ? null : new TensorRows(scores),
-            label is null ? null : new TensorRows(label),
-            labels,
-            isBinary
-        );
+    )
+    {
+        _scores = scores is null ? null : new TensorRows(scores);
+        _label = label is null ? null : new TensorRows(label);
+        _labels = labels;
+        _isBinary = isBinary;
+    }
 
     public IReadOnlyList<string> Names => _labels;
 

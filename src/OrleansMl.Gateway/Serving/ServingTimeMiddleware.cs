@@ -15,7 +15,8 @@ internal sealed class ServingTimeMiddleware
 
     public ServingTimeMiddleware(RequestDelegate next, PredictionMetrics metrics)
     {
-        (_next, _metrics) = (next, metrics);
+        _next = next;
+        _metrics = metrics;
         _completed = call => Complete((ServedCall)call);
         _sent = call => _metrics.Record((ServedCall)call!);
     }

@@ -38,7 +38,10 @@ internal static class TopClasses
         while (!cursor.AtEnd)
         {
             for (var i = 0; i < columns; i++)
-                (scores[i], order[i]) = (-cursor.NextNumber(), i);
+            {
+                scores[i] = -cursor.NextNumber();
+                order[i] = i;
+            }
             // Break ties by the lower class index.
             Array.Sort(
                 order,

@@ -85,7 +85,8 @@ internal sealed partial class RunEvents(
                     {
                         cursor = Advance(cursor, item);
                         await events.WriteAsync(item, cancellationToken);
-                        (attempt, pause) = (0, InitialRetryDelay);
+                        attempt = 0;
+                        pause = InitialRetryDelay;
                     }
                     return;
                 }

@@ -111,7 +111,8 @@ internal static class DatasetChecks
             );
         for (var i = 0; i < parent.Schema.Count; i++)
         {
-            var (stored, appended) = (parent.Schema[i], commit.Schema[i]);
+            var stored = parent.Schema[i];
+            var appended = commit.Schema[i];
             // No stored file has the old type once the commit replaces them all.
             var replacesAll = commit.Rewrites == parent.Shards.Count;
             var fits =

@@ -170,7 +170,8 @@ internal sealed class DatasetImportGrain(
     {
         UploadedChunks.Check(files);
 
-        var (chunks, limit) = (files.Sum(file => file.Chunks.Count), limits.Value.MaxImportChunks);
+        var chunks = files.Sum(file => file.Chunks.Count);
+        var limit = limits.Value.MaxImportChunks;
         if (chunks > limit)
             throw new InvalidInputException(
                 $"The files were uploaded in {chunks} chunks, but the limit is {limit} ({DatasetOptions.Section}:{nameof(DatasetOptions.MaxImportChunks)}). Use larger chunks, or import over HTTP. You can also import part of the data and append the rest."

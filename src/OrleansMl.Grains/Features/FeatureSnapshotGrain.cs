@@ -244,7 +244,8 @@ internal sealed partial class FeatureSnapshotGrain(
 
         foreach (var view in Snapshot.Views)
         {
-            var (isStale, wasStale) = (stale.Contains(view.Id), known.Contains(view.Id));
+            var isStale = stale.Contains(view.Id);
+            var wasStale = known.Contains(view.Id);
             if (isStale != wasStale && !await notices.TryPublishAsync(view, isStale))
                 return;
         }

@@ -33,7 +33,9 @@ internal abstract partial class FlowGrainBase : Grain, IRemindable
         string catalogKind
     )
     {
-        (_services, _noun, _catalogKind) = (services, noun, catalogKind);
+        _services = services;
+        _noun = noun;
+        _catalogKind = catalogKind;
         _state = new DurableState<FlowState>(storage, GrainContext, services.Logger);
         _publisher = new CatalogPublisher(this, services.Catalog, services.Logger);
     }

@@ -74,7 +74,8 @@ internal sealed partial class ModelGrain
                 $"'{Name}' is a pipeline; choose another name for the model."
             );
 
-        var (version, now) = (Snapshot().NextVersion(), time.GetUtcNow());
+        var version = Snapshot().NextVersion();
+        var now = time.GetUtcNow();
         var next = state with
         {
             Stored = new Dictionary<int, string>(state.Stored ?? new Dictionary<int, string>())

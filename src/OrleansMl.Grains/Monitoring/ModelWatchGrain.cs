@@ -74,7 +74,10 @@ internal sealed partial class ModelWatchGrain(
             );
 
         if (!_open.TryGetValue(report.Version, out var open) || open.Profile.Key != profile.Key)
-            _open[report.Version] = open = new OpenWindows(profile);
+        {
+            open = new OpenWindows(profile);
+            _open[report.Version] = open;
+        }
         var closed = Find(report.Version, profile.Key)?.ClosedThrough ?? -1;
         open.Take(report, closed);
 

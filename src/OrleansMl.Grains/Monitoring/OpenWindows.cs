@@ -29,7 +29,10 @@ internal sealed class OpenWindows(VersionProfile profile)
             if (counts.Window <= after)
                 continue;
             if (!_windows.TryGetValue(counts.Window, out var reporters))
-                _windows[counts.Window] = reporters = [];
+            {
+                reporters = [];
+                _windows[counts.Window] = reporters;
+            }
             reporters[report.Reporter] = counts;
         }
         _outliers[report.Reporter] = report.Outliers;

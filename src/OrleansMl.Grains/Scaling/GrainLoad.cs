@@ -23,7 +23,10 @@ internal sealed class GrainLoad
     {
         var rate = Calls / length.TotalSeconds;
         var isSustained = _lastPeriod == period - 1 && _lastRate >= rate / 2;
-        (_lastPeriod, _lastRate, Calls, Destination) = (period, rate, 0, null);
+        _lastPeriod = period;
+        _lastRate = rate;
+        Calls = 0;
+        Destination = null;
         return isSustained ? rate : 0;
     }
 }

@@ -49,7 +49,10 @@ internal sealed partial class GrainRebalancer(
     private async Task CountAsync(IIncomingGrainCallContext context, IMovableGrain grain)
     {
         if (context.TargetContext.GetComponent<GrainLoad>() is not { } load)
-            context.TargetContext.SetComponent(load = new GrainLoad());
+        {
+            load = new GrainLoad();
+            context.TargetContext.SetComponent(load);
+        }
 
         GrainTelemetry.MovableCalls.Add(1);
         lock (_gate)
@@ -85,7 +88,9 @@ internal sealed partial class GrainRebalancer(
         var grains = _called;
         var own = grains.Sum(grain => (double)grain.Calls) / length.TotalSeconds;
         var rates = grains.ConvertAll(grain => grain.EndPeriod(_period, length));
-        (_called, _callsPerSecond, _periodStartedAt) = ([], own, time.GetTimestamp());
+        _called = [];
+        _callsPerSecond = own;
+        _periodStartedAt = time.GetTimestamp();
         _period++;
 
         // The peers' last periods do not yet reflect the grains that they just received.

@@ -24,12 +24,15 @@ public sealed partial class ClockJumps(
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var (clock, stamp, needsRetry) = (time.GetUtcNow(), time.GetTimestamp(), false);
+        var clock = time.GetUtcNow();
+        var stamp = time.GetTimestamp();
+        var needsRetry = false;
         while (true)
         {
             await Task.Delay(Period, time, stoppingToken);
             var ahead = time.GetUtcNow() - clock - time.GetElapsedTime(stamp);
-            (clock, stamp) = (time.GetUtcNow(), time.GetTimestamp());
+            clock = time.GetUtcNow();
+            stamp = time.GetTimestamp();
             if (ahead > Period)
                 LogJumped(ahead);
             else if (!needsRetry)

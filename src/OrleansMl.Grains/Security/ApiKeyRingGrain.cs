@@ -64,7 +64,8 @@ internal sealed partial class ApiKeyRingGrain(
         if (current.Commands.FirstOrDefault(c => c.CommandId == change.CommandId) is { } previous)
         {
             RequireSame(previous, kind, change);
-            (id, repeated) = (previous.KeyId, true);
+            id = previous.KeyId;
+            repeated = true;
         }
         else
         {

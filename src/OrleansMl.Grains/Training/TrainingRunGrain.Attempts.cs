@@ -71,7 +71,8 @@ internal sealed partial class TrainingRunGrain
             return AttemptDirective.Stale;
         }
 
-        (_progress, _unpublishedPoints) = (report.Progress, report.Points);
+        _progress = report.Progress;
+        _unpublishedPoints = report.Points;
         foreach (var point in report.Points)
             _elapsedSeconds = Math.Max(_elapsedSeconds, point.ElapsedSeconds);
         if (report.Diagnostics is { } diagnostics)

@@ -92,7 +92,8 @@ internal sealed partial class TrainingRunGrain : IOnlineRunGrain
             CancellationToken.None
         );
 
-        (_progress, _elapsedSeconds) = (trained.Progress, trained.TrainingSeconds);
+        _progress = trained.Progress;
+        _elapsedSeconds = trained.TrainingSeconds;
         return State with
         {
             Result = trained,

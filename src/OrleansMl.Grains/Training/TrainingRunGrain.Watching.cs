@@ -101,7 +101,8 @@ internal sealed partial class TrainingRunGrain
         )
             return;
 
-        (_position, _waitingReason) = (position, reason);
+        _position = position;
+        _waitingReason = reason;
         NotifyChanged();
     }
 

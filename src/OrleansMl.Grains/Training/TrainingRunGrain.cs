@@ -75,7 +75,8 @@ internal sealed partial class TrainingRunGrain(
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        (_progress, _elapsedSeconds) = (State.Progress, State.TrainingSeconds);
+        _progress = State.Progress;
+        _elapsedSeconds = State.TrainingSeconds;
         await base.OnActivateAsync(cancellationToken);
         if (!Exists)
             return;

@@ -139,7 +139,8 @@ internal sealed partial class WorkGrain(
 
     protected override WorkSnapshot Snapshot()
     {
-        var (state, stateMachine) = (State, State.Course);
+        var state = State;
+        var stateMachine = State.Course;
         return new WorkSnapshot
         {
             Id = Id,

@@ -40,7 +40,8 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     {
         _state = new DurableState<TState>(state, GrainContext, services.Logger, DisconnectWaiters);
         _catalog = new CatalogPublisher(this, services.Catalog, services.Logger);
-        (_services, _names) = (services, names);
+        _services = services;
+        _names = names;
     }
 
     protected string Id => this.GetPrimaryKeyString();
@@ -457,7 +458,8 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     /// <summary>Writes the catalog row after the previous one, which could otherwise be retried and overwrite it.</summary>
     private Task PublishRowAsync()
     {
-        return RowWritten = _services.TryAsync(PublishAfterAsync(RowWritten), Key);
+        RowWritten = _services.TryAsync(PublishAfterAsync(RowWritten), Key);
+        return RowWritten;
 
         async Task PublishAfterAsync(Task previous)
         {

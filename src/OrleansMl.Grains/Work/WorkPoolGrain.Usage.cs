@@ -41,7 +41,8 @@ internal sealed partial class WorkPoolGrain : IPoolQueries
 
         try
         {
-            await (_write = WriteAsync());
+            _write = WriteAsync();
+            await _write;
         }
         catch (UnavailableException error)
         {

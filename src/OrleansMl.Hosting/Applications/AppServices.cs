@@ -28,7 +28,8 @@ internal static class AppServices
 
     public static void Add(ISiloBuilder silo, AppSettings settings)
     {
-        var (services, configuration) = (silo.Services, settings.Configuration);
+        var services = silo.Services;
+        var configuration = settings.Configuration;
         var existing = services.ToHashSet();
 
         services.AddSingleton(settings);

@@ -71,7 +71,8 @@ internal static class CodeServiceCollectionExtensions
 
     private static CodeSilo Describe(SiloConfiguration configuration, string dataPath)
     {
-        var (silo, artifacts) = (configuration.Silo, configuration.Storage.Artifacts);
+        var silo = configuration.Silo;
+        var artifacts = configuration.Storage.Artifacts;
         var grainCalls = configuration
             .Fill(ClusterTokenOptions.Section, new ClusterTokenOptions())
             .GrainCalls;

@@ -19,7 +19,8 @@ internal sealed class ScoredHead
 
     private ScoredHead(HeadPlan head, DatasetColumn column)
     {
-        (_head, Column) = (head, column);
+        _head = head;
+        Column = column;
         _classes = Vocabulary.Of(head.Classes);
     }
 

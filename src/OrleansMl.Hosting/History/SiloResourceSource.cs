@@ -17,7 +17,8 @@ internal sealed class SiloResourceSource(string silo, string dataDirectory, Mach
     )
     {
         var values = new HistoryValues();
-        (var before, _cpu) = (_cpu, machine.ReadCpu());
+        var before = _cpu;
+        _cpu = machine.ReadCpu();
         if (_cpu.Available - before.Available is > 0 and var available)
             values.Measure(
                 HistoryField.Cpu,

@@ -22,10 +22,10 @@ internal static class DatabaseProviders
         silo.UseAdoNetClustering(builder =>
             builder.Configure<IOrleansDatabase>(
                 (options, database) =>
-                    (options.Invariant, options.DataSource) = (
-                        database.Invariant,
-                        database.MembershipDataSource
-                    )
+                {
+                    options.Invariant = database.Invariant;
+                    options.DataSource = database.MembershipDataSource;
+                }
             )
         );
         silo.Services.AddSingleton<DatabaseMembership>();

@@ -124,7 +124,10 @@ internal sealed partial class RollbackRecovery(
         var isRecent = rollback.IsRecent(TimeProvider.System);
         SiloTelemetry.Rollback.Record(isRecent ? 1 : 0);
         if (isRecent && rollback != _audited && _auditing.IsCompleted)
-            (_auditing = AuditAsync(rollback, stop)).Ignore();
+        {
+            _auditing = AuditAsync(rollback, stop);
+            _auditing.Ignore();
+        }
     }
 
     // Every silo writes the same idempotent entry, so it needs no coordination.

@@ -48,7 +48,10 @@ internal sealed partial class SiloDisks(
     public void RecordDiskFull(string error)
     {
         lock (_gate)
-            (_diskFull, _diskFullAt) = (error, time.GetTimestamp());
+        {
+            _diskFull = error;
+            _diskFullAt = time.GetTimestamp();
+        }
         Check();
     }
 

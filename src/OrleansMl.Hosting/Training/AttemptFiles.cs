@@ -24,7 +24,8 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
     /// <summary>Fetches a start version.</summary>
     public async Task<StartInput> FetchAsync(TrainingStart start)
     {
-        var (version, onnx) = ($"{start.Version}", await FetchAsync(start.Onnx));
+        var version = $"{start.Version}";
+        var onnx = await FetchAsync(start.Onnx);
 
         // The spec of a version without a weights file names the ONNX file twice.
         StartInput input = start.GraphSignature is { } signature

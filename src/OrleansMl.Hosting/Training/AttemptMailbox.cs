@@ -99,7 +99,8 @@ internal sealed class AttemptMailbox(int maxPendingPoints, Action<WorkerCheckpoi
             _progress = null;
             var checkpoint = _checkpoint;
             _checkpoint = null;
-            (var diagnostics, _diagnostics) = (_diagnostics, null);
+            var diagnostics = _diagnostics;
+            _diagnostics = null;
             return new Batch(progress, points, checkpoint, diagnostics);
         }
     }

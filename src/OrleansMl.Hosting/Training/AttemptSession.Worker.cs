@@ -80,7 +80,11 @@ internal sealed partial class AttemptSession
                 events,
                 _reporter,
                 Assignment,
-                reason => RequestHandOver(_handOverReason = reason)
+                reason =>
+                {
+                    _handOverReason = reason;
+                    RequestHandOver(reason);
+                }
             ),
             _ => null,
         };

@@ -50,7 +50,11 @@ internal sealed class TrialProgress(
         return id;
     }
 
-    public void Start() => _startedAt = _reportedAt = time.GetTimestamp();
+    public void Start()
+    {
+        _reportedAt = time.GetTimestamp();
+        _startedAt = _reportedAt;
+    }
 
     public async Task HandleAsync(WorkerMessage message)
     {

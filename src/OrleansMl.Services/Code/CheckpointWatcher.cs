@@ -29,7 +29,8 @@ internal sealed class CheckpointWatcher
     /// <summary>Starts from the restored checkpoint.</summary>
     public CheckpointWatcher(CodeNode node, TimeProvider time)
     {
-        (_node, _time) = (node, time);
+        _node = node;
+        _time = time;
         _saved = List();
     }
 
@@ -47,7 +48,9 @@ internal sealed class CheckpointWatcher
         var entries = List();
         if (!IsNew(entries))
         {
-            (_open, _areClosed, _unsavedSince) = ([], true, null);
+            _open = [];
+            _areClosed = true;
+            _unsavedSince = null;
             return;
         }
 
@@ -74,7 +77,8 @@ internal sealed class CheckpointWatcher
         )
         {
             await publish(files);
-            (_saved, _unsavedSince) = (entries, null);
+            _saved = entries;
+            _unsavedSince = null;
         }
         else if (!_hasWarned && unsaved > WarningDelay)
         {

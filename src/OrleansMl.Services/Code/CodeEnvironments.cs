@@ -30,7 +30,8 @@ public sealed class CodeEnvironments(CodeOptions options)
 
         foreach (var name in Names)
         {
-            var (key, environment) = ($"Code:Environments:{name}", OptionsOf(name));
+            var key = $"Code:Environments:{name}";
+            var environment = OptionsOf(name);
             var launcher = environment.Launcher ?? options.Launcher;
             if (!ResourceName.IsValid(name))
                 yield return $"{key}: expected a name of lower-case letters, digits, '.', '_' and '-', got '{name}'.";
@@ -64,9 +65,12 @@ public sealed class CodeEnvironments(CodeOptions options)
     {
         if (!Names.Contains(name))
             throw new UnavailableException($"This silo has no environment '{name}'.");
-        return _located.TryGetValue(name, out var known)
-            ? known
-            : _located[name] = await LocateAsync(name, cancellationToken);
+        if (!_located.TryGetValue(name, out var known))
+        {
+            known = await LocateAsync(name, cancellationToken);
+            _located[name] = known;
+        }
+        return known;
     }
 
     internal static bool IsContainer(CodeLauncher launcher) =>

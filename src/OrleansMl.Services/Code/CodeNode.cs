@@ -238,7 +238,8 @@ internal sealed class CodeNode(
     /// <summary>Copies a worker's output to the log. In a group, it copies complete lines, so that those of different workers do not mix.</summary>
     private async Task CopyAsync(TextReader output, int rank)
     {
-        var (buffer, line) = (new char[BufferLength], new StringBuilder());
+        var buffer = new char[BufferLength];
+        var line = new StringBuilder();
         while (await output.ReadAsync(buffer) is > 0 and var length)
         {
             if (!showsRanks)

@@ -5,8 +5,12 @@ namespace OrleansMl.Services.Code;
 /// <summary>An attempt's folders, programs and output on this silo.</summary>
 public sealed class CodeSession
 {
-    internal CodeSession(CodeEnvironment environment, CodeFolders folders, CodeLog log) =>
-        (Environment, Folders, Log) = (environment, folders, log);
+    internal CodeSession(CodeEnvironment environment, CodeFolders folders, CodeLog log)
+    {
+        Environment = environment;
+        Folders = folders;
+        Log = log;
+    }
 
     /// <summary>The attempt's folders.</summary>
     public CodeFolders Folders { get; }

@@ -45,8 +45,10 @@ internal static class CodeVariables
 
         variables["HOME"] = folders.Home;
         variables["TMPDIR"] = folders.Temp;
-        variables["OML_URL"] = variables["MLFLOW_TRACKING_URI"] = url;
-        variables["OML_API_KEY"] = variables["MLFLOW_TRACKING_TOKEN"] = launch.Token;
+        variables["MLFLOW_TRACKING_URI"] = url;
+        variables["OML_URL"] = url;
+        variables["MLFLOW_TRACKING_TOKEN"] = launch.Token;
+        variables["OML_API_KEY"] = launch.Token;
         variables["OML_TASK_ID"] = launch.Task;
         variables["OML_ATTEMPT"] = $"{launch.Attempt}";
         variables["OML_DATA_DIR"] = folders.Data;
@@ -127,12 +129,17 @@ internal static class CodeVariables
         string silo
     )
     {
-        var (silos, localRanks) = (launch.GetSilos(), launch.GetRanks(silo));
-        variables["RANK"] = variables["ROLE_RANK"] = $"{rank}";
-        variables["WORLD_SIZE"] = variables["ROLE_WORLD_SIZE"] = $"{launch.Slots.Count}";
+        var silos = launch.GetSilos();
+        var localRanks = launch.GetRanks(silo);
+        variables["ROLE_RANK"] = $"{rank}";
+        variables["RANK"] = $"{rank}";
+        variables["ROLE_WORLD_SIZE"] = $"{launch.Slots.Count}";
+        variables["WORLD_SIZE"] = $"{launch.Slots.Count}";
         variables["LOCAL_RANK"] = $"{localRanks.IndexOf(rank)}";
         variables["LOCAL_WORLD_SIZE"] = $"{localRanks.Count}";
-        variables["GROUP_RANK"] = variables["NODE_RANK"] = $"{silos.IndexOf(silo)}";
+        var nodeRank = $"{silos.IndexOf(silo)}";
+        variables["NODE_RANK"] = nodeRank;
+        variables["GROUP_RANK"] = nodeRank;
         variables["GROUP_WORLD_SIZE"] = $"{silos.Count}";
         variables["MASTER_PORT"] = $"{launch.MasterPort}";
         variables["TORCHELASTIC_RUN_ID"] = launch.Task;

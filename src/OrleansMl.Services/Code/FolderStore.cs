@@ -65,7 +65,8 @@ internal sealed class FolderStore(CodeSession session, IArtifactStore store, int
             var fitsInMemory = changed.Sum(entry => entry.Bytes) <= MaxBufferedBytes;
             foreach (var entry in isUnchanged is null ? [] : changed)
             {
-                var copy = copies[entry] = fitsInMemory ? new MemoryStream() : CreateStagingFile();
+                Stream copy = fitsInMemory ? new MemoryStream() : CreateStagingFile();
+                copies[entry] = copy;
                 await CopyAsync(entry, copy, cancellationToken);
             }
             if (isUnchanged?.Invoke() is false)

@@ -67,7 +67,8 @@ public sealed class TaskLogs(IGrainFactory grains, ILocalArtifacts artifacts, Ti
         var stored =
             task.Files.FirstOrDefault(file => file.Name == CodeFiles.LogOf(task.Attempt))?.Bytes
             ?? 0;
-        var (text, offset) = ("", (int)Math.Max(0, stored - maxCharacters));
+        var text = "";
+        var offset = (int)Math.Max(0, stored - maxCharacters);
         while (true)
         {
             var page = await ReadStoredAsync(

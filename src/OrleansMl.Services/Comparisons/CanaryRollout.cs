@@ -45,7 +45,8 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
         CancellationToken stop
     )
     {
-        var (model, version) = (found.Model.Name, found.Model.Version);
+        var model = found.Model.Name;
+        var version = found.Model.Version;
         try
         {
             // Clear first, or an identical canary would be taken for the one that already ended. Both commands are idempotent on retry.

@@ -58,7 +58,10 @@ internal sealed record ComparedSide(
     public void CountUnknown(ComparedOutput output, string label)
     {
         if (!_unknownByOutput.TryGetValue(output.Name, out var labels))
-            _unknownByOutput[output.Name] = labels = new UnknownLabels();
+        {
+            labels = new UnknownLabels();
+            _unknownByOutput[output.Name] = labels;
+        }
         labels.Add(label);
     }
 

@@ -203,7 +203,8 @@ public sealed class PromoteWork(
             };
 
         var (blocks, change) = await CheckCallersAsync(id, request.Alias, stop);
-        var (deserves, reason) = (true, "no comparison was requested");
+        var deserves = true;
+        var reason = "no comparison was requested";
         ModelComparison? comparison = null;
         if (request.If is not PromotionRequirement.Any)
         {
@@ -385,7 +386,8 @@ public sealed class PromoteWork(
         CancellationToken stop
     )
     {
-        var (name, version) = (found.Model.Name, found.Model.Version);
+        var name = found.Model.Name;
+        var version = found.Model.Version;
         var grain = grains.GetGrain<IModelGrain>(name);
         var model = (await grain.GetAsync(stop))!;
         if (model.MayServe(version))
@@ -403,7 +405,8 @@ public sealed class PromoteWork(
     /// <summary>Proposes the version in the name of the task's submitter, so that the submitter cannot approve it.</summary>
     private async Task ProposeAsync(PromotedVersion found, string id, CancellationToken stop)
     {
-        var (name, version) = (found.Model.Name, found.Model.Version);
+        var name = found.Model.Name;
+        var version = found.Model.Version;
         var submitter = await GetSubmitterAsync(id, stop);
         var entry = await audit.RecordRequestedAsync(
             "promotion",

@@ -41,7 +41,8 @@ public sealed class DatasetRevisions(
             if (parts[i].Import != import)
                 continue;
 
-            var (shard, schema) = (parts[i].Shard, current!.Schema);
+            var shard = parts[i].Shard;
+            var schema = current!.Schema;
             List<DatasetBatch> kept = [];
             await shards.ReadAsync(
                 artifacts,

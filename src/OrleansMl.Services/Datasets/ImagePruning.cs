@@ -123,7 +123,8 @@ public sealed class ImagePruning(
             writer.Add(bytes, image.Name, image.Hash);
         }
 
-        content.Position = index.Position = 0;
+        index.Position = 0;
+        content.Position = 0;
         return new()
         {
             Bytes = content.Length,

@@ -110,7 +110,8 @@ internal sealed class DeletionCommands(
         CancellationToken cancellationToken
     )
     {
-        var (rule, scan) = (planner.RuleOf(resource), planner.BeginScan(cancellationToken));
+        var rule = planner.RuleOf(resource);
+        var scan = planner.BeginScan(cancellationToken);
         if (await trash.SettleAsync(resource, cancellationToken) is not { } row)
             return await rule.DescribeAsync(resource, scan) is null
                 ? throw NotInTrash(resource)

@@ -65,15 +65,16 @@ internal sealed class ErasureAttempt(
     public Task SaveAsync() => save(State, Progress);
 
     /// <summary>Reports the progress of the current step. Frequent calls are cheap.</summary>
-    public Task ReportProgressAsync(long done, long total, string unit) =>
-        report(
-            Progress = new()
-            {
-                Done = done,
-                Total = total,
-                Unit = $"{unit} in pass {_pass}",
-            }
-        );
+    public Task ReportProgressAsync(long done, long total, string unit)
+    {
+        Progress = new()
+        {
+            Done = done,
+            Total = total,
+            Unit = $"{unit} in pass {_pass}",
+        };
+        return report(Progress);
+    }
 
     /// <summary>Records the silos whose caches and unreferenced files are gone.</summary>
     public void SetCleanedSilos(IReadOnlyList<string> silos) =>

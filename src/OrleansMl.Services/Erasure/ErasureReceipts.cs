@@ -24,7 +24,8 @@ internal static class ErasureReceipts
 
     public static ErasureReceipt Create(ErasureAttempt attempt, DateTimeOffset now)
     {
-        var (state, isDryRun) = (attempt.State, attempt.State.Receipt.IsDryRun);
+        var state = attempt.State;
+        var isDryRun = attempt.State.Receipt.IsDryRun;
         var left = isDryRun ? [] : attempt.Found;
         List<ErasurePlace> remaining =
         [

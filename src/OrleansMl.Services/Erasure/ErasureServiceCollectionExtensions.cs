@@ -32,6 +32,10 @@ internal static class ErasureServiceCollectionExtensions
             .AddTransient<StorageCleanup>()
             .AddWork<ErasureWork>(
                 ErasureWork.Kind,
-                options => (options.MaxAttempts, options.WaitsForComputeSlots) = (5, true)
+                options =>
+                {
+                    options.MaxAttempts = 5;
+                    options.WaitsForComputeSlots = true;
+                }
             );
 }

@@ -124,10 +124,8 @@ internal sealed class ErasureWork(
     /// <summary>Takes over what earlier erasures of the same values learned about the data that they have rewritten since.</summary>
     private async Task InheritAsync(ErasureAttempt attempt, CancellationToken stop)
     {
-        var (hashes, sources) = (
-            attempt.Record.Hashes.Select(hash => hash.Hash).ToHashSet(),
-            attempt.State.Sources
-        );
+        var hashes = attempt.Record.Hashes.Select(hash => hash.Hash).ToHashSet();
+        var sources = attempt.State.Sources;
         foreach (var (id, record) in await store.ListAsync(stop))
         {
             var isRelated =

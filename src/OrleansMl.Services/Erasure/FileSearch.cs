@@ -93,10 +93,12 @@ internal sealed class FileSearch(
             return contains;
 
         using var file = await artifacts.AcquireAsync(artifact, cancellationToken);
-        return _searched[artifact] = await DedicatedThread.RunAsync(
+        var isFound = await DedicatedThread.RunAsync(
             () => Contains(file, values, cancellationToken),
             cancellationToken
         );
+        _searched[artifact] = isFound;
+        return isFound;
     }
 
     private static bool ContainsOutsideWeights(

@@ -147,7 +147,8 @@ public sealed class SubscriptionVersions(
 
         if (_fallbacks.Count >= MaxCached)
             _fallbacks.Clear();
-        return _fallbacks[key] = fallbacks;
+        _fallbacks[key] = fallbacks;
+        return fallbacks;
     }
 
     private async Task<bool> FitsAsync(

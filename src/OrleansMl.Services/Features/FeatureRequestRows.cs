@@ -28,11 +28,13 @@ internal sealed record FeatureRequestRows(
         [
             .. columns.Select(column => Schema.ToList().FindIndex(c => c.Name == column)),
         ];
-        return _keys[name] = new RowKeys(
+        var encoded = new RowKeys(
             new FeatureKeys([.. places.Select(place => Schema[place])]),
             [.. places.Select((place, i) => NormalizeKeys(Columns[place], kinds[i]))],
             Rows
         );
+        _keys[name] = encoded;
+        return encoded;
     }
 
     private static ColumnBatch NormalizeKeys(ColumnBatch keys, ColumnKind kind) =>

@@ -232,7 +232,8 @@ public sealed class FeatureViews(
         IReadOnlyList<FeatureViewNote> Notes
     )> WriteAsync(ResolvedFeatureView view, CancellationToken stop)
     {
-        var (plan, table) = (view.Plan!, view.Table!);
+        var plan = view.Plan!;
+        var table = view.Table!;
         var writer = files.Create(
             plan.Layout,
             table.Rows,

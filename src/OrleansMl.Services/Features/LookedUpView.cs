@@ -40,10 +40,8 @@ internal sealed class LookedUpView(
         get
         {
             var all = Math.Max(1, _counts.Sum());
-            var (unseen, old) = (
-                _counts[(int)FeatureStatus.Unseen],
-                _counts[(int)FeatureStatus.Outdated]
-            );
+            var unseen = _counts[(int)FeatureStatus.Unseen];
+            var old = _counts[(int)FeatureStatus.Outdated];
             var why = reader.IsStatic
                 ? "have a key that is not in the table"
                 : "have no value available at their timestamp";

@@ -19,7 +19,9 @@ internal sealed class ServedFeatures
 
     public ServedFeatures(long number, IReadOnlyList<ServedView> views, IProjects projects)
     {
-        (Number, Views, _projects) = (number, views, projects);
+        Number = number;
+        Views = views;
+        _projects = projects;
         foreach (var view in views.OrderBy(view => view.Published.Version))
         {
             _views[view.Published.Id] = view;

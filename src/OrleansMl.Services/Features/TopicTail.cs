@@ -48,9 +48,16 @@ internal sealed partial class TopicTail : IDisposable
         ILogger logger
     )
     {
-        (_view, _file, _next, _events, _signals) = (view, file, from, events, signals);
-        (_time, _logger, _topic) = (time, logger, view.Document.Topic!);
-        (_layout, _republish) = (view.Plan!.Layout, republish);
+        _view = view;
+        _file = file;
+        _next = from;
+        _events = events;
+        _signals = signals;
+        _time = time;
+        _logger = logger;
+        _topic = view.Document.Topic!;
+        _layout = view.Plan!.Layout;
+        _republish = republish;
         _rows = rows;
     }
 
@@ -98,7 +105,9 @@ internal sealed partial class TopicTail : IDisposable
             var blocks = new ArrayBufferWriter<byte>();
             events.Write(blocks, static (_, _) => { });
             GC.KeepAlive(_file);
-            return entry.Block = blocks.WrittenSpan.ToArray();
+            var written = blocks.WrittenSpan.ToArray();
+            entry.Block = written;
+            return written;
         }
     }
 
@@ -170,7 +179,10 @@ internal sealed partial class TopicTail : IDisposable
     {
         var keys = _keys.GetAlternateLookup<ReadOnlySpan<byte>>();
         if (!keys.TryGetValue(key, out var entry))
-            keys[key] = entry = new Entry();
+        {
+            entry = new Entry();
+            keys[key] = entry;
+        }
         lock (entry)
         {
             var size = FeatureEvents.RecordSize(key.Length, content.Length);

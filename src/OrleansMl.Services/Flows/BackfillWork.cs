@@ -42,7 +42,8 @@ public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
         CancellationToken stop
     )
     {
-        var (ask, state) = (work.Document, work.Checkpoint ?? new BackfillState());
+        var ask = work.Document;
+        var state = work.Checkpoint ?? new BackfillState();
         // All runs had ended, so this is a request to retry the failed ones.
         if (state.Succeeded.Count + state.Failed.Count == ask.Causes.Count)
             state = state with { Failed = new Dictionary<string, string>() };

@@ -41,7 +41,8 @@ public sealed class FlowSteps(
     public void Require(FlowPlan plan, IReadOnlyDictionary<string, string>? given = null)
     {
         ArgumentNullException.ThrowIfNull(plan);
-        var (names, known) = (Names, StepValues.Of(plan, given));
+        var names = Names;
+        var known = StepValues.Of(plan, given);
         foreach (var step in plan.Steps)
         {
             var name = step.Document.Do;

@@ -63,7 +63,8 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         using var concurrency = new SemaphoreSlim(plan.Document.Parallel);
         var updates = Channel.CreateUnbounded<FlowStep>();
         List<Task> branches = [];
-        var (running, checkpointedAt) = (0, time.GetTimestamp());
+        var running = 0;
+        var checkpointedAt = time.GetTimestamp();
         try
         {
             while (true)

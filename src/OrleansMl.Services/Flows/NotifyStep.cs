@@ -24,7 +24,9 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
     public NotifyStep(IOptions<FlowOptions> options, IProjects projects, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(options);
-        (_options, _projects, _time) = (options.Value, projects, time);
+        _options = options.Value;
+        _projects = projects;
+        _time = time;
         // Redirects could lead outside the allowlist.
         _http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false })
         {

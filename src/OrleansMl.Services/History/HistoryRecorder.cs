@@ -133,7 +133,10 @@ public sealed partial class HistoryRecorder(
     {
         long dropped;
         lock (_gate)
-            (dropped, _dropped) = (_dropped, 0);
+        {
+            dropped = _dropped;
+            _dropped = 0;
+        }
         if (dropped > 0)
             LogDropped(dropped);
 

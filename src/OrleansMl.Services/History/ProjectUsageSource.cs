@@ -58,7 +58,8 @@ internal sealed class ProjectUsageSource(
                 Measure(usage.Key, usage.Value, now)
             )),
         ];
-        (_previous, _previousAt) = (usages, now);
+        _previous = usages;
+        _previousAt = now;
         return samples;
     }
 
@@ -100,11 +101,15 @@ internal sealed class ProjectUsageSource(
     private async Task RefreshStoredBytesAsync(DateTimeOffset now)
     {
         if (_measuring is null && (now - _measuredAt).Duration() >= _storagePause)
-            (_measuring, _measuredAt) = (MeasureStorageAsync(lifetime.ApplicationStopping), now);
+        {
+            _measuring = MeasureStorageAsync(lifetime.ApplicationStopping);
+            _measuredAt = now;
+        }
         if (_measuring is not { IsCompleted: true } finished)
             return;
 
-        (_measuring, _storedBytes) = (null, []);
+        _measuring = null;
+        _storedBytes = [];
         _storedBytes = await finished;
     }
 

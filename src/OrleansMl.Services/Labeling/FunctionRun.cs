@@ -20,7 +20,9 @@ internal sealed class FunctionRun
         IReadOnlyDictionary<ArtifactId, ShardVotes> cached
     )
     {
-        (_function, Key, _dataset) = (function, key, dataset);
+        _function = function;
+        Key = key;
+        _dataset = dataset;
 
         var current = dataset.Shards.Select(shard => shard.Artifact).ToHashSet();
         Shards = new(cached.Where(shard => current.Contains(shard.Key)));
@@ -87,7 +89,8 @@ internal sealed class FunctionRun
         if (parts is [var only])
             return new FunctionVotes(_function.Function, only.Votes, MissingRows, failed);
 
-        var (votes, end) = (new short[_dataset.Rows], 0);
+        var votes = new short[_dataset.Rows];
+        var end = 0;
         foreach (var part in parts)
         {
             part.Votes.CopyTo(votes, end);

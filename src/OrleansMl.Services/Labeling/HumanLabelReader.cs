@@ -38,7 +38,8 @@ public sealed class HumanLabelReader(LabelingRowReader reader, IManualLabels sto
 
         var classes = new LabelClasses(resolved.Labeling.Classes);
         HashSet<RowId> used = [];
-        var (matched, replaced) = (0, 0);
+        var matched = 0;
+        var replaced = 0;
         for (var row = 0; row < ids.Length; row++)
         {
             if (

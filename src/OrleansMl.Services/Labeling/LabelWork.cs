@@ -233,7 +233,8 @@ public sealed class LabelWork(
         CancellationToken cancellationToken
     )
     {
-        var (name, output) = (resolved.Labeling.Name, resolved.Labeling.Output);
+        var name = resolved.Labeling.Name;
+        var output = resolved.Labeling.Output;
         projects.Require(name, ResourceUse.Store(ResourceKind.Dataset, output));
 
         var existing = await Dataset(output).GetVersionAsync(version: null, cancellationToken);

@@ -68,10 +68,8 @@ public sealed class LabeledDatasetWriter(ILocalArtifacts artifacts, IDatasetShar
         {
             for (var i = group; i < written.Length; i += Groups)
             {
-                var (shard, first) = (
-                    source.Shards[i],
-                    (int)source.Shards.Take(i).Sum(earlier => earlier.Rows)
-                );
+                var shard = source.Shards[i];
+                var first = (int)source.Shards.Take(i).Sum(earlier => earlier.Rows);
                 if (!Enumerable.Range(first, (int)shard.Rows).Any(labels.IsKept))
                     continue;
 

@@ -22,7 +22,8 @@ public sealed class LabelingRowReader(
         CancellationToken cancellationToken
     )
     {
-        var (labeling, dataset) = (resolved.Labeling, resolved.Dataset);
+        var labeling = resolved.Labeling;
+        var dataset = resolved.Dataset;
         var classes = new LabelClasses(labeling.Classes);
         var rows = new LabelingRows(
             withIds ? new RowId[dataset.Rows] : null,

@@ -41,7 +41,8 @@ public sealed class LabelingVotes(VoteCache cache, LabelingRowReader reader)
         if (stale.Count == 0)
             return functions.ConvertAll(function => function.Join());
 
-        var (done, total) = (0L, stale.Sum(function => function.MissingRows));
+        var done = 0L;
+        var total = stale.Sum(function => function.MissingRows);
         using var reporting = new SemaphoreSlim(1);
         var pending = new ConcurrentQueue<DatasetShard>(
             resolved

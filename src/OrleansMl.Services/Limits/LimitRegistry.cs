@@ -62,7 +62,10 @@ public sealed class LimitRegistry(
         if (policy is null)
             return null;
         if (!_models.TryGetValue(model, out var subject))
-            _models[model] = subject = Get($"model/{model}", policy, revision);
+        {
+            subject = Get($"model/{model}", policy, revision);
+            _models[model] = subject;
+        }
         if (!ReferenceEquals(subject.Policy, policy))
             subject.SetPolicy(policy, revision);
         return subject;

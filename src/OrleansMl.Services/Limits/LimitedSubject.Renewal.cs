@@ -85,7 +85,10 @@ public sealed partial class LimitedSubject
             var now = _time.GetTimestamp();
             var count = Volatile.Read(ref _requests) + Volatile.Read(ref _rejected);
             if (count != _seen)
-                (_seen, _usedAt) = (count, now);
+            {
+                _seen = count;
+                _usedAt = now;
+            }
             var isIdle =
                 InFlight == 0
                 && _time.GetElapsedTime(_usedAt, now).TotalSeconds >= _options.LeaseSeconds;

@@ -30,7 +30,10 @@ internal sealed partial class DuplicateActivations(
     public StateClaim Track(IGrainContext grain, string stateName, StateClaim claim)
     {
         if (grain.GetComponent<ActivationClaims>() is not { } claims)
-            grain.SetComponent(claims = new ActivationClaims { VerifiedAt = time.GetTimestamp() });
+        {
+            claims = new ActivationClaims { VerifiedAt = time.GetTimestamp() };
+            grain.SetComponent(claims);
+        }
 
         return claims.States.TryAdd(stateName, claim) ? claim : claims.States[stateName];
     }
@@ -63,7 +66,9 @@ internal sealed partial class DuplicateActivations(
             return change.SettlesAt;
 
         var duration = (long)(Unsettled.TotalSeconds * time.TimestampFrequency);
-        return (_change = new Change(version, time.GetTimestamp() + duration)).SettlesAt;
+        var started = new Change(version, time.GetTimestamp() + duration);
+        _change = started;
+        return started.SettlesAt;
     }
 
     private async Task CheckAfterAsync(Task previous, IGrainContext grain, ActivationClaims claims)

@@ -80,7 +80,9 @@ internal sealed class LinkHistory(TimeProvider time)
 
         if (succeeded)
         {
-            (ConfirmedAt, _upSince, _failures) = (sentAt, _upSince ?? sentAt, 0);
+            ConfirmedAt = sentAt;
+            _upSince = _upSince ?? sentAt;
+            _failures = 0;
             PresumedUpAt = Math.Max(PresumedUpAt, sentAt);
             _hasRecovered = true;
             return;
@@ -93,7 +95,8 @@ internal sealed class LinkHistory(TimeProvider time)
         if (_failures >= MinFailures || time.GetElapsedTime(sentAt) < PromptFailure)
         {
             _isRepeated = HasFailedRecently && (_hasRecovered || _isRepeated);
-            (_failedAt, _hasRecovered) = (time.GetTimestamp(), false);
+            _failedAt = time.GetTimestamp();
+            _hasRecovered = false;
         }
     }
 }

@@ -143,7 +143,10 @@ internal sealed partial class LinkMonitor(
         bool isSuspended,
             mayResume;
         lock (_lock)
-            (isSuspended, mayResume) = (_tracker.Suspensions.IsSuspended, _tracker.MayResume);
+        {
+            isSuspended = _tracker.Suspensions.IsSuspended;
+            mayResume = _tracker.MayResume;
+        }
 
         if (isFenced && !isSuspended)
         {
@@ -164,17 +167,16 @@ internal sealed partial class LinkMonitor(
 
     private async Task ProbePeersAsync(CancellationToken stop)
     {
-        var (members, sentAt) = (peers.Members, time.GetTimestamp());
+        var members = peers.Members;
+        var sentAt = time.GetTimestamp();
         SiloAddress[] targets;
         LinkFault? eviction;
         var epoch = 0;
         lock (_lock)
         {
             Update(() => _tracker.SetMembers(members), stop);
-            (targets, eviction) = (
-                _tracker.StartRound(sentAt, calls.EndPeriod()),
-                _tracker.Eviction
-            );
+            targets = _tracker.StartRound(sentAt, calls.EndPeriod());
+            eviction = _tracker.Eviction;
             if (eviction is not null)
             {
                 epoch = _tracker.EpochOf(eviction.Silo);

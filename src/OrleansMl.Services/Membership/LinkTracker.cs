@@ -148,7 +148,8 @@ internal sealed class LinkTracker(
             _peers.Remove(gone);
         foreach (var silo in members.Keys.Where(silo => !silo.Equals(self)))
             _peers.TryAdd(silo, new Peer(silo, new LinkHistory(time)));
-        (_names, _membersReadAt) = (members, time.GetTimestamp());
+        _names = members;
+        _membersReadAt = time.GetTimestamp();
     }
 
     /// <summary>Records a database probe's outcome, which is null if there was no response.</summary>
@@ -239,7 +240,8 @@ internal sealed class LinkTracker(
 
     public BrokenLink Describe(LinkFault fault, bool isEvicted = false)
     {
-        var (silo, peer) = (_names[fault.Silo], fault.Peer is null ? null : _names[fault.Peer]);
+        var silo = _names[fault.Silo];
+        var peer = fault.Peer is null ? null : _names[fault.Peer];
         var target = peer is null ? "the database" : $"silo {peer}";
         return new BrokenLink
         {

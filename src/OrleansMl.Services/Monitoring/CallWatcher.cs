@@ -191,13 +191,15 @@ internal sealed partial class CallWatcher(
                 Done(call, "versions");
                 return;
             }
-            _versions[id] = version = new WatchedVersionCounts(id);
+            version = new WatchedVersionCounts(id);
+            _versions[id] = version;
         }
         // A stale route may still deliver requests with an older revision.
         if (call.Serving.Revision > version.Revision)
         {
             version.Revision = call.Serving.Revision;
-            var (current, serving) = (version.Counter, call.Serving);
+            var current = version.Counter;
+            var serving = call.Serving;
             version.Loading = Task.Run(() => LoadAsync(id, serving, current));
         }
         ApplyLoadedProfile(version);

@@ -100,7 +100,10 @@ internal sealed partial class PayloadLog(
     {
         _open.Remove(part.Model);
         if (!_closed.TryGetValue(part.Model, out var list))
-            _closed[part.Model] = list = [];
+        {
+            list = [];
+            _closed[part.Model] = list;
+        }
         list.Add(part);
     }
 

@@ -36,7 +36,9 @@ public sealed class ParticipatingSilos(
                         ? new ClusterMember(pair.Key, SiloStatus.Stopping, pair.Value.Name)
                         : pair.Value
             );
-            return (_view = new View(source, suspended, new(visible, source.Version))).Snapshot;
+            var created = new View(source, suspended, new(visible, source.Version));
+            _view = created;
+            return created.Snapshot;
         }
     }
 

@@ -68,7 +68,13 @@ public sealed class ArtifactSizes(Lazy<IArtifactStore> store)
 
         var found = await store.Value.FindAsync(artifact, cancellationToken);
         if (found?.Layout is { } layout)
-            return _parts[artifact] = layout.GetStoredFiles();
-        return [new(artifact, found is null ? 0 : _sizes[artifact] = found.Bytes)];
+        {
+            var storedFiles = layout.GetStoredFiles();
+            _parts[artifact] = storedFiles;
+            return storedFiles;
+        }
+        if (found is not null)
+            _sizes[artifact] = found.Bytes;
+        return [new(artifact, found?.Bytes ?? 0)];
     }
 }

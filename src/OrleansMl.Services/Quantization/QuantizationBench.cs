@@ -106,7 +106,11 @@ public sealed class QuantizationBench(
                 .CompareAsync(
                     scored.Value.Inputs,
                     scored.Value.Document,
-                    done => report(predictions = earlier + done),
+                    done =>
+                    {
+                        predictions = earlier + done;
+                        return report(predictions);
+                    },
                     stop
                 );
         }

@@ -40,7 +40,8 @@ internal sealed class ReportDataLoader(
         CancellationToken stop
     )
     {
-        var (version, dataset) = (subject.Version, subject.Dataset!);
+        var version = subject.Version;
+        var dataset = subject.Dataset!;
         var target = ReportTarget.Of(version, dataset, request.Label);
         var selection = RowSelection.Of(version, dataset, request.Split, subject.Originals);
         var reader = new OutputReader(version, target);

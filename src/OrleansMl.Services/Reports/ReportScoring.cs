@@ -88,7 +88,8 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
 
     private int FindPositiveClass(ReportContext context)
     {
-        var (version, classes) = (context.Version, data.Reader.Classes);
+        var version = context.Version;
+        var classes = data.Reader.Classes;
         if (PositiveClasses.FindRecorded(version, data.Target.Output) is { } label)
             return classes[0] == label ? 0 : 1;
         if (PositiveClasses.FindByName(classes) is { } named)
@@ -110,7 +111,8 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
 
     private void RequireLabels(ReportContext context)
     {
-        var (reader, column) = (data.Reader, data.Target.Truth.Name);
+        var reader = data.Reader;
+        var column = data.Target.Truth.Name;
         if (data.Evaluated.Count == 0)
             throw new InvalidInputException(
                 $"{context.Dataset!.Id} has no rows to evaluate: the split '{data.Selection.Split}' has no values in column '{column}'."
@@ -131,7 +133,8 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
 
     private void Review(ScorableRows evaluated)
     {
-        var (reader, rows) = (data.Reader, evaluated.Rows);
+        var reader = data.Reader;
+        var rows = evaluated.Rows;
         RowFindings.AddSelection(general, data.Selection, rows.Count);
         RowFindings.AddUnscored(
             general,

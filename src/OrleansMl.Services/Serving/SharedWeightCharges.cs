@@ -8,10 +8,12 @@ internal sealed class SharedWeightCharges(double memoryFactor)
     private readonly Dictionary<long, int> _users = [];
 
     /// <summary>Adds a version, and returns the bytes to charge.</summary>
-    public long Add(SharedWeights weights) =>
-        (_users[weights.Id] = _users.GetValueOrDefault(weights.Id) + 1) == 1
-            ? MemoryOf(weights.Bytes)
-            : 0;
+    public long Add(SharedWeights weights)
+    {
+        var users = _users.GetValueOrDefault(weights.Id) + 1;
+        _users[weights.Id] = users;
+        return users == 1 ? MemoryOf(weights.Bytes) : 0;
+    }
 
     /// <summary>Removes a version, and returns the bytes to release.</summary>
     public long Remove(SharedWeights weights)

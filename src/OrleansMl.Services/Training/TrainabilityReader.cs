@@ -73,12 +73,14 @@ public sealed class TrainabilityReader(TrainingStarts starts, ILocalArtifacts lo
                 _graphs.Clear();
 
             // Parsing a large graph is CPU work: never on the pool (invariant 4).
-            return _graphs[id] = await Task.Factory.StartNew(
+            var trainability = await Task.Factory.StartNew(
                 () => Trainabilities.OfGraph(() => File.OpenRead(path)),
                 cancellationToken,
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default
             );
+            _graphs[id] = trainability;
+            return trainability;
         }
         finally
         {

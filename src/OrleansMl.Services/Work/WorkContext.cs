@@ -26,9 +26,15 @@ public sealed class WorkContext<TDocument, TResult>
         CancellationToken stop
     )
     {
-        (_link, _time, _stop) = (link, time, stop);
-        (Id, Attempt, Slots, Document) = (start.Id, start.Attempt, start.Slots, document);
-        (Start, MadeOf) = (start, start.MadeOf);
+        _link = link;
+        _time = time;
+        _stop = stop;
+        Id = start.Id;
+        Attempt = start.Attempt;
+        Slots = start.Slots;
+        Document = document;
+        Start = start;
+        MadeOf = start.MadeOf;
         if (start.Checkpoint is { } checkpoint)
             Checkpoint = JsonSerializer.Deserialize<TResult>(checkpoint, ContractsJson.Options);
     }

@@ -161,7 +161,10 @@ internal sealed class GpuDoctor(
                 async token =>
                 {
                     if (!_references.TryGetValue(work, out var reference))
-                        _references[work] = reference = await run(TestTrainings.Cpu, token);
+                    {
+                        reference = await run(TestTrainings.Cpu, token);
+                        _references[work] = reference;
+                    }
                     return Compare(reference, await run(device, token), tolerance);
                 },
                 cancellationToken

@@ -58,7 +58,9 @@ internal static class TestDatasets
         var pixels = new byte[rows * Side * Side];
         for (var i = 0; i < pixels.Length; i++)
         {
-            var (row, y, x) = (i / (Side * Side), i / Side % Side, i % Side);
+            var row = i / (Side * Side);
+            var y = i / Side % Side;
+            var x = i % Side;
             var quadrant = (y / (Side / 2) * 2) + (x / (Side / 2));
             labels[row] = (byte)(row % 4);
             pixels[i] = (byte)((Noise(i) % 128) + (quadrant == labels[row] ? 96 : 0));

@@ -26,8 +26,10 @@ internal static class SiloClustering
     {
         var options = configuration.Silo;
         silo.Configure<ClusterOptions>(cluster =>
-            (cluster.ClusterId, cluster.ServiceId) = (options.ClusterId, options.ServiceId)
-        );
+        {
+            cluster.ClusterId = options.ClusterId;
+            cluster.ServiceId = options.ServiceId;
+        });
         silo.Configure<Orleans.Configuration.SiloOptions>(named => named.SiloName = options.Name);
         silo.Configure<DeploymentLoadPublisherOptions>(load =>
             load.DeploymentLoadPublisherRefreshTime = LoadPeriod
@@ -39,8 +41,10 @@ internal static class SiloClustering
         {
             // Sets name and address from the pod, and listens on every address of it.
             silo.Configure<EndpointOptions>(ports =>
-                (ports.SiloPort, ports.GatewayPort) = (endpoints.SiloPort, endpoints.GatewayPort)
-            );
+            {
+                ports.SiloPort = endpoints.SiloPort;
+                ports.GatewayPort = endpoints.GatewayPort;
+            });
             silo.UseKubernetesHosting();
         }
         else

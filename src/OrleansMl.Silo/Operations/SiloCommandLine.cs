@@ -85,7 +85,8 @@ internal sealed class SiloCommandLine
                     line.Doctor = true;
                     break;
                 case "--doctor-gpu":
-                    line.Doctor = line.DoctorGpu = true;
+                    line.DoctorGpu = true;
+                    line.Doctor = true;
                     break;
                 default:
                     var value = equals > 0 ? args[i][(equals + 1)..] : Next(args, ref i);

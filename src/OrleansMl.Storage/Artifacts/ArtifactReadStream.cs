@@ -40,7 +40,8 @@ internal sealed class ArtifactReadStream : ForwardStream
         _inner = inner;
         _id = id;
         _place = place;
-        _length = _remaining = length;
+        _remaining = length;
+        _length = length;
         _hash = whole ? IncrementalHash.CreateHash(HashAlgorithmName.SHA256) : null;
         _owned = owned;
         _damaged = damaged;

@@ -30,7 +30,8 @@ internal sealed partial class BlobBucket(
         ILogger logger
     )
     {
-        var (options, seconds) = (connection.Options, new BlobArtifactOptions().TimeoutSeconds);
+        var options = connection.Options;
+        var seconds = new BlobArtifactOptions().TimeoutSeconds;
         try
         {
             var account = options.Endpoint is { } endpoint

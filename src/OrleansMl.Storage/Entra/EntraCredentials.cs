@@ -81,7 +81,10 @@ internal static class EntraCredentials
         if (options.TenantId is { } tenant)
             settings.TenantId = tenant;
         if (options.ClientId is { } client)
-            settings.ManagedIdentityClientId = settings.WorkloadIdentityClientId = client;
+        {
+            settings.WorkloadIdentityClientId = client;
+            settings.ManagedIdentityClientId = client;
+        }
         return new DefaultAzureCredential(settings);
     }
 }

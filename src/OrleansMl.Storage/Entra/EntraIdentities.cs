@@ -55,7 +55,8 @@ internal sealed class EntraIdentities(
 
     private EntraIdentity Find(ResolvedConnection connection)
     {
-        var (options, secret) = (connection.Options.Entra, connection.RevealSecret());
+        var options = connection.Options.Entra;
+        var secret = connection.RevealSecret();
         if (options.Credential is EntraCredential.Silo)
             return OfSilo();
 

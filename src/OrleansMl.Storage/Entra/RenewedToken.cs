@@ -56,7 +56,10 @@ internal sealed partial class RenewedToken(
                 .AsTask()
                 .WaitAsync(deadline.Token);
             lock (_lock)
-                return _token = token;
+            {
+                _token = token;
+                return token;
+            }
         }
         // A host's credential can throw anything.
         catch (Exception error) when (error is not OutOfMemoryException)

@@ -130,7 +130,8 @@ internal sealed class SqlDatabaseSearch(Database database, EventRows events)
         if (row.GetValue(3) is string key)
             return key.TrimStart('=');
 
-        var (first, second) = (row.GetInt64(1), row.GetInt64(2));
+        var first = row.GetInt64(1);
+        var second = row.GetInt64(2);
         return first == 0
             ? spellings.GetValueOrDefault(
                 (NumericGrainKeys.KindOf(row.GetString(0)), $"{second:x}"),

@@ -173,7 +173,8 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
             "store a learner's checkpoint",
             async (connection, token) =>
             {
-                var (lease, from) = (session.Lease, commit.From!.Value);
+                var lease = session.Lease;
+                var from = commit.From!.Value;
                 await _cursors.ReadAsync(connection, lease, locked: true, token);
                 await MoveAsync(connection, session, commit.Next, state, token);
                 await DeadLetterRows.ResolveRetriedAsync(connection, lease, commit, from, token);

@@ -73,10 +73,12 @@ internal sealed partial class SqlDeviceRegistry
                 row => (Set: row.GetInt32(0), Count: row.GetInt64(1)),
                 cancellationToken
             );
-            return _counts = new DeviceCounts(
+            var counted = new DeviceCounts(
                 time.GetTimestamp(),
                 rows.ToDictionary(row => row.Set, row => row.Count)
             );
+            _counts = counted;
+            return counted;
         }
         finally
         {

@@ -120,7 +120,9 @@ internal sealed class SqlHistoryStore(Database database) : IHistoryStore
         CancellationToken cancellationToken
     )
     {
-        var (scope, range, step) = (rows[0].Subject.Scope, rows[0].Range, rows[0].Step);
+        var scope = rows[0].Subject.Scope;
+        var range = rows[0].Range;
+        var step = rows[0].Step;
 
         // The spare slots keep a late sample of the oldest step, or one from a slow clock, from overwriting the newest step.
         var slot = (int)(step % (HistoryResolution.Of(range).Steps + SpareSlots));

@@ -36,7 +36,11 @@ internal static class DatabaseDeadline
                 abandon.Dispose();
         }
 
-        Task Start() => OutageDeadline.LimitAsync(running = work(abandon.Token));
+        Task Start()
+        {
+            running = work(abandon.Token);
+            return OutageDeadline.LimitAsync(running);
+        }
     }
 
     // Npgsql cancels a command over a new connection, and blocks the canceling thread until that connection times out.

@@ -76,7 +76,10 @@ internal sealed class GroupSession(Database database) : IDisposable
         {
             var (sql, parameters, _) = group[i];
             if (!_prepared.TryGetValue(sql, out var command))
-                _prepared[sql] = command = connection.CreateCommand(sql);
+            {
+                command = connection.CreateCommand(sql);
+                _prepared[sql] = command;
+            }
 
             command.Transaction = transaction;
             command.SetParameters(parameters);

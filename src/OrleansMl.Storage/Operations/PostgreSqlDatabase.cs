@@ -50,8 +50,10 @@ internal sealed class PostgreSqlDatabase : Database
     {
         var builder = new NpgsqlConnectionStringBuilder(login.ConnectionString);
         if (schema.Length > 0)
-            builder.SearchPath = _quotedSchema =
-                $"\"{schema.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+        {
+            _quotedSchema = $"\"{schema.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+            builder.SearchPath = _quotedSchema;
+        }
 
         // Only the base class distinguishes a keyword that is set from one that has its default.
         if (
@@ -62,7 +64,10 @@ internal sealed class PostgreSqlDatabase : Database
         )
             builder.MaxPoolSize = Math.Max(DefaultPoolSize, builder.MinPoolSize);
         if (reservedFor is not null)
-            (builder.MinPoolSize, builder.MaxPoolSize) = (0, ReservedPoolSize);
+        {
+            builder.MinPoolSize = 0;
+            builder.MaxPoolSize = ReservedPoolSize;
+        }
         PoolSize = builder.MaxPoolSize;
         _reserved = new(() => new(login, idleTransaction, retry, schema, silo, reservedFor: this));
         Commits = reservedFor?.Commits ?? new(TimeProvider.System);
@@ -80,7 +85,8 @@ internal sealed class PostgreSqlDatabase : Database
             ? null
             : $"{IdleLimit} = {idleTransaction.TotalMilliseconds:F0}";
         Location = $"{builder.Host}:{builder.Port}/{builder.Database}";
-        (_login, _settings) = (login, builder);
+        _login = login;
+        _settings = builder;
 
         // An outdated silo remains a member, so the reserved pool stays open to it.
         _sessions = new SessionInitializer(_limitIdle, reservedFor is null ? Commits : null);
@@ -192,7 +198,8 @@ internal sealed class PostgreSqlDatabase : Database
                 heard(notification.Payload);
         };
         _lastNotifier = 0;
-        if (IsShared = await IsSharedAsync(connection, cancellationToken))
+        IsShared = await IsSharedAsync(connection, cancellationToken);
+        if (IsShared)
             throw new NotSupportedException(
                 $"The connection pooler at {Location} uses transaction pooling, which does not deliver notifications. Set pool_mode = session in PgBouncer, or connect the silos directly to the server."
             );

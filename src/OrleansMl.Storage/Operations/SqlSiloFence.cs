@@ -33,8 +33,10 @@ internal sealed class SqlSiloFence(
     private const string Marker = "tag || ' suspended'";
 
     private readonly NpgsqlDataSource _probes = database.CreateUnpooledSource(settings =>
-        settings.Timeout = settings.CommandTimeout = (int)probeTimeout.TotalSeconds
-    );
+    {
+        settings.CommandTimeout = (int)probeTimeout.TotalSeconds;
+        settings.Timeout = settings.CommandTimeout;
+    });
     private NpgsqlConnection? _probe;
 
     public string? Outdated => rollbacks.Outdated;
@@ -162,7 +164,9 @@ internal sealed class SqlSiloFence(
         await using var source = database.CreateUnpooledSource(settings =>
         {
             settings.ApplicationName = nameof(OrleansMl);
-            settings.Timeout = settings.CommandTimeout = (int)probeTimeout.TotalSeconds;
+            var seconds = (int)probeTimeout.TotalSeconds;
+            settings.CommandTimeout = seconds;
+            settings.Timeout = seconds;
         });
         await using var connection = await source.OpenConnectionAsync(token);
 

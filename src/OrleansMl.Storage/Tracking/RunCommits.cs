@@ -36,7 +36,8 @@ internal sealed class RunCommits(
 
             _queue.Enqueue(write);
             _queuedRows += write.Rows;
-            (isFirst, _isWriting) = (!_isWriting, true);
+            isFirst = !_isWriting;
+            _isWriting = true;
         }
 
         if (isFirst)

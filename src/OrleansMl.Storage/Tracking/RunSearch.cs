@@ -124,7 +124,10 @@ internal sealed class RunSearch(
                 await NumbersAsync($"SELECT count(*) FROM ({text} LIMIT {fewest}) AS matches", sql)
             )[0];
             if (matches < fewest)
-                (fewest, best) = (matches, (clause, text, sql));
+            {
+                fewest = matches;
+                best = (clause, text, sql);
+            }
             if (fewest <= count)
                 break;
         }

@@ -48,7 +48,8 @@ internal abstract class TrackingDialect
     /// <summary>Returns a character class with both cases of a letter; null for a character without case.</summary>
     protected static string? BothCases(char c)
     {
-        var (lower, upper) = (char.ToLowerInvariant(c), char.ToUpperInvariant(c));
+        var lower = char.ToLowerInvariant(c);
+        var upper = char.ToUpperInvariant(c);
         return lower == upper ? null : $"[{c}{lower}{upper}]";
     }
 }

@@ -26,7 +26,11 @@ public sealed class QuantizedCodec : IUpdateCodec
     private readonly int _perByte;
     private readonly int _zero;
 
-    private QuantizedCodec(int perByte, int zero) => (_perByte, _zero) = (perByte, zero);
+    private QuantizedCodec(int perByte, int zero)
+    {
+        _perByte = perByte;
+        _zero = zero;
+    }
 
     /// <summary>The 8-bit codec.</summary>
     public static QuantizedCodec Int8 { get; } = new(1, 128);
@@ -73,7 +77,8 @@ public sealed class QuantizedCodec : IUpdateCodec
         Span<float> values = stackalloc float[Block];
         for (var tensor = 0; tensor < layout.Tensors.Count; tensor++)
         {
-            var (first, second) = (arrays[2 * tensor], arrays[(2 * tensor) + 1]);
+            var first = arrays[2 * tensor];
+            var second = arrays[(2 * tensor) + 1];
             var codes = into.Add(first.Name, first.Type, first.Shape);
             var scales = MemoryMarshal.Cast<byte, float>(
                 into.Add(second.Name, second.Type, second.Shape)

@@ -29,8 +29,11 @@ public sealed class RandomMaskCodec : IUpdateCodec
     /// <summary>Creates a round's codec.</summary>
     /// <param name="share">The fraction of values to send, in (0, 1]. The count is rounded up.</param>
     /// <param name="seed">The round's seed.</param>
-    public RandomMaskCodec(double share, long seed) =>
-        (_share, _seed) = (UpdateCodecs.CheckShare(share), seed);
+    public RandomMaskCodec(double share, long seed)
+    {
+        _share = UpdateCodecs.CheckShare(share);
+        _seed = seed;
+    }
 
     /// <inheritdoc/>
     public IReadOnlyList<EncodedTensor> Describe(UpdateLayout layout) =>
@@ -48,10 +51,10 @@ public sealed class RandomMaskCodec : IUpdateCodec
         var kept = UpdateCodecs.CountKept(layout, _share);
         // The race is benign: both threads draw the same indices.
         if (Volatile.Read(ref _places) is not { } places || places.Elements != layout.Elements)
-            Volatile.Write(
-                ref _places,
-                places = new Places(layout.Elements, Draw((int)layout.Elements, kept))
-            );
+        {
+            places = new Places(layout.Elements, Draw((int)layout.Elements, kept));
+            Volatile.Write(ref _places, places);
+        }
         return places.Indices;
     }
 

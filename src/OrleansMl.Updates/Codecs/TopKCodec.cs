@@ -134,7 +134,8 @@ public sealed class TopKCodec : IUpdateCodec
     private static int Find(UpdateFile file, int set, int kept, long offset)
     {
         Span<int> place = stackalloc int[1];
-        var (from, to) = (0, kept);
+        var from = 0;
+        var to = kept;
         while (from < to)
         {
             var middle = from + ((to - from) / 2);

@@ -56,7 +56,8 @@ public static class WeightsDelta
                 throw new InvalidDataException(
                     $"A weights delta requires two 32-bit float arrays of equal size, but the new weights have {bytes} bytes and the old weights have {oldBytes} bytes."
                 );
-            var (a, b) = (new byte[BlockBytes], new byte[BlockBytes]);
+            var a = new byte[BlockBytes];
+            var b = new byte[BlockBytes];
             for (; bytes > 0; bytes -= a.Length)
             {
                 cancellationToken.ThrowIfCancellationRequested();
@@ -103,7 +104,8 @@ public static class WeightsDelta
             using var packed = new ZLibStream(delta, CompressionMode.Decompress, leaveOpen: true);
             var bytes = CopyHeader(old, Stream.Null, before.Length);
             CopyHeader(packed, next, LengthBytes + MaxHeaderBytes);
-            var (a, b) = (new byte[BlockBytes], new byte[BlockBytes]);
+            var a = new byte[BlockBytes];
+            var b = new byte[BlockBytes];
             for (; bytes > 0; bytes -= a.Length)
             {
                 cancellationToken.ThrowIfCancellationRequested();

@@ -16,7 +16,8 @@ public sealed class MeasurementSums
     /// <summary>Starts the sums of a device that has this many examples.</summary>
     public MeasurementSums(DeviceMeasurement measurement, int examples)
     {
-        (_measurement, _sums) = (measurement, new double[measurement.Length]);
+        _measurement = measurement;
+        _sums = new double[measurement.Length];
         var count = Math.Min(examples, measurement.MaxExamples);
         Chosen = [.. Enumerable.Range(0, count).Select(i => (int)((long)i * examples / count))];
 
@@ -65,7 +66,8 @@ public sealed class MeasurementSums
                 scoring.Classes.Count > 0
                     ? AddClass(at + Outcomes, scoring, (int)target, outputs[model])
                     : AddNumber(at + Outcomes, scoring, target, outputs[model][0]);
-            _sums[at + Score] += scores[model] = score;
+            scores[model] = score;
+            _sums[at + Score] += score;
             _sums[at + Loss] += loss;
             _sums[at + LossSquares] += loss * loss;
         }

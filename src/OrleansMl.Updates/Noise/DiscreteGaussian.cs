@@ -21,8 +21,11 @@ public sealed class DiscreteGaussian
     public DiscreteGaussian()
         : this(SystemRandomBytes.Instance) { }
 
-    internal DiscreteGaussian(IRandomBytes random, double? doubt = null) =>
-        (_random, _doubt) = (random, doubt);
+    internal DiscreteGaussian(IRandomBytes random, double? doubt = null)
+    {
+        _random = random;
+        _doubt = doubt;
+    }
 
     /// <summary>Computes the noise's standard deviation in fixed-point units.</summary>
     /// <param name="noise">The noise multiplier, relative to the largest contribution.</param>
@@ -105,14 +108,17 @@ public sealed class DiscreteGaussian
 
         public Shape(double deviation, ulong scale)
         {
-            (Deviation, Scale, Variance) = (deviation, scale, deviation * deviation);
+            Deviation = deviation;
+            Scale = scale;
+            Variance = deviation * deviation;
             var exponent = Math.ILogB(deviation) - 52;
             _above = new BigInteger(Math.ScaleB(deviation, -exponent));
             if (exponent > 0)
                 _above <<= exponent;
             else
                 _below <<= -exponent;
-            (_above, _below) = (_above * _above, _below * _below);
+            _above = _above * _above;
+            _below = _below * _below;
             Denominator = 2 * _above * _below * Scale * Scale;
         }
 

@@ -26,7 +26,8 @@ public struct SplitMix64
     /// <summary>The next 64 bits.</summary>
     public ulong Next()
     {
-        var z = _state += Increment;
+        _state += Increment;
+        var z = _state;
         z = (z ^ (z >> 30)) * 0xBF58476D1CE4E5B9;
         z = (z ^ (z >> 27)) * 0x94D049BB133111EB;
         return z ^ (z >> 31);

@@ -96,7 +96,10 @@ public sealed partial class SecureClient
         // Cache the key agreement, which dominates the cost and serves both directions.
         var other = from == _device ? to : from;
         if (!_agreed.TryGetValue(other, out var agreed))
-            _agreed[other] = agreed = _sealKey.Agree(publicKey);
+        {
+            agreed = _sealKey.Agree(publicKey);
+            _agreed[other] = agreed;
+        }
         return SecureSecrets.Derive(agreed, "sealed shares", _context, from, to);
     }
 

@@ -167,7 +167,10 @@ public sealed partial class SecureServer : IDisposable
         if (place > 0 && !_messages[(int)_steps[place - 1]].ContainsKey(device))
             return StepOutcome.NotMember;
         if (step is not SecureStep.Update)
-            Check(step, device, packet = SecurePacket.Read(content));
+        {
+            packet = SecurePacket.Read(content);
+            Check(step, device, packet);
+        }
         return StepOutcome.Accepted;
     }
 

@@ -64,7 +64,8 @@ public static class SharedNoise
     public static void CheckRing(FederatedSpec spec, long elements)
     {
         ArgumentNullException.ThrowIfNull(spec);
-        var (quantizer, devices) = (RingQuantizer.Of(spec.Secure!), Target(spec.Cohort));
+        var quantizer = RingQuantizer.Of(spec.Secure!);
+        var devices = Target(spec.Cohort);
         var privacy = spec.Privacy is null
             ? null
             : new DevicePrivacy { Clip = spec.Privacy.Clip, Noise = PartOf(spec) };

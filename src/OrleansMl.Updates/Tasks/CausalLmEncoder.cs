@@ -22,7 +22,8 @@ internal sealed class CausalLmEncoder(
                 $"expected a text in '{encoding.Columns[^1]}', got a missing value."
             );
         var prompt = values.Count > 1 ? values[0] ?? "" : "";
-        var (before, messages) = (Conversation.Parse(prompt), Conversation.Parse(completion));
+        var before = Conversation.Parse(prompt);
+        var messages = Conversation.Parse(completion);
         if (before is null && (messages is null || values.Count > 1))
             return EncodeText(prompt, completion);
 
@@ -41,7 +42,8 @@ internal sealed class CausalLmEncoder(
     private EncodedTokens EncodeText(string prompt, string completion)
     {
         // The prompt is tokenized on its own, because that is how the model sees it when it generates.
-        var (given, remarks) = (Tokenize(prompt), ExampleRemarks.None);
+        var given = Tokenize(prompt);
+        var remarks = ExampleRemarks.None;
         var learned = Continue(prompt, given, completion);
         if (AreOneWord(prompt, completion) && Tokenize(completion) is var separate)
         {

@@ -24,7 +24,8 @@ internal sealed class SpanEncoder(TokenEncoding encoding, TextTokenizer tokenize
         foreach (var word in words)
             labels[word.Token] = _scheme.OutsideIndex ?? TokenEncoding.IgnoredLabel;
 
-        var (taken, remarks) = (0, ExampleRemarks.None);
+        var taken = 0;
+        var remarks = ExampleRemarks.None;
         if (
             tokens.Length == maxTokens
             && tokenizer.Tokenize(values[0] ?? "", maxTokens + 1).Length > maxTokens

@@ -75,7 +75,8 @@ public sealed class TagScheme
     {
         for (var last = 0; last < words.Count; last++)
         {
-            var (first, (prefix, type)) = (last, _tags[words[last]]);
+            var first = last;
+            var (prefix, type) = _tags[words[last]];
             if (prefix == 'O')
                 continue;
 

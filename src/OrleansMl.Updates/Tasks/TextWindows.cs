@@ -36,7 +36,8 @@ public sealed class TextWindows
 
         var (prefix, suffix) = tokenizer.Template;
         var size = Math.Max(1, maxTokens - tokenizer.SpecialTokenCount);
-        (_prefix, _overlap) = (prefix.Count, size / 4);
+        _prefix = prefix.Count;
+        _overlap = size / 4;
         _stride = size - _overlap;
 
         List<int[]> windows = [];
@@ -92,7 +93,8 @@ public sealed class TextWindows
 
     private static (int Tag, double Probability) Choose(ReadOnlySpan<float> logits)
     {
-        var (best, sum) = (0, 0.0);
+        var best = 0;
+        var sum = 0.0;
         for (var tag = 1; tag < logits.Length; tag++)
             best = logits[tag] > logits[best] ? tag : best;
         foreach (var logit in logits)

@@ -31,7 +31,8 @@ internal readonly record struct TextWord(int Token, int Start, int End)
         List<TextWord> words = [];
         foreach (var (position, token) in tokens.Index())
         {
-            var (start, end) = (offsets[token.Start], offsets[token.End]);
+            var start = offsets[token.Start];
+            var end = offsets[token.End];
             while (start < end && Rune.IsWhiteSpace(text[start]))
                 start++;
             while (start < end && Rune.IsWhiteSpace(text[end - 1]))

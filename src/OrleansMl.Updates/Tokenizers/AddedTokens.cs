@@ -59,7 +59,8 @@ internal sealed class AddedTokens
                 continue;
             }
 
-            var (token, end) = (_tokens[index], next);
+            var token = _tokens[index];
+            var end = next;
             while (token.StripLeft && start > done && text[start - 1].IsWhiteSpace)
             {
                 start--;
@@ -90,7 +91,8 @@ internal sealed class AddedTokens
 
     private (int Index, int End) LongestAt(CodePoint[] text, int start)
     {
-        var (longest, node) = ((-1, start + 1), 0);
+        var longest = (-1, start + 1);
+        var node = 0;
         for (
             var i = start;
             i < text.Length && _contents.TryStep(ref node, text[i], out var index);

@@ -39,7 +39,8 @@ internal readonly record struct CodePoint(int Value, int Start, int End)
     /// <summary>Returns the characters of <paramref name="text"/>, each with this character's range.</summary>
     public IEnumerable<CodePoint> ReplaceWith(string text)
     {
-        var (start, end) = (Start, End);
+        var start = Start;
+        var end = End;
         return text.EnumerateRunes().Select(rune => new CodePoint(rune.Value, start, end));
     }
 }

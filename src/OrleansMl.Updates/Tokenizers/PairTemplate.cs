@@ -69,7 +69,8 @@ internal sealed class PairTemplate
                 )
                 : [];
 
-        var (start, end) = (step.Required("cls")[1].GetInt32(), step.Required("sep")[1].GetInt32());
+        var start = step.Required("cls")[1].GetInt32();
+        var end = step.Required("sep")[1].GetInt32();
         return step.Text("type") == "BertProcessing"
             ? [(start, 0), (First, 0), (end, 0), (Second, 1), (end, 1)]
             : [(start, 0), (First, 0), (end, 0), (end, 0), (Second, 0), (end, 0)];

@@ -62,7 +62,8 @@ internal abstract class SubwordModel
         List<TextToken> tokens
     )
     {
-        var (end, units) = (0, 0);
+        var end = 0;
+        var units = 0;
         foreach (
             var token in tokenizer.EncodeToTokens(
                 CodePoint.Join(word),

@@ -37,7 +37,8 @@ public sealed class TextTokenizer
 
     private TextTokenizer(JsonElement file, string prompt, bool strip)
     {
-        (_prompt, _strip) = (prompt, strip);
+        _prompt = prompt;
+        _strip = strip;
         if (
             file.Optional("truncation")?.Optional("direction")?.GetString()
             is not (null or "Right")
@@ -160,11 +161,15 @@ public sealed class TextTokenizer
                 $"The limit of {maxTokens} tokens leaves no room for two texts and {template.SpecialTokenCount} special tokens."
             );
 
-        var (left, right) = (IdsOf(_prompt, first, room), IdsOf("", second, room));
+        var left = IdsOf(_prompt, first, room);
+        var right = IdsOf("", second, room);
 
         // Only the complete lengths show which text gets the odd token.
         if (room % 2 == 1 && left.Length == room && right.Length == room)
-            (left, right) = (AllIdsOf(_prompt, first), AllIdsOf("", second));
+        {
+            left = AllIdsOf(_prompt, first);
+            right = AllIdsOf("", second);
+        }
 
         var kept = PairTemplate.Truncate(left.Length, right.Length, room);
         return template.Join(left[..kept.First], right[..kept.Second]);

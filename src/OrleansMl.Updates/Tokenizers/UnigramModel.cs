@@ -36,7 +36,8 @@ internal sealed class UnigramModel : SubwordModel
         var path = new Stack<(int Id, Range Range)>();
         for (var end = word.Length; end > 0; )
         {
-            var (id, start) = (best[end].Id, end - best[end].Length);
+            var id = best[end].Id;
+            var start = end - best[end].Length;
             while (id == _unknown && start > 0 && best[start].Id == _unknown)
             {
                 start -= best[start].Length;
@@ -62,7 +63,8 @@ internal sealed class UnigramModel : SubwordModel
         for (var start = 0; start < word.Length; start++)
         {
             TokenizerDeadline.Check();
-            var (node, known) = (0, false);
+            var node = 0;
+            var known = false;
             for (
                 var i = start;
                 i < word.Length && _pieces.TryStep(ref node, word[i], out var id);

@@ -40,7 +40,8 @@ internal sealed class DeviceState(Dictionary<string, byte[]> entries) : IDeviceS
         CancellationToken cancellationToken = default
     )
     {
-        (entries[name], _hasChanged) = (content.ToArray(), true);
+        entries[name] = content.ToArray();
+        _hasChanged = true;
         return default;
     }
 }

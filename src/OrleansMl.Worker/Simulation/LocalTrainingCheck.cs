@@ -72,7 +72,8 @@ internal static class LocalTrainingCheck
 
     private static Example[] DrawExamples(DeviceManifest manifest)
     {
-        var (input, target) = (manifest.Inputs[0], manifest.Targets[0]);
+        var input = manifest.Inputs[0];
+        var target = manifest.Targets[0];
         var size = input.Resize!;
         var random = new SplitMix64(1);
 

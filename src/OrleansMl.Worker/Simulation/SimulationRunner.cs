@@ -28,7 +28,9 @@ internal sealed class SimulationRunner : IDisposable
 
     private SimulationRunner(SimulationJob job, SiloLink silo, GpuPackage? gpu)
     {
-        (_job, _silo, _gpu) = (job, silo, gpu);
+        _job = job;
+        _silo = silo;
+        _gpu = gpu;
         _client = new OrleansMlClient(new OrleansMlClientOptions { Endpoints = job.Gateways });
         _end = CancellationTokenSource.CreateLinkedTokenSource(silo.Observer.Stop);
     }

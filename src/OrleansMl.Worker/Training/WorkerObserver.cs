@@ -52,7 +52,8 @@ internal sealed class WorkerObserver(WorkerChannel channel) : ITrainingObserver,
         bool full;
         lock (_gathering)
         {
-            _progress = _latest = progress;
+            _latest = progress;
+            _progress = progress;
             _points.AddRange(points);
             full = _points.Count >= WorkerProtocol.MaxPointsPerFrame;
         }
@@ -69,7 +70,10 @@ internal sealed class WorkerObserver(WorkerChannel channel) : ITrainingObserver,
     public void OnDiagnostics(DiagnosticsUpdate update)
     {
         lock (_gathering)
-            (_diagnostics, _progress) = (update, _latest);
+        {
+            _diagnostics = update;
+            _progress = _latest;
+        }
     }
 
     /// <summary>Signals activity while the engine waits for other slots.</summary>
@@ -97,7 +101,8 @@ internal sealed class WorkerObserver(WorkerChannel channel) : ITrainingObserver,
                 points = _points;
                 _progress = null;
                 _points = [];
-                (diagnostics, _diagnostics) = (_diagnostics, null);
+                diagnostics = _diagnostics;
+                _diagnostics = null;
             }
             if (progress is null)
                 return;

@@ -28,6 +28,14 @@ public sealed class ChatTemplateLimitTests
         );
 
     [Theory]
+    [InlineData("{{ range(none) | length }}")]
+    [InlineData("{{ range(0, 3, none) | length }}")]
+    [InlineData("{{ none is odd }}")]
+    [InlineData("{% set n = none %}{% set n.v = 1 %}")]
+    public void None_is_rejected_where_a_value_is_required(string source) =>
+        Assert.Throws<InvalidInputException>(() => Render(source));
+
+    [Theory]
     [InlineData("", "{% for a in [1] %}", "x", "{% endfor %}")]
     [InlineData("{% if 0 %}", "{% elif 0 %}", "{% else %}x{% endif %}", "")]
     [InlineData("{{ ", "0 if 0 else ", "'x' }}", "")]

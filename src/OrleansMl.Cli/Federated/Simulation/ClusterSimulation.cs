@@ -59,7 +59,10 @@ internal sealed class ClusterSimulation(CliSession session)
         try
         {
             await foreach (var change in session.Client.Work.WatchAsync(id, session.Stopping))
-                PrintNotes(task = change);
+            {
+                task = change;
+                PrintNotes(change);
+            }
         }
         finally
         {

@@ -44,7 +44,8 @@ internal sealed class SimulatedDevice(
         );
         cancellationToken.ThrowIfCancellationRequested();
 
-        var (retryAfter, trainedBefore) = (TimeSpan.Zero, LastTrainingRound);
+        var retryAfter = TimeSpan.Zero;
+        var trainedBefore = LastTrainingRound;
         var outcome = await trainings.TakePartAsync(number, CheckInAsync, cancellationToken);
         if (outcome is not { Accepted: true })
             LastTrainingRound = trainedBefore;

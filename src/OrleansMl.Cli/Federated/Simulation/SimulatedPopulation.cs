@@ -137,7 +137,8 @@ internal sealed class SimulatedPopulation(SimulationSpec spec)
     )
     {
         var room = (int)Math.Ceiling(cohort.Size * cohort.Overprovision);
-        var (round, taken) = (0, 0);
+        var round = 0;
+        var taken = 0;
         List<int> trainingRounds = [];
         foreach (var pass in spec.Passes())
         {
@@ -165,7 +166,10 @@ internal sealed class SimulatedPopulation(SimulationSpec spec)
                 if (_devices[number].LastRound == round)
                     taken++;
                 else if (_devices[number].LastRound > round)
-                    (round, taken) = (_devices[number].LastRound, 1);
+                {
+                    round = _devices[number].LastRound;
+                    taken = 1;
+                }
                 if (_devices[number].LastTrainingRound > trainingRounds.LastOrDefault())
                     trainingRounds.Add(_devices[number].LastTrainingRound);
             }

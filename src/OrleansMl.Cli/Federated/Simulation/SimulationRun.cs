@@ -36,7 +36,8 @@ internal sealed class SimulationRun(
                     CancellationToken.None
                 );
             }
-            return code = await RunAsync(job);
+            code = await RunAsync(job);
+            return code;
         }
         finally
         {

@@ -24,7 +24,8 @@ public sealed class RelayResponse
         Func<Stream, CancellationToken, Task> write
     )
     {
-        (Status, _write) = ((int)status, write);
+        Status = (int)status;
+        _write = write;
         With("Content-Type", type).With("Content-Length", length);
     }
 

@@ -27,10 +27,8 @@ internal sealed class RelayTransfers(RelayRequest request, CancellationToken can
             && header.Ranges.ToList() is [{ From: not null } only]
                 ? only
                 : null;
-        var (start, limit) = (
-            range?.From ?? 0,
-            Math.Min(range?.To ?? long.MaxValue, long.MaxValue - 1) + 1
-        );
+        var start = range?.From ?? 0;
+        var limit = Math.Min(range?.To ?? long.MaxValue, long.MaxValue - 1) + 1;
         var first = await read(start, (int)Math.Min(ChunkBytes, limit - start), cancellationToken);
         var end = Math.Min(limit, first.TotalBytes);
         if (range is not null && start >= end)

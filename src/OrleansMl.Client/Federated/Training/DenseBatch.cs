@@ -66,7 +66,8 @@ internal sealed class DenseBatch
     /// <summary>Computes a layer's outputs.</summary>
     public void Forward(int layer, ReadOnlySpan<float> weights, ReadOnlySpan<float> bias)
     {
-        var (inputs, outputs) = (_network.Layers[layer].Inputs, _network.Layers[layer].Outputs);
+        var inputs = _network.Layers[layer].Inputs;
+        var outputs = _network.Layers[layer].Outputs;
         var into = _values[layer + 1].AsSpan(0, Count * outputs);
         DenseKernels.Multiply(
             _values[layer].AsSpan(0, Count * inputs),
@@ -87,7 +88,8 @@ internal sealed class DenseBatch
     /// <summary>Backpropagates the pre-activation gradient of a layer to the previous layer.</summary>
     public void Backward(int layer, ReadOnlySpan<float> weights)
     {
-        var (inputs, outputs) = (_network.Layers[layer].Inputs, _network.Layers[layer].Outputs);
+        var inputs = _network.Layers[layer].Inputs;
+        var outputs = _network.Layers[layer].Outputs;
         var into = _gradients[layer - 1].AsSpan(0, Count * inputs);
         into.Clear();
         DenseKernels.Accumulate(
@@ -109,7 +111,8 @@ internal sealed class DenseBatch
     /// <summary>Adds the scaled gradient to a layer's weights and bias. Overwrites the layer's <see cref="LossGradientOf"/>.</summary>
     public void Descend(int layer, float factor, Span<float> weights, Span<float> bias)
     {
-        var (inputs, outputs) = (_network.Layers[layer].Inputs, _network.Layers[layer].Outputs);
+        var inputs = _network.Layers[layer].Inputs;
+        var outputs = _network.Layers[layer].Outputs;
         var gradients = _gradients[layer].AsSpan(0, Count * outputs);
         TensorPrimitives.Multiply(gradients, factor, gradients);
         DenseKernels.Accumulate(

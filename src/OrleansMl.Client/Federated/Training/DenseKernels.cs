@@ -29,7 +29,8 @@ internal static class DenseKernels
         Span<float> into
     )
     {
-        var (lefts, rights) = (left.Length / length, right.Length / length);
+        var lefts = left.Length / length;
+        var rights = right.Length / length;
         Check(into.Length, lefts * rights);
         for (var block = 0; block < lefts; block += Depth)
         {
@@ -74,12 +75,14 @@ internal static class DenseKernels
         Span<float> into
     )
     {
-        var (depth, count) = (rows.Length / length, into.Length / length);
+        var depth = rows.Length / length;
+        var count = into.Length / length;
         Check(factors.Length, count * depth);
         for (var k = 0; k < depth; k += Depth)
         for (var column = 0; column < length; column += Width)
         {
-            var (deep, wide) = (Math.Min(Depth, depth - k), Math.Min(Width, length - column));
+            var deep = Math.Min(Depth, depth - k);
+            var wide = Math.Min(Width, length - column);
             for (var row = 0; row < count; row += 2)
             {
                 ref var factor = ref Ref(factors, (row * rowStep) + (k * depthStep));

@@ -53,7 +53,8 @@ internal sealed class DenseTrainer
     /// <summary>Computes the mean loss and the accuracy over all examples; the accuracy is NaN if there are no classes.</summary>
     public (double Loss, double Accuracy) Evaluate(int size, CancellationToken cancellationToken)
     {
-        var (loss, right) = (0.0, 0);
+        var loss = 0.0;
+        var right = 0;
         var all = Enumerable.Range(0, _examples.Count).ToArray();
         for (var first = 0; first < all.Length; first += size)
         {

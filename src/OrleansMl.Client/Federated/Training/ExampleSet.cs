@@ -37,7 +37,8 @@ public sealed class ExampleSet
                 $"The number of target values ({targets.Length}) is not a multiple of the number of outputs ({outputs}).",
                 nameof(targets)
             );
-        (_targets, Outputs) = (targets, outputs);
+        _targets = targets;
+        Outputs = outputs;
     }
 
     private ExampleSet(ReadOnlyMemory<float> inputs, int width, int count)
@@ -47,7 +48,9 @@ public sealed class ExampleSet
                 $"Expected {(long)width * count} input values ({count} examples with {width} values each), got {inputs.Length}.",
                 nameof(inputs)
             );
-        (_inputs, Width, Count) = (inputs, width, count);
+        _inputs = inputs;
+        Width = width;
+        Count = count;
     }
 
     /// <summary>The number of examples, at least 1.</summary>

@@ -12,8 +12,12 @@ public sealed class LearnerClient : ILearnerClient
     private readonly string _topic;
     private readonly string _name;
 
-    internal LearnerClient(GatewayTransport transport, string topic, string name) =>
-        (_transport, _topic, _name) = (transport, topic, name);
+    internal LearnerClient(GatewayTransport transport, string topic, string name)
+    {
+        _transport = transport;
+        _topic = topic;
+        _name = name;
+    }
 
     private GatewayPath Path => _transport.At("api/v1/topics").Add(_topic, "learners", _name);
 

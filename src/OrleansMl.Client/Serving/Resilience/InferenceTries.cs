@@ -34,7 +34,9 @@ internal sealed partial class InferenceTries
         OrleansMlClientOptions options
     )
     {
-        (_transport, _endpoints, _options) = (transport, endpoints, options);
+        _transport = transport;
+        _endpoints = endpoints;
+        _options = options;
         _metrics = new ClientMetrics(transport.Name);
         _logger = options.LoggerFactory.CreateLogger<InferenceTries>();
         _healths = new EndpointHealthTracker(

@@ -31,7 +31,8 @@ internal sealed class InferenceRequestContent : HttpContent
         TensorFormat format
     )
     {
-        (_request, _isBinary) = (request, format == TensorFormat.Binary);
+        _request = request;
+        _isBinary = format == TensorFormat.Binary;
         var writer = _writer ??= new Utf8JsonWriter(_head, Options);
         writer.Reset(_head);
         Write(writer, request, timeoutMicroseconds, _isBinary);

@@ -27,7 +27,9 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
     /// <exception cref="InvalidInputException">A member's type cannot be converted.</exception>
     public CellColumn(TensorSignature input, RowMember[] members, string model)
     {
-        (_input, _members, _model) = (input, members, model);
+        _input = input;
+        _members = members;
+        _model = model;
         if (Array.Find(members, member => !Accepts(member)) is { } wrong)
             throw new InvalidInputException(
                 $"The property {wrong.Place} has the type {wrong.Type.Name}, which does not match the input {ModelText.Of(input)} of the model {model}. Expected {Expected()}."

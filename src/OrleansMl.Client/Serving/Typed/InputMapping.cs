@@ -35,7 +35,8 @@ internal sealed class InputMapping<TRow>
     [RequiresUnreferencedCode("Reads a type's properties.")]
     public InputMapping(ModelDescription model, RowMember? label = null)
     {
-        (_model, _label) = (model, label);
+        _model = model;
+        _label = label;
         _inputs = model.Signature?.Inputs ?? model.Inputs;
         _withFixedRows = [.. _inputs.Where(input => input.Shape is not [< 0, ..])];
 

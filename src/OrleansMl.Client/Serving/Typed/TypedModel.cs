@@ -28,7 +28,9 @@ public sealed class TypedModel<TIn, TOut>
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(name);
-        (_client, Name, _options) = (client, name, options ?? InferenceCallOptions.Default);
+        _client = client;
+        Name = name;
+        _options = options ?? InferenceCallOptions.Default;
     }
 
     /// <summary>The model's name.</summary>
@@ -137,11 +139,13 @@ public sealed class TypedModel<TIn, TOut>
     private async Task<Mapping> LoadAsync(CancellationToken cancellationToken)
     {
         var model = await _client.DescribeAsync(Name, _options, cancellationToken);
-        return _mapping = new Mapping(
+        var created = new Mapping(
             model.Version,
             new InputMapping<TIn>(model),
             new OutputMapping<TOut>(model)
         );
+        _mapping = created;
+        return created;
     }
 
     private sealed record Mapping(

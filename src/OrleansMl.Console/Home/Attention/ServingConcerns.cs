@@ -9,7 +9,8 @@ internal static class ServingConcerns
 {
     public static IEnumerable<Concern> Of(ModelActivity activity)
     {
-        var (model, page) = (activity.Model, $"models/{activity.Model}");
+        var model = activity.Model;
+        var page = $"models/{activity.Model}";
         if (activity.Problem is { } problem)
             yield return new Concern(
                 "bad",

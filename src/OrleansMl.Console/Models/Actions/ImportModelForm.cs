@@ -60,7 +60,8 @@ internal static class ImportModelForm
     private static ActionPlan Plan(HttpContext context, ActionInput input)
     {
         var model = QueryReading.Name(input.Text("name")!, "model");
-        var (folder, files) = (input.Items("folder"), input.Items("files"));
+        var folder = input.Items("folder");
+        var files = input.Items("files");
         if (folder.Length > 0 == files.Length > 0)
             throw RequestException.Invalid("Choose either a folder or an ONNX file.");
         if (folder.Length == 0 && input.Text("onnx-file") is not null)

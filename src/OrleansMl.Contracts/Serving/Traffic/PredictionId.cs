@@ -24,7 +24,10 @@ public readonly record struct PredictionId : IParsable<PredictionId>
         ArgumentOutOfRangeException.ThrowIfLessThan(version, 1);
         ArgumentOutOfRangeException.ThrowIfNegative(experiment);
         ArgumentOutOfRangeException.ThrowIfNegative(milliseconds);
-        (Version, Experiment, Milliseconds, Number) = (version, experiment, milliseconds, number);
+        Version = version;
+        Experiment = experiment;
+        Milliseconds = milliseconds;
+        Number = number;
     }
 
     /// <summary>The version that made the prediction.</summary>

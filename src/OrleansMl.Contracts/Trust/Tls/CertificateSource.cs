@@ -42,8 +42,11 @@ public sealed class CertificateSource
         ArgumentException.ThrowIfNullOrEmpty(certificate);
         ArgumentNullException.ThrowIfNull(time);
         ArgumentNullException.ThrowIfNull(onProblem);
-        (_certificate, _key, _password) = (certificate, key, password);
-        (_time, _onProblem) = (time, onProblem);
+        _certificate = certificate;
+        _key = key;
+        _password = password;
+        _time = time;
+        _onProblem = onProblem;
         try
         {
             _digest = Digest();

@@ -25,7 +25,8 @@ public sealed class PeerCertificateCheck
     {
         ArgumentException.ThrowIfNullOrEmpty(authorityFile);
         ArgumentNullException.ThrowIfNull(time);
-        (_authorityFile, _time) = (authorityFile, time);
+        _authorityFile = authorityFile;
+        _time = time;
         _ = ReadAuthority();
     }
 

@@ -11,8 +11,13 @@ public sealed class CodeSpace
     private readonly MappingNode _task;
     private readonly ValueRule _rule;
 
-    private CodeSpace(string kind, MappingNode task, ValueRule rule, SearchSpace parameters) =>
-        (Kind, _task, _rule, Parameters) = (kind, task, rule, parameters);
+    private CodeSpace(string kind, MappingNode task, ValueRule rule, SearchSpace parameters)
+    {
+        Kind = kind;
+        _task = task;
+        _rule = rule;
+        Parameters = parameters;
+    }
 
     /// <summary>The kind of the trials' tasks.</summary>
     public string Kind { get; }

@@ -80,7 +80,9 @@ public sealed class TensorBuilder
         _integers.Clear();
         _floats.Clear();
         _shape.Clear();
-        (Depth, Problem, _hasFloats) = (0, null, false);
+        Depth = 0;
+        Problem = null;
+        _hasFloats = false;
     }
 
     private void AddElement(float value)

@@ -11,9 +11,17 @@ public sealed class TensorCell
 
     private const int HeaderBytes = 2;
 
-    public TensorCell(int[] shape, long[] integers) => (Shape, Integers) = (shape, integers);
+    public TensorCell(int[] shape, long[] integers)
+    {
+        Shape = shape;
+        Integers = integers;
+    }
 
-    public TensorCell(int[] shape, float[] floats) => (Shape, Floats) = (shape, floats);
+    public TensorCell(int[] shape, float[] floats)
+    {
+        Shape = shape;
+        Floats = floats;
+    }
 
     /// <summary>The dimensions. An empty cell may have fewer than its column, because <c>[]</c> does not show its rank.</summary>
     public int[] Shape { get; }

@@ -53,7 +53,8 @@ public static class TensorText
     public static string Format(TensorCell cell, int maxElements = int.MaxValue)
     {
         ArgumentNullException.ThrowIfNull(cell);
-        var (text, next) = (new StringBuilder(), 0);
+        var text = new StringBuilder();
+        var next = 0;
         Append(0);
         return text.ToString();
 

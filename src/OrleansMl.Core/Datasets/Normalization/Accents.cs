@@ -118,10 +118,12 @@ internal static class Accents
 
     private static char Join(char letter, char mark)
     {
-        var (lead, vowel) = (letter - FirstLead, mark - FirstVowel);
+        var lead = letter - FirstLead;
+        var vowel = mark - FirstVowel;
         if (lead is >= 0 and < Leads && vowel is >= 0 and < Vowels)
             return (char)(FirstSyllable + (((lead * Vowels) + vowel) * Tails));
-        var (syllable, tail) = (letter - FirstSyllable, mark - FirstTail);
+        var syllable = letter - FirstSyllable;
+        var tail = mark - FirstTail;
         if (syllable is >= 0 and < Leads * Vowels * Tails && syllable % Tails == 0)
             return tail is > 0 and < Tails ? (char)(letter + tail) : '\0';
         return Pairs.GetValueOrDefault((letter, mark));

@@ -54,7 +54,8 @@ public static partial class IdentifierText
         if (decimalMark is { } mark)
             return Digits(Parse(text, mark));
 
-        var (point, comma) = (Parse(text, '.'), Parse(text, ','));
+        var point = Parse(text, '.');
+        var comma = Parse(text, ',');
         if (!point.Success)
             return text.Count('.') == 3 && IPAddress.TryParse(text, out _) ? null : Digits(comma);
 

@@ -62,7 +62,8 @@ public static class PersonalDataChecks
         foreach (var other in versions.Skip(1))
         foreach (var name in other.Schema.Select(column => column.Name))
         {
-            var (first, second) = (FormOf(versions[0], name), FormOf(other, name));
+            var first = FormOf(versions[0], name);
+            var second = FormOf(other, name);
             if (first != second)
                 throw new ConflictException(
                     $"Cannot combine the rows of {versions[0].Id} and {other.Id}, because they protect the personal data in column '{name}' differently. The first version stores {first} values, and the second stores {second} values. Import the rows again with the same protection."
@@ -76,7 +77,8 @@ public static class PersonalDataChecks
         PersonalDataAction action
     )
     {
-        var (name, splits) = (column.Name, request.Splits);
+        var name = column.Name;
+        var splits = request.Splits;
         if (
             request.AppendTo is { } parent
             && parent.Schema.Any(stored => stored.Name == name)

@@ -42,7 +42,8 @@ public static partial class PersonalText
         if (!matches.Exists(match => match.IsValid))
             return text;
 
-        var (redacted, end) = (new StringBuilder(), 0);
+        var redacted = new StringBuilder();
+        var end = 0;
         foreach (var match in matches.Where(match => match.IsValid).OrderBy(match => match.Start))
         {
             redacted.Append(text, end, match.Start - end).Append(Placeholder(match.Kind));

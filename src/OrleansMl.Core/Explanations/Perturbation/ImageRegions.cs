@@ -22,7 +22,8 @@ internal sealed class ImageRegions : IInputParts
         ExplanationBaseline baseline
     )
     {
-        (_file, _input) = (file, input);
+        _file = file;
+        _input = input;
         _fill = baseline is ExplanationBaseline.Mean ? Gray : byte.MinValue;
         var longer = Math.Max(Size.Height, Size.Width);
         Side = Math.Min(longer, patch ?? ((longer + RegionsPerSide - 1) / RegionsPerSide));

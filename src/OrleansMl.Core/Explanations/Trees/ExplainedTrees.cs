@@ -34,10 +34,12 @@ public sealed class ExplainedTrees(ModelPlan plan, IReadOnlyDictionary<string, H
             || output == PlanSignature.ProbabilitiesOutput(h)
             || output == PlanSignature.ProbabilityOutput(h)
         );
-        var (ours, other) = (TreeRow.Of(plan, row), TreeRow.Of(plan, baseline));
+        var ours = TreeRow.Of(plan, row);
+        var other = TreeRow.Of(plan, baseline);
         head = SourceOf(head, ours);
         var fitted = trees[head.Name];
-        var (score, begin) = (Scores(fitted, ours), Scores(fitted, other));
+        var score = Scores(fitted, ours);
+        var begin = Scores(fitted, other);
         // With two classes, the trees produce one score: the second class against the first.
         var isOfTwo = head.Type is FeatureType.Category && score.Length == 1;
         var width = isOfTwo ? 2 : score.Length;

@@ -64,7 +64,10 @@ public sealed class TreeShapley(IReadOnlyList<double[]> background, int[] player
             return;
 
         _tree = tree;
-        (_features, _left, _right, _leaves) = (tree.Features, tree.Left, tree.Right, tree.Leaves);
+        _features = tree.Features;
+        _left = tree.Left;
+        _right = tree.Right;
+        _leaves = tree.Leaves;
         _factor = weight / background.Count;
         if (_goingLeft.Length < _features.Length)
             _goingLeft = new UInt128?[_features.Length];
@@ -75,7 +78,8 @@ public sealed class TreeShapley(IReadOnlyList<double[]> background, int[] player
             Array.Clear(_goingLeft, 0, _features.Length);
             for (var i = 0; i < rows.Count; i++)
             {
-                (_row, _contributions) = (rows[i], contributions[i]);
+                _row = rows[i];
+                _contributions = contributions[i];
                 Walk(0, UInt128.MaxValue >> (BlockRows - block.Length), 0, 0);
             }
         }
@@ -86,7 +90,8 @@ public sealed class TreeShapley(IReadOnlyList<double[]> background, int[] player
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private (double In, double Out) Walk(int node, UInt128 rows, int inside, int outside)
     {
-        var (gain, loss) = (0.0, 0.0);
+        var gain = 0.0;
+        var loss = 0.0;
         while (node >= 0)
         {
             Steps++;
@@ -105,7 +110,8 @@ public sealed class TreeShapley(IReadOnlyList<double[]> background, int[] player
                 _sides[player] is Side.Out
                     ? Walk(other, apart, inside, outside)
                     : Branch(player, ours, other, apart, inside, outside);
-            (gain, loss) = (gain + below.In, loss + below.Out);
+            gain = gain + below.In;
+            loss = loss + below.Out;
             rows ^= apart;
             if (rows == UInt128.Zero)
                 return (gain, loss);

@@ -44,7 +44,8 @@ internal sealed class KeyRevisions(CorrectionRule rule, bool keepsIds)
     public void Clear()
     {
         _rows.Clear();
-        (_retractions, _isAnyReplaced) = (0, false);
+        _retractions = 0;
+        _isAnyReplaced = false;
     }
 
     /// <summary>Adds a row. Rows must be added in order of event time, then availability time.</summary>
@@ -139,7 +140,10 @@ internal sealed class KeyRevisions(CorrectionRule rule, bool keepsIds)
 
             rows[index] = rows[index] with { ReplacedAt = replacedAt };
             if (replacedAt != Never)
-                (Corrected, _isAnyReplaced) = (Corrected + 1, true);
+            {
+                Corrected = Corrected + 1;
+                _isAnyReplaced = true;
+            }
         }
     }
 

@@ -20,7 +20,9 @@ internal static class WindowScan
 
         HashSet<long>? numbers = null;
         HashSet<string>? texts = null;
-        var (count, sum, best) = (0L, default(CompensatedSum), -1);
+        var count = 0L;
+        var sum = default(CompensatedSum);
+        var best = -1;
         for (var i = start; i < end; i++)
         {
             if (!events.IsCurrent(i, at) || events.IsMissing(i, window.Value))

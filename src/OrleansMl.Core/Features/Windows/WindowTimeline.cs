@@ -27,7 +27,8 @@ internal sealed class WindowTimeline
             starts.Add(times[i]);
             results.Add(aggregate.Result);
         }
-        (_starts, _results) = ([.. starts], [.. results]);
+        _starts = [.. starts];
+        _results = [.. results];
     }
 
     /// <summary>The memory that the timeline holds.</summary>

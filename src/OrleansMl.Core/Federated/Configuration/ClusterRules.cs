@@ -11,7 +11,8 @@ internal static class ClusterRules
 {
     public static IEnumerable<FederatedProblem> Find(FederatedSpec spec)
     {
-        var (model, screening) = (spec.Model, spec.Screening);
+        var model = spec.Model;
+        var screening = spec.Screening;
         if (model.Clusters is < 1 or > ClusterTensors.Most)
             yield return new(
                 "model.clusters",

@@ -93,7 +93,8 @@ public sealed record FederatedDocument : IUsesResources
         DocumentParseContext reading
     )
     {
-        var (start, config) = (content.Model?.Start, content.Model?.Config);
+        var start = content.Model?.Start;
+        var config = content.Model?.Config;
         var made = config is null ? null : Read(config, reading);
         if (content.Model is null && content.Statistics is null)
             reading.ReportKey(
@@ -159,7 +160,9 @@ public sealed record FederatedDocument : IUsesResources
         DocumentParseContext reading
     )
     {
-        var (cohort, work, trained) = (content.Cohort, content.Work, content.Model ?? new());
+        var cohort = content.Cohort;
+        var work = content.Work;
+        var trained = content.Model ?? new();
         return new FederatedSpec
         {
             Config = text,

@@ -71,7 +71,8 @@ public static class FederatedNotes
 
     private static IEnumerable<string> Aggregation(FederatedSpec spec)
     {
-        var (rule, strategy) = (spec.Aggregation.Rule, spec.Strategy.Type);
+        var rule = spec.Aggregation.Rule;
+        var strategy = spec.Strategy.Type;
         if (rule != RobustRules.Mean && (strategy is FedNova.Type or QFedAvg.Type or FedBuff.Type))
             yield return $"The aggregation rule {rule} treats all updates equally, so it ignores the weights that {strategy} gives to the updates. To use those weights, set aggregation.rule to mean.";
 

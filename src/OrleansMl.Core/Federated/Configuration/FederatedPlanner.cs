@@ -67,7 +67,10 @@ public static class FederatedPlanner
         ArgumentNullException.ThrowIfNull(spec);
         var charges = before?.Charges ?? [];
         if (spec.Privacy!.Correlation is not null && rounds > 0)
-            (charges, rounds) = (AddCorrelated(spec, charges, rounds), 0);
+        {
+            charges = AddCorrelated(spec, charges, rounds);
+            rounds = 0;
+        }
 
         var independent = new PrivacyCharge
         {
@@ -116,7 +119,8 @@ public static class FederatedPlanner
     )
     {
         ArgumentNullException.ThrowIfNull(spec);
-        var (least, tooMany) = (0, max + 1);
+        var least = 0;
+        var tooMany = max + 1;
         while (tooMany - least > 1)
         {
             var middle = least + ((tooMany - least) / 2);

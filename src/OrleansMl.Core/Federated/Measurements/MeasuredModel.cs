@@ -46,7 +46,8 @@ internal sealed record MeasuredModel(DeviceScoring Scoring, int Model)
     public double[] Compute(double[] sums)
     {
         var count = sums[Examples];
-        var (score, loss) = (sums[At + Score] / count, sums[At + Loss] / count);
+        var score = sums[At + Score] / count;
+        var loss = sums[At + Loss] / count;
         if (Classes == 0)
         {
             // The target is scaled to a range of 2, and the error to a range of 1.
@@ -79,7 +80,8 @@ internal sealed record MeasuredModel(DeviceScoring Scoring, int Model)
     /// <summary>Returns the area under the ROC curve, and the fraction of pairs of examples whose order the bins hide.</summary>
     public (double Area, double Tied) RocAuc(double[] sums, int binsPerStep)
     {
-        var (first, bins) = (At + Outcomes + 4, Scoring.Bins);
+        var first = At + Outcomes + 4;
+        var bins = Scoring.Bins;
         double negatives = 0,
             positives = 0,
             ordered = 0,
@@ -89,14 +91,15 @@ internal sealed record MeasuredModel(DeviceScoring Scoring, int Model)
             double negative = 0,
                 positive = 0;
             for (var each = bin; each < bin + binsPerStep; each++)
-                (negative, positive) = (
-                    negative + sums[first + each],
-                    positive + sums[first + bins + each]
-                );
+            {
+                negative = negative + sums[first + each];
+                positive = positive + sums[first + bins + each];
+            }
 
             ordered += positive * negatives;
             tied += positive * negative;
-            (negatives, positives) = (negatives + negative, positives + positive);
+            negatives = negatives + negative;
+            positives = positives + positive;
         }
 
         var pairs = negatives * positives;
@@ -108,10 +111,10 @@ internal sealed record MeasuredModel(DeviceScoring Scoring, int Model)
         double actual = 0,
             predicted = 0;
         for (var other = 0; other < Classes; other++)
-            (actual, predicted) = (
-                actual + Confusion(sums, label, other),
-                predicted + Confusion(sums, other, label)
-            );
+        {
+            actual = actual + Confusion(sums, label, other);
+            predicted = predicted + Confusion(sums, other, label);
+        }
 
         var hits = Confusion(sums, label, label);
         return (

@@ -17,7 +17,8 @@ public static class MeasuredStatistics
         var at = Header;
         foreach (var column in sums.Plan.Columns!)
         {
-            var own = sums.Values[at..(at += LengthOf(column))];
+            var own = sums.Values[at..(at + LengthOf(column))];
+            at += own.Length;
             var counted = new FederatedColumn
             {
                 Column = column,
@@ -61,7 +62,8 @@ public static class MeasuredStatistics
         if (!sums.IsEvident(count))
             return column;
 
-        var (min, max) = (column.Column.Min!.Value, column.Column.Max!.Value);
+        var min = column.Column.Min!.Value;
+        var max = column.Column.Max!.Value;
         var radius = (max - min) / 2;
         var scaled = Math.Clamp(moments[1] / count, -1, 1);
         var mean = min + (radius * (1 + scaled));
@@ -97,8 +99,11 @@ public static class MeasuredStatistics
         double noise
     )
     {
-        var (counts, total) = (column.Counts, column.Counts.Sum());
-        var (low, high, below) = (0, 1, 0.0);
+        var counts = column.Counts;
+        var total = column.Counts.Sum();
+        var low = 0;
+        var high = 1;
+        var below = 0.0;
         for (var edge = 1; edge < counts.Count; edge++)
         {
             below += counts[edge - 1];

@@ -25,7 +25,8 @@ internal sealed class MetricUncertainty(MeasuredSums sums, MeasuredModel model)
     {
         get
         {
-            var (values, mean) = (sums.Values, sums.Values[model.At + Score] / Count);
+            var values = sums.Values;
+            var mean = sums.Values[model.At + Score] / Count;
             var byDevice =
                 (
                     values[model.At + ScoreSquared]

@@ -85,7 +85,8 @@ public static class SyntheticRows
     {
         var names = column.Column.Values;
         var counts = column.Counts.Select(each => Math.Max(MinCount, each)).ToList();
-        var (free, total) = (count - (MinRowsPerValue * names.Count), counts.Sum());
+        var free = count - (MinRowsPerValue * names.Count);
+        var total = counts.Sum();
 
         List<JsonNode> values = [];
         var below = 0.0;

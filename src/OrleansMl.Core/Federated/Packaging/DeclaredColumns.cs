@@ -36,7 +36,8 @@ internal sealed class DeclaredColumns
     {
         _reading = reading;
         _hasOwnLoss = tuning.Outputs.Any(output => output.Type is FeatureType.Loss);
-        (Signature, _labels) = (start.Graph!.Signature, start.Graph.Labels);
+        Signature = start.Graph!.Signature;
+        _labels = start.Graph.Labels;
         var isPair = tuning.Outputs is [{ Type: FeatureType.Reranking }];
         if (isPair)
             AddPair(tuning.Inputs);
@@ -299,7 +300,8 @@ internal sealed class DeclaredColumns
 
     private void AddOutput(DeclaredOutput output, string path)
     {
-        var (type, name) = (output.Type, output.Column ?? output.Name);
+        var type = output.Type;
+        var name = output.Column ?? output.Name;
         if (TaskRegistry.Find(type) is GraphTask)
         {
             AddObjective(output, name);

@@ -22,7 +22,8 @@ public sealed class ExampleInputs
 
     private ExampleInputs(OnnxModel model)
     {
-        (_model, _writer) = (model, new GraphWriter(model.Graph));
+        _model = model;
+        _writer = new GraphWriter(model.Graph);
         _served = model.Graph.Input.ToDictionary(input => input.Name);
         _preprocessing = PreprocessedInputs.Of(model).ToDictionary(input => input.Name);
         model.Graph.Input.Clear();

@@ -170,7 +170,8 @@ public static class PackagePlanner
 
     private static PackagePlan SelectTensors(TrainingPlan training, ModelTuning tuning)
     {
-        var (model, rates) = (training.Model, training.Continuation!.Rates);
+        var model = training.Model;
+        var rates = training.Continuation!.Rates;
         var tensors = ParameterNames.Of(model);
         var trained = tensors
             .Where(tensor => tensor.Trained && rates.Of(tensor.Name, epoch: 1) > 0)

@@ -22,7 +22,8 @@ public sealed class SampleExamples(PackagePlan plan, int rows, int tokens)
     /// <param name="seed">A number that differs between columns.</param>
     public SampleColumn Of(ExampleColumn column, int seed)
     {
-        var (input, random) = (column.Input, new Random(seed));
+        var input = column.Input;
+        var random = new Random(seed);
         if (column.Tokenizer is { Parsed: var tokenizer })
             return Tokens(input, tokenizer, random);
 
@@ -100,7 +101,8 @@ public sealed class SampleExamples(PackagePlan plan, int rows, int tokens)
             );
         }
 
-        var (first, datatype) = (sharing[0], target.Datatype ?? "FP32");
+        var first = sharing[0];
+        var datatype = target.Datatype ?? "FP32";
         var values = Each(
             row =>
                 Round(
@@ -175,7 +177,8 @@ public sealed class SampleExamples(PackagePlan plan, int rows, int tokens)
         Func<float, int, float> scale
     )
     {
-        var (size, channels) = (shape[0] * shape[1] * shape[2], shape[2]);
+        var size = shape[0] * shape[1] * shape[2];
+        var channels = shape[2];
         var pixels = Each(
             i =>
                 (byte)(
@@ -200,10 +203,8 @@ public sealed class SampleExamples(PackagePlan plan, int rows, int tokens)
     // An integer of unknown meaning may be an index, a length or a mask, and 1 is valid as each. Positive numbers survive a logarithm.
     private SampleColumn GraphValuesOf(ExampleColumn column, GraphInput filled, Random random)
     {
-        var (input, range) = (
-            column.Input,
-            GraphInputRange.Of(plan.Start.Graph!.Source, filled.Tensor)
-        );
+        var input = column.Input;
+        var range = GraphInputRange.Of(plan.Start.Graph!.Source, filled.Tensor);
         var values = Each(
             _ =>
                 range switch

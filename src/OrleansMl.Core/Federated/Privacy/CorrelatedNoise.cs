@@ -62,7 +62,10 @@ public static class CorrelatedNoise
                 double[] next = [.. point];
                 next[move / 2] += move % 2 == 0 ? step : -step;
                 if (Error(ToMatrix(next), rounds, separation) is var error && error < least)
-                    (point, least) = (next, error);
+                {
+                    point = next;
+                    least = error;
+                }
             }
             return least < ImprovementRatio * before;
         }

@@ -42,7 +42,8 @@ public static class QuorumSampling
     /// <summary>Returns the least value of <see cref="GetOdds"/>, which is convex in the number of devices that would respond.</summary>
     private static double GetLeastOdds(double most, double rate, int quorum)
     {
-        var (low, high) = (quorum - 1.0, most);
+        var low = quorum - 1.0;
+        var high = most;
         while (low < high)
         {
             var middle = Math.Floor((low + high) / 2);
@@ -58,7 +59,8 @@ public static class QuorumSampling
     /// <summary>Returns how many times more likely a round is to be charged than to be exactly one update short.</summary>
     private static double GetOdds(double responsive, double rate, int quorum)
     {
-        var (sum, term) = (SumUpwards(responsive, rate, quorum - 1), 1.0);
+        var sum = SumUpwards(responsive, rate, quorum - 1);
+        var term = 1.0;
         for (var size = quorum - 1; size > GetChargedTurnout(quorum) && sum < MaxOdds; size--)
         {
             term *= size / (responsive - size + 1) * (1 - rate) / rate;
@@ -70,7 +72,8 @@ public static class QuorumSampling
     /// <summary>Returns P(size ≥ from) / P(size = from). Ending the sum early only raises the bound.</summary>
     private static double SumUpwards(double devices, double rate, int from)
     {
-        var (sum, term) = (1.0, 1.0);
+        var sum = 1.0;
+        var term = 1.0;
         for (double size = from; size < devices && sum < MaxOdds && term >= sum * Precision; size++)
         {
             term *= (devices - size) / (size + 1) * rate / (1 - rate);
@@ -87,7 +90,8 @@ public static class QuorumSampling
     /// <summary>Returns the probability that a cohort is smaller than a quorum that does not exceed its expected size.</summary>
     private static double GetBelowQuorum(long population, double rate, int quorum)
     {
-        var (sum, term) = (0.0, GetBinomial(population, rate, quorum - 1));
+        var sum = 0.0;
+        var term = GetBinomial(population, rate, quorum - 1);
         for (var size = quorum - 1; size >= 0; size--)
         {
             sum += term;

@@ -68,7 +68,8 @@ internal sealed class OpenRound
 
         Volatile.Write(ref _offer, share.Offer);
         // A round that waits for devices extends its deadline so that late arrivals get their full time.
-        var (plan, told) = (Plan, share.Offer.Round);
+        var plan = Plan;
+        var told = share.Offer.Round;
         if (told.Deadline != plan.Deadline)
             Volatile.Write(
                 ref _plan,

@@ -127,7 +127,8 @@ public static class Partitions
         {
             // The device's classes are exhausted, so switch to the class with the most examples left.
             var largest = Array.IndexOf(left, left.MaxBy(static group => group.Count));
-            (mixture[largest], all) = (1, 1);
+            mixture[largest] = 1;
+            all = 1;
         }
         var chosen = 0;
         var at = random.NextDouble() * all;

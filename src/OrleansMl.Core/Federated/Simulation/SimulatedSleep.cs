@@ -30,7 +30,8 @@ public sealed class SimulatedSleep(SimulationSpec spec, int device)
     /// <summary>Returns the time until a device that got no retry delay with its task comes back. It doubles while the round lasts.</summary>
     public TimeSpan AfterTask(int round)
     {
-        (_absence, _round) = (HadTask(round) ? 2 * _absence : MinAbsence, round);
+        _absence = HadTask(round) ? 2 * _absence : MinAbsence;
+        _round = round;
         return After(_absence);
     }
 }

@@ -11,7 +11,9 @@ internal sealed class ForwardGraph
 
     public ForwardGraph(OnnxModel model, GradientPath path, GraphProbe probe)
     {
-        (_model, Path, Writer) = (model, path, new GraphWriter(model.Graph));
+        _model = model;
+        Path = path;
+        Writer = new GraphWriter(model.Graph);
         _tensors = Graph
             .Initializer.DistinctBy(tensor => tensor.Name)
             .ToDictionary(

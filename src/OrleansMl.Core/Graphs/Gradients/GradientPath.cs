@@ -41,7 +41,9 @@ internal sealed class GradientPath
         IReadOnlyList<string> parameters
     )
     {
-        (Index, Outputs, Parameters) = (new GraphIndex(graph), outputs, parameters.ToHashSet());
+        Index = new GraphIndex(graph);
+        Outputs = outputs;
+        Parameters = parameters.ToHashSet();
         AllNodes = Index.NodesFor(outputs);
 
         _active = [.. parameters];

@@ -21,7 +21,8 @@ internal static class TrainingMode
     /// <summary>Turns dropout into a product with its mask, because ONNX Runtime removes a Dropout node whose mask is unused.</summary>
     public static void RewriteDropout(ForwardNode op, bool isActive)
     {
-        var (x, mask) = (op[0], op.RequireOutput(1, DataType.Bool));
+        var x = op[0];
+        var mask = op.RequireOutput(1, DataType.Bool);
         var ratio = op.Optional(1) ?? x.Constant(0.5);
         var drops = isActive && !op.Forward.IsFilledWith(ratio.Name, 0);
 

@@ -73,7 +73,8 @@ public static class TrainingStep
     /// <summary>Probes an empty slice of each tensor, so that the runtime need not hold all activations at once.</summary>
     private static List<ProbedTensor> ProbeWithoutValues(OnnxModel model, GraphProbe probe)
     {
-        var (graph, writer) = (model.Graph, new GraphWriter(model.Graph));
+        var graph = model.Graph;
+        var writer = new GraphWriter(model.Graph);
         var slices = graph
             .Output.Select(output => new Symbol(writer, output.Name, DataType.Undefined))
             .Select(tensor => tensor.Unsqueeze(0).Slice(0, 0).Name)

@@ -51,12 +51,13 @@ public sealed class ActiveLearner
     /// <summary>Returns the difference between a row's two largest probabilities; 0 is the most uncertain.</summary>
     public float Margin(int row)
     {
-        var (first, second) = (0f, 0f);
+        var first = 0f;
+        var second = 0f;
         foreach (var probability in Predict(row))
-            (second, first) = (
-                Math.Max(second, Math.Min(first, probability)),
-                Math.Max(first, probability)
-            );
+        {
+            second = Math.Max(second, Math.Min(first, probability));
+            first = Math.Max(first, probability);
+        }
         return first - second;
     }
 }

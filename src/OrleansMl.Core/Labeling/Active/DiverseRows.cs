@@ -28,7 +28,11 @@ internal static class DiverseRows
         {
             distances[i] = new float[sample.Length];
             for (var j = 0; j < i; j++)
-                distances[i][j] = distances[j][i] = features.SquaredDistance(sample[i], sample[j]);
+            {
+                var distance = features.SquaredDistance(sample[i], sample[j]);
+                distances[j][i] = distance;
+                distances[i][j] = distance;
+            }
         }
 
         var farthest = distances.Select(row => row.Max()).DefaultIfEmpty().Max();

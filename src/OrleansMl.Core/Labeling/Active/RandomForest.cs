@@ -30,7 +30,8 @@ internal sealed class RandomForest
         _features = features;
         _random = new SplitMix64(seed);
         _order = [.. Enumerable.Range(0, features.Width)];
-        (_left, _right) = (new int[classes], new int[classes]);
+        _left = new int[classes];
+        _right = new int[classes];
 
         var sample = new LabeledRow[Math.Min(labeled.Count, MaxRowsPerTree)];
         for (var tree = 0; tree < Trees; tree++)
@@ -104,7 +105,10 @@ internal sealed class RandomForest
 
             remaining--;
             if (purity > bestPurity)
-                (best, bestPurity) = ((_order[i], threshold), purity);
+            {
+                best = (_order[i], threshold);
+                bestPurity = purity;
+            }
         }
         return best;
     }
@@ -119,28 +123,35 @@ internal sealed class RandomForest
         var labels = _labels.AsSpan(0, rows.Length);
         Array.Clear(_left);
         Array.Clear(_right);
-        var (leftSquares, rightSquares) = (0.0, 0.0);
+        var leftSquares = 0.0;
+        var rightSquares = 0.0;
         for (var i = 0; i < rows.Length; i++)
         {
-            (values[i], labels[i]) = (_features.Dense(rows[i].Row)[feature], rows[i].Class);
+            values[i] = _features.Dense(rows[i].Row)[feature];
+            labels[i] = rows[i].Class;
             rightSquares += (2 * _right[labels[i]]++) + 1;
         }
         values.Sort(labels);
 
-        var (best, bestPurity) = (-1, double.NegativeInfinity);
+        var best = -1;
+        var bestPurity = double.NegativeInfinity;
         for (var i = 0; i < rows.Length - 1; i++)
         {
             leftSquares += (2 * _left[labels[i]]++) + 1;
             rightSquares -= (2 * _right[labels[i]]--) - 1;
             var purity = (leftSquares / (i + 1)) + (rightSquares / (rows.Length - i - 1));
             if (values[i] < values[i + 1] && purity > bestPurity)
-                (best, bestPurity) = (i, purity);
+            {
+                best = i;
+                bestPurity = purity;
+            }
         }
         if (best < 0)
             return null;
 
         // A random point of the gap makes the votes change gradually across it.
-        var (low, high) = (values[best], values[best + 1]);
+        var low = values[best];
+        var high = values[best + 1];
         var threshold = low + ((float)_random.NextDouble() * (high - low));
         return (threshold < high ? threshold : low, bestPurity);
     }

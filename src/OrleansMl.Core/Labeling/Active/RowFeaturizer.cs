@@ -128,9 +128,12 @@ public static class RowFeaturizer
 
     private static float[][] Thumbnail(byte[] pixels, IReadOnlyList<int> shape, int rows)
     {
-        var (height, width, channels) = (shape[0], shape[1], shape[2]);
+        var height = shape[0];
+        var width = shape[1];
+        var channels = shape[2];
         var side = channels == 1 ? MaxImageSide : MaxImageSide * 4 / 7;
-        var (down, across) = (Math.Min(side, height), Math.Min(side, width));
+        var down = Math.Min(side, height);
+        var across = Math.Min(side, width);
         var size = height * width * channels;
         var cells = new int[size];
         var areas = new int[down * across * channels];

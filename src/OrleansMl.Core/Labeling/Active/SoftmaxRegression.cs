@@ -35,7 +35,8 @@ internal sealed class SoftmaxRegression
         _features = features;
         _biases = new float[classes];
         _weights = [.. _biases.Select(_ => new float[features.Width + features.Vocabulary])];
-        (_mean, _centered) = (new float[features.Width], new float[features.Width]);
+        _mean = new float[features.Width];
+        _centered = new float[features.Width];
         foreach (var example in labeled)
             TensorPrimitives.MultiplyAdd(
                 features.Dense(example.Row),

@@ -49,9 +49,13 @@ public static class AgreementStatistics
 
     private static double UnequalPairs(IEnumerable<LabelMark> votes)
     {
-        var (total, equal) = (0.0, 0.0);
+        var total = 0.0;
+        var equal = 0.0;
         foreach (var (_, count) in votes.CountBy(vote => vote.Label!))
-            (total, equal) = (total + count, equal + ((double)count * count));
+        {
+            total = total + count;
+            equal = equal + ((double)count * count);
+        }
         return (total * total) - equal;
     }
 

@@ -13,7 +13,8 @@ public sealed class EntryLabels
         ArgumentNullException.ThrowIfNull(index);
         ArgumentNullException.ThrowIfNull(ledger);
 
-        (Index, Classes) = (index, classes);
+        Index = index;
+        Classes = classes;
         _marks = new LabelMark[index.Count][];
         _manual = new short[index.Count];
         Array.Fill(_manual, (short)-1);

@@ -42,7 +42,9 @@ public sealed class LabelFile
     {
         ArgumentNullException.ThrowIfNull(labeling);
         ArgumentNullException.ThrowIfNull(options);
-        (_table, _validator, _options) = (table, validator, options);
+        _table = table;
+        _validator = validator;
+        _options = options;
 
         DatasetColumn[] key = [.. labeling.Key.Select(name => schema.First(c => c.Name == name))];
         if (Add(LabelColumns.Row) < 0)
@@ -80,7 +82,8 @@ public sealed class LabelFile
         var lines = 0;
         foreach (var batch in _table.Read(_columns, cancellationToken))
         {
-            if ((lines += batch.Rows) > MaxLines)
+            lines += batch.Rows;
+            if (lines > MaxLines)
                 throw new InvalidInputException(
                     $"{_options.File}: expected at most {MaxLines} rows, got more. Split the file."
                 );

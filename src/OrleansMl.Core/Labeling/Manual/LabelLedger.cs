@@ -50,7 +50,10 @@ public sealed class LabelLedger
         var isDecision = edit.Action is LabelAction.Decide;
         var key = (edit.Annotator, edit.Label, isDecision);
         if (!_shared.TryGetValue(key, out var marks))
-            _shared[key] = marks = [new LabelMark(edit.Annotator, edit.Label, isDecision)];
+        {
+            marks = [new LabelMark(edit.Annotator, edit.Label, isDecision)];
+            _shared[key] = marks;
+        }
         return marks;
     }
 }

@@ -19,7 +19,8 @@ public sealed class RowIndex
     /// <param name="splits">Each row's split.</param>
     public RowIndex(RowId[] ids, short[] known, byte[] splits)
     {
-        (_known, _splits) = (known, splits);
+        _known = known;
+        _splits = splits;
         var sorted = Array.ConvertAll(ids, id => id.Value);
         int[] positions = [.. Enumerable.Range(0, sorted.Length)];
         Array.Sort(sorted, positions);
@@ -28,11 +29,15 @@ public sealed class RowIndex
         for (var i = 0; i < sorted.Length; i++)
         {
             if (count == 0 || sorted[i] != sorted[count - 1])
-                (sorted[count], positions[count++]) = (sorted[i], positions[i]);
+            {
+                sorted[count] = sorted[i];
+                positions[count++] = positions[i];
+            }
             else if (Rank(positions[i]).CompareTo(Rank(positions[count - 1])) < 0)
                 positions[count - 1] = positions[i];
         }
-        (_ids, _positions) = (sorted[..count], positions[..count]);
+        _ids = sorted[..count];
+        _positions = positions[..count];
     }
 
     /// <summary>The number of entries.</summary>

@@ -13,7 +13,8 @@ internal sealed class GenerativeModel
 
     private GenerativeModel(VoteFeatures features, VoteWeights start)
     {
-        (_features, Weights) = (features, start);
+        _features = features;
+        Weights = start;
         Prior = new double[features.Classes];
         Rates = new double[features.Count * features.Classes];
     }
@@ -63,7 +64,8 @@ internal sealed class GenerativeModel
     private double EstimateRates(int[][] sample)
     {
         var classes = Prior.Length;
-        var (sizes, counts) = (new double[classes], new double[Rates.Length]);
+        var sizes = new double[classes];
+        var counts = new double[Rates.Length];
         var probabilities = new double[classes];
         foreach (var row in sample)
         {
@@ -91,14 +93,18 @@ internal sealed class GenerativeModel
         }
         return change;
 
-        void Update(ref double parameter, double value) =>
-            (change, parameter) = (Math.Max(change, Math.Abs(value - parameter)), value);
+        void Update(ref double parameter, double value)
+        {
+            change = Math.Max(change, Math.Abs(value - parameter));
+            parameter = value;
+        }
     }
 
     private VoteWeights ToWeights(double[] influence)
     {
         var classes = Prior.Length;
-        var (weights, offsets) = (new double[Rates.Length], new double[classes]);
+        var weights = new double[Rates.Length];
+        var offsets = new double[classes];
         var abstains = new double[_features.Functions];
         for (var k = 0; k < classes; k++)
         {

@@ -160,7 +160,8 @@ public static class LabelModelSelection
         Func<IReadOnlyList<(int[] Votes, short Label)>, VoteWeights> fit
     )
     {
-        var (correct, loss) = (0, 0.0);
+        var correct = 0;
+        var loss = 0.0;
         for (var fold = 0; fold < Folds; fold++)
         {
             var model = fit([.. labeled.Where((_, i) => i % Folds != fold)]);

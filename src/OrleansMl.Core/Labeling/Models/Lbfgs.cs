@@ -20,7 +20,8 @@ internal static class Lbfgs
         CancellationToken cancellationToken
     )
     {
-        var (point, gradient) = (new double[length], new double[length]);
+        var point = new double[length];
+        var gradient = new double[length];
         var value = evaluate(point, gradient);
         var history = new List<(double[] Step, double[] Change)>();
         for (var iteration = 0; iteration < MaxIterations; iteration++)
@@ -28,7 +29,9 @@ internal static class Lbfgs
             cancellationToken.ThrowIfCancellationRequested();
             var direction = Direction(gradient, history);
             var slope = TensorPrimitives.Dot<double>(direction, gradient);
-            var (next, nextGradient, nextValue) = (new double[length], new double[length], value);
+            var next = new double[length];
+            var nextGradient = new double[length];
+            var nextValue = value;
             for (var step = 1.0; step > ShortestStep; step /= 2)
             {
                 TensorPrimitives.MultiplyAdd<double>(direction, -step, point, next);
@@ -43,7 +46,9 @@ internal static class Lbfgs
             TensorPrimitives.Subtract<double>(next, point, point);
             TensorPrimitives.Subtract<double>(nextGradient, gradient, gradient);
             history = [.. history.TakeLast(Memory - 1), (point, gradient)];
-            (point, gradient, value) = (next, nextGradient, nextValue);
+            point = next;
+            gradient = nextGradient;
+            value = nextValue;
         }
         return (point, ReachedLimit: true);
     }

@@ -15,7 +15,8 @@ internal sealed class VotePairs
 
     public VotePairs(VoteFeatures features, int[][] sample)
     {
-        (_features, _rows) = (features, sample.Length);
+        _features = features;
+        _rows = sample.Length;
         _frequent =
         [
             .. Enumerable
@@ -51,7 +52,8 @@ internal sealed class VotePairs
         foreach (var pair in Pairs(model).Where(p => p.Agree).GroupBy(p => (p.First, p.Second)))
         {
             var (first, second) = pair.Key;
-            var (observed, expected) = (pair.Sum(p => p.Observed), pair.Sum(p => p.Expected));
+            var observed = pair.Sum(p => p.Observed);
+            var expected = pair.Sum(p => p.Expected);
             var possible =
                 _rows * Math.Sqrt(_features.Coverage[first] * _features.Coverage[second]);
             var correlation = Math.Min(1, (observed - expected) / Math.Max(1, possible - expected));
@@ -87,7 +89,8 @@ internal sealed class VotePairs
         {
             for (var b = a + 1; b < _frequent.Length; b++)
             {
-                var (first, second) = (_features.All[_frequent[a]], _features.All[_frequent[b]]);
+                var first = _features.All[_frequent[a]];
+                var second = _features.All[_frequent[b]];
                 if (first.Function == second.Function)
                     continue;
                 var rate = model is null
@@ -106,7 +109,8 @@ internal sealed class VotePairs
 
     private static double JointRate(GenerativeModel model, int first, int second)
     {
-        var (classes, rate) = (model.Prior.Length, 0.0);
+        var classes = model.Prior.Length;
+        var rate = 0.0;
         for (var k = 0; k < classes; k++)
             rate +=
                 model.Prior[k]

@@ -27,7 +27,8 @@ internal sealed record VoteWeights(double[] Weights, double[] Offsets)
     /// <summary>Returns the class probabilities of all rows, row by row.</summary>
     public float[] PredictAll(VoteFeatures features, CancellationToken cancellationToken)
     {
-        var (rows, classes) = (features.Votes.Rows, features.Classes);
+        var rows = features.Votes.Rows;
+        var classes = features.Classes;
         var result = new float[checked(rows * classes)];
         var scores = new double[BlockRows * classes];
         var voted = new bool[BlockRows];

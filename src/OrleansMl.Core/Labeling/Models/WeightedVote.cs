@@ -18,7 +18,8 @@ internal sealed class WeightedVote
 
     private WeightedVote(VoteFeatures features)
     {
-        (_features, _classes) = (features, features.Classes);
+        _features = features;
+        _classes = features.Classes;
         var mean = features.All.Sum(f => f.Rate * Math.Log(f.Rate)) / features.All.Sum(f => f.Rate);
         _rarity = [.. features.All.Select(f => mean - Math.Log(f.Rate))];
     }

@@ -19,7 +19,8 @@ internal sealed class SqlVoter : Voter
         IRowExpressions sql
     )
     {
-        var (name, expression) = (function.Name!, function.Sql!);
+        var name = function.Name!;
+        var expression = function.Sql!;
         _classes = classes;
         _vote = function.Vote is null ? null : classes.Find(function.Vote);
         _result = new DatasetColumn

@@ -140,7 +140,8 @@ internal sealed class Scorer
         var thresholds = rate == _cachedRate ? _thresholds : stackalloc double[Thresholds];
         if (rate != _cachedRate)
             ComputeThresholds(rate, thresholds);
-        var (below, above) = (double.MaxValue, double.MaxValue);
+        var below = double.MaxValue;
+        var above = double.MaxValue;
         for (var statistic = 0; statistic < (seen.IsLate ? 1 : Statistics); statistic++)
         {
             var (center, slope) = Line(statistic, forecast);
@@ -271,8 +272,10 @@ internal sealed class Scorer
             tail.Read(reader);
         _calibration.Read(reader);
         _refractory.Read(reader);
-        (_shortAverage, _longAverage) = (reader.ReadDouble(), reader.ReadDouble());
-        (_blockPosition, _outlierSide) = (reader.ReadAtMost(BlockLength - 1), reader.ReadSByte());
+        _shortAverage = reader.ReadDouble();
+        _longAverage = reader.ReadDouble();
+        _blockPosition = reader.ReadAtMost(BlockLength - 1);
+        _outlierSide = reader.ReadSByte();
     }
 
     public void WriteExtension(BinaryWriter writer)
@@ -362,7 +365,8 @@ internal sealed class Scorer
         for (var tail = 0; tail < _tails.Length; tail++)
             _tails[tail].EndBlock(Settings[tail / 2], tail / 2 == Error ? 1 : noise, Retention);
         _calibration.EndBlock(Retention);
-        (_blockPosition, _cachedRate) = (0, 0);
+        _blockPosition = 0;
+        _cachedRate = 0;
     }
 
     private void ComputeThresholds(double rate, Span<double> thresholds)

@@ -39,7 +39,8 @@ internal sealed class SeasonalProfile(long period, int knots)
     /// <summary>Returns the mean of the knots that have events.</summary>
     public double Mean()
     {
-        var (sum, count) = (0.0, 0);
+        var sum = 0.0;
+        var count = 0;
         for (var knot = 0; knot < knots; knot++)
         {
             sum += _offsets[knot];
@@ -113,7 +114,9 @@ internal sealed class SeasonalProfile(long period, int knots)
 
     public void Read(BinaryReader reader)
     {
-        (_base, _deviation, _age) = (reader.ReadDouble(), reader.ReadDouble(), reader.ReadDouble());
+        _base = reader.ReadDouble();
+        _deviation = reader.ReadDouble();
+        _age = reader.ReadDouble();
         var weight = 0f;
         for (var first = 0; first < knots; first += BitsPerByte)
         {

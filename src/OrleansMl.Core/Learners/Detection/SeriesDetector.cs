@@ -140,8 +140,10 @@ public sealed class SeriesDetector
         detector._intervals.Read(reader);
         if (detector.Events >= StoredEvents)
         {
-            (detector._forecaster = new()).Read(reader);
-            (detector._scorer = new()).Read(reader);
+            detector._forecaster = new();
+            detector._forecaster.Read(reader);
+            detector._scorer = new();
+            detector._scorer.Read(reader);
         }
         else
         {
@@ -392,7 +394,8 @@ public sealed class SeriesDetector
     private void StartModel(DetectorRules rules)
     {
         var (median, noise) = Summarize();
-        (_forecaster = new()).Start(median, noise);
+        _forecaster = new();
+        _forecaster.Start(median, noise);
         var previous = _stored.Min(stored => stored.Time);
         _scorer = new() { IsNonNegative = true };
         foreach (var (time, value) in _stored.OrderBy(stored => stored.Time))

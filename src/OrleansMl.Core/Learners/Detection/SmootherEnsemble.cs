@@ -81,7 +81,10 @@ internal sealed class SmootherEnsemble
         Array.Fill(_levels, level);
         Array.Fill(_losses, (float)noise);
         Array.Fill(_hourlyNoise, 1);
-        (_previous, _noise, _baselineNoise, _sinceShift) = (level, noise, noise, StartWeight);
+        _previous = level;
+        _noise = noise;
+        _baselineNoise = noise;
+        _sinceShift = StartWeight;
     }
 
     /// <param name="distance">The number of typical intervals between the time and the previous event.</param>
@@ -92,7 +95,9 @@ internal sealed class SmootherEnsemble
         ReadOnlySpan<double> patterns = [0, _daily.At(time), _weekly.At(time)];
         var center = _levels[best] + patterns[best / Speeds];
         var noise = Floored(_noise * _hourlyNoise[HourOf(time)], center);
-        var (expected, baseline, rate) = (center, 0.0, 0.0);
+        var expected = center;
+        var baseline = 0.0;
+        var rate = 0.0;
         var slowest = _levels[best / Speeds * Speeds] + patterns[best / Speeds];
         for (var member = 0; member < Members; member++)
         {
@@ -127,7 +132,9 @@ internal sealed class SmootherEnsemble
     {
         Span<double> weights = stackalloc double[Members];
         Weigh(weights);
-        var (dailyWeight, weeklyWeight, sameTimeOfDay) = (0.0, 0.0, 0.0);
+        var dailyWeight = 0.0;
+        var weeklyWeight = 0.0;
+        var sameTimeOfDay = 0.0;
         for (var speed = 0; speed < Speeds; speed++)
         {
             dailyWeight += weights[Speeds + speed];
@@ -185,13 +192,17 @@ internal sealed class SmootherEnsemble
         _run = side * _run > 0 ? _run + side : side;
         var isShift = Math.Abs(_run) >= ShiftLength;
         if (isShift)
-            (_run, _sinceShift) = (0, 0);
+        {
+            _run = 0;
+            _sinceShift = 0;
+        }
         _events = Math.Min(_events + 1, MaxCountedEvents);
         _sinceShift = Math.Min(_sinceShift + 1, MaxCountedEvents);
 
         ReadOnlySpan<double> patterns = [0, forecast.Daily, forecast.Weekly];
         var errorRate = Math.Max(MinErrorRate, 2.0 / (_events + 2 * StartWeight));
-        var (startRate, shiftRate) = (1.0 / (_events + StartWeight), 1.0 / _sinceShift);
+        var startRate = 1.0 / (_events + StartWeight);
+        var shiftRate = 1.0 / _sinceShift;
         for (var member = 0; member < Members; member++)
         {
             var predicted = _levels[member] + patterns[member / Speeds];
@@ -251,12 +262,12 @@ internal sealed class SmootherEnsemble
         reader.ReadAll<double>(_levels);
         reader.ReadAll<float>(_losses);
         reader.ReadAll<float>(_hourlyNoise);
-        (_noise, _baselineNoise, _previous) = (
-            reader.ReadDouble(),
-            reader.ReadDouble(),
-            reader.ReadDouble()
-        );
-        (_events, _sinceShift, _run) = (reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32());
+        _noise = reader.ReadDouble();
+        _baselineNoise = reader.ReadDouble();
+        _previous = reader.ReadDouble();
+        _events = reader.ReadInt32();
+        _sinceShift = reader.ReadInt32();
+        _run = reader.ReadInt32();
     }
 
     private static int HourOf(long time) => (int)((time % Day + Day) % Day / Hour);
@@ -289,7 +300,8 @@ internal sealed class SmootherEnsemble
             var weight = (_losses[best] + LossEpsilon) / (_losses[member] + LossEpsilon);
             for (var squarings = 0; squarings < 4; squarings++)
                 weight *= weight;
-            sum += weights[member] = weight;
+            weights[member] = weight;
+            sum += weight;
         }
         foreach (ref var weight in weights)
             weight /= sum;

@@ -83,10 +83,8 @@ internal struct TailMonitor
     public void Read(BinaryReader reader)
     {
         _tail.Read(reader);
-        (_blockMaximum, _scale, _recordRate) = (
-            reader.ReadDouble(),
-            reader.ReadSingle(),
-            reader.ReadSingle()
-        );
+        _blockMaximum = reader.ReadDouble();
+        _scale = reader.ReadSingle();
+        _recordRate = reader.ReadSingle();
     }
 }

@@ -59,7 +59,8 @@ internal struct TailSketch
     /// <summary>Estimates by how much the few largest values exceed the next one, on average.</summary>
     public readonly double MeanExcess()
     {
-        var (area, knot) = (0.0, 1);
+        var area = 0.0;
+        var knot = 1;
         for (; knot < _length && _counts[knot - 1] < Extremes; knot++)
         {
             // The lower knot's count can be large because of ties, which are not above it.
@@ -95,7 +96,8 @@ internal struct TailSketch
 
     public void Read(BinaryReader reader)
     {
-        (_length, _total) = (reader.ReadAtMost(Capacity), reader.ReadSingle());
+        _length = reader.ReadAtMost(Capacity);
+        _total = reader.ReadSingle();
         reader.ReadAll<double>(_values[.._length]);
         reader.ReadAll<float>(_counts[.._length]);
     }
@@ -106,21 +108,29 @@ internal struct TailSketch
         var count = position == 0 ? 0 : _total;
         if (position > 0 && position < _length)
         {
-            var (above, below) = (_counts[position - 1], _counts[position]);
+            var above = _counts[position - 1];
+            var below = _counts[position];
             // An interpolated count is less exact than a counted one, so it must improve the spacing.
             if (_length == Capacity && below <= Narrowest().Ratio * above)
                 return;
             count = Math.Max(above, Math.Min((float)CountAt(value, position) - 0.5f, below - 1));
         }
         for (var knot = _length++; knot > position; knot--)
-            (_values[knot], _counts[knot]) = (_values[knot - 1], _counts[knot - 1]);
-        (_values[position], _counts[position]) = (value, count);
+        {
+            _values[knot] = _values[knot - 1];
+            _counts[knot] = _counts[knot - 1];
+        }
+        _values[position] = value;
+        _counts[position] = count;
     }
 
     private void Remove(int knot)
     {
         for (_length--; knot < _length; knot++)
-            (_values[knot], _counts[knot]) = (_values[knot + 1], _counts[knot + 1]);
+        {
+            _values[knot] = _values[knot + 1];
+            _counts[knot] = _counts[knot + 1];
+        }
     }
 
     /// <summary>Returns the number of knots above a value.</summary>

@@ -19,7 +19,8 @@ public sealed class DescriptorReference
         TextDescriptors? texts = null
     )
     {
-        (_plan, _texts) = (plan, texts);
+        _plan = plan;
+        _texts = texts;
         _reference = [.. plan.Names.Select((_, i) => rows.Select(row => row[i]).ToArray())];
     }
 
@@ -82,7 +83,8 @@ public sealed class DescriptorReference
     // Ties are broken at random, which keeps the percentiles uniform even if most reference values are equal.
     private double Percentile(double[] reference, double value)
     {
-        var (below, tied) = (0, 0);
+        var below = 0;
+        var tied = 0;
         foreach (var other in reference)
         {
             below += other < value ? 1 : 0;

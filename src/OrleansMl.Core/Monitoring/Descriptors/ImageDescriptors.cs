@@ -18,10 +18,14 @@ public static class ImageDescriptors
     {
         var pixels = ModelPixels.Decode(file, "An image", new ImageResize(Side, Side));
         var luma = new double[Side * Side];
-        var (saturation, redGreen, yellowBlue) = (0.0, 0.0, 0.0);
+        var saturation = 0.0;
+        var redGreen = 0.0;
+        var yellowBlue = 0.0;
         for (var i = 0; i < luma.Length; i++)
         {
-            var (red, green, blue) = (pixels[3 * i], pixels[(3 * i) + 1], pixels[(3 * i) + 2]);
+            var red = pixels[3 * i];
+            var green = pixels[(3 * i) + 1];
+            var blue = pixels[(3 * i) + 2];
             luma[i] = (0.299 * red) + (0.587 * green) + (0.114 * blue);
             saturation +=
                 Math.Max(red, Math.Max(green, blue)) - Math.Min(red, Math.Min(green, blue));
@@ -29,7 +33,8 @@ public static class ImageDescriptors
             yellowBlue += ((red + green) / 2.0) - blue;
         }
 
-        var (gradient, laplacian) = (0.0, 0.0);
+        var gradient = 0.0;
+        var laplacian = 0.0;
         for (var y = 1; y < Side - 1; y++)
         for (var i = (y * Side) + 1; i < ((y + 1) * Side) - 1; i++)
         {

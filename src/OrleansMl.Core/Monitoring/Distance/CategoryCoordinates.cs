@@ -43,7 +43,8 @@ internal sealed class CategoryCoordinates : InputCoordinates
     /// <summary>Returns a tensor's elements as text; null where missing.</summary>
     public static IEnumerable<string?> Values(InferenceTensor tensor)
     {
-        var (count, offset) = (TensorElement.Elements(tensor), 0);
+        var count = TensorElement.Elements(tensor);
+        var offset = 0;
         for (var i = 0; i < count; i++)
             yield return TensorElement.Category(tensor.Datatype, tensor.Data.Span, i, ref offset);
     }

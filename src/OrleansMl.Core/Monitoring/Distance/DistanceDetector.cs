@@ -41,7 +41,8 @@ public sealed class DistanceDetector
     )
     {
         ArgumentNullException.ThrowIfNull(plan);
-        var (rows, heldOutRows) = (reference.Sum(RowsOf), heldOut.Sum(RowsOf));
+        var rows = reference.Sum(RowsOf);
+        var heldOutRows = heldOut.Sum(RowsOf);
         if (rows < MinimumRows || heldOutRows < MinimumRows)
         {
             _problems.Add(
@@ -186,12 +187,17 @@ public sealed class DistanceDetector
     private string DescribeTopContributors(float[] point, float[] nearest)
     {
         var terms = _whitening!.Contributions(point, nearest);
-        var (name, largest, offset) = (_inputs[0].Name, double.NegativeInfinity, 0);
+        var name = _inputs[0].Name;
+        var largest = double.NegativeInfinity;
+        var offset = 0;
         foreach (var input in _inputs)
         {
             var term = TensorPrimitives.Sum<double>(terms.AsSpan(offset, input.Width));
             if (term > largest)
-                (name, largest) = (input.Name, term);
+            {
+                name = input.Name;
+                largest = term;
+            }
             offset += input.Width;
         }
         return name;

@@ -42,7 +42,8 @@ internal sealed class NumberCoordinates : InputCoordinates
                 .Where(double.IsFinite)
                 .DefaultIfEmpty()
                 .ToList();
-            var mean = _means[i] = values.Average();
+            _means[i] = values.Average();
+            var mean = _means[i];
             var deviation = Math.Sqrt(values.Average(value => (value - mean) * (value - mean)));
             // Any real change of a constant column is far; rounding is not.
             _deviations[i] = values.Min() < values.Max() ? deviation : 1e-4 * (Math.Abs(mean) + 1);

@@ -15,10 +15,12 @@ internal sealed class Whitening
         _factor = new double[ridges.Count][];
         for (var i = 0; i < columns.Length; i++)
         {
-            var column = columns[i] = [.. points.Select(point => (double)point[i])];
+            double[] column = [.. points.Select(point => (double)point[i])];
+            columns[i] = column;
             TensorPrimitives.Subtract(column, column.Average(), column);
 
-            var row = _factor[i] = new double[i + 1];
+            var row = new double[i + 1];
+            _factor[i] = row;
             for (var j = 0; j <= i; j++)
             {
                 var covariance = TensorPrimitives.Dot<double>(column, columns[j]) / points.Count;

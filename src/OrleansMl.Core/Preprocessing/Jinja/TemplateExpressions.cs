@@ -63,7 +63,8 @@ internal sealed class TemplateExpressions(TemplateLexer tokens)
         var result = read();
         while (tokens.TryTake(keyword))
         {
-            var (left, right) = (result, read());
+            var left = result;
+            var right = read();
             result = Counted(scope =>
                 left(scope) is var first && IsTrue(first) == (keyword == "or")
                     ? first
@@ -105,8 +106,10 @@ internal sealed class TemplateExpressions(TemplateLexer tokens)
     {
         while (tokens.Peek() is "|" or "is")
         {
-            var (operand, isTest) = (value, tokens.Take() == "is");
-            var (isNegated, name) = (isTest && tokens.TryTake("not"), tokens.Take());
+            var operand = value;
+            var isTest = tokens.Take() == "is";
+            var isNegated = isTest && tokens.TryTake("not");
+            var name = tokens.Take();
             var bare =
                 isTest
                 && name is "equalto" or "eq" or "ne" or "sameas" or "in"
@@ -157,7 +160,8 @@ internal sealed class TemplateExpressions(TemplateLexer tokens)
 
         return scope =>
         {
-            var (value, keys) = (owner(scope), parts.ConvertAll(part => part(scope)));
+            var value = owner(scope);
+            var keys = parts.ConvertAll(part => part(scope));
             scope.SpendOnItems(keys.Count);
             return keys is [var key]
                 ? Item(scope, value, key)

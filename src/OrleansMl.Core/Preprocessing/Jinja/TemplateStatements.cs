@@ -164,7 +164,8 @@ internal sealed class TemplateStatements
 
     private Statement ReadSet()
     {
-        var (name, member) = (_tokens.Take(), _tokens.TryTake(".") ? _tokens.Take() : null);
+        var name = _tokens.Take();
+        var member = _tokens.TryTake(".") ? _tokens.Take() : null;
         var value = _tokens.TryTake("=") ? _expressions.Read() : null;
         var body = value is null ? ReadBody("endset") : null;
         if (value is not null)

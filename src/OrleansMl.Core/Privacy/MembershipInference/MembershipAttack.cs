@@ -16,7 +16,8 @@ public sealed class MembershipAttack
     /// <summary>Takes the scores, which must not be NaN, of at least two rows on each side.</summary>
     public MembershipAttack(IEnumerable<double> members, IEnumerable<double> nonMembers)
     {
-        (_members, _others) = ([.. members], [.. nonMembers]);
+        _members = [.. members];
+        _others = [.. nonMembers];
         Array.Sort(_members);
         Array.Sort(_others);
     }

@@ -47,7 +47,8 @@ public static class PrivacyAudit
         if (2 * correct <= guesses)
             return 0;
 
-        var (low, high) = (0.0, MaxEpsilon);
+        var low = 0.0;
+        var high = MaxEpsilon;
         for (var i = 0; i < Bisections; i++)
         {
             var epsilon = (low + high) / 2;
@@ -73,7 +74,8 @@ public static class PrivacyAudit
             - SpecialFunctions.LogGamma(guesses - correct + 1)
             + (correct * Math.Log(probability))
             + ((guesses - correct) * Math.Log(1 - probability));
-        var (below, steepest) = (0.0, 0.0);
+        var below = 0.0;
+        var steepest = 0.0;
         for (var count = correct; count > 0; count--)
         {
             logMass += Math.Log(count / (guesses - count + 1.0)) - epsilon;

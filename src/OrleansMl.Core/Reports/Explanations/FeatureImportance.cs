@@ -173,7 +173,8 @@ internal sealed class FeatureImportance(
     /// <summary>Reports a feature that carries nearly everything, and returns whether it looks like a leak.</summary>
     private bool AddDominant(SectionWriter section, double loss, double increase)
     {
-        var (name, fraction) = (sample.Names[Ranking[0]], shap[Ranking[0]] / _total);
+        var name = sample.Names[Ranking[0]];
+        var fraction = shap[Ranking[0]] / _total;
 
         // Token IDs and their masks are one text.
         var repeated = Math.Max(0, sample.Names.Intersect(context.TokenColumns).Count() - 1);
@@ -200,10 +201,8 @@ internal sealed class FeatureImportance(
     )
     {
         // Permutation sees more rows than SHAP does, and so may find the effect of a rare value.
-        var (largestShap, largestIncrease) = (
-            shap[Ranking[0]],
-            increases.GetValueOrDefault(Ranking[0]).Mean
-        );
+        var largestShap = shap[Ranking[0]];
+        var largestIncrease = increases.GetValueOrDefault(Ranking[0]).Mean;
         List<string> unused =
         [
             .. Ranking

@@ -59,10 +59,8 @@ internal sealed class OcclusionExamples(ReportContext context, int? chosenClass)
     {
         var inputs = context.Model.Encode(context.Evaluated.Take([row]));
         var element = chosenClass ?? (int)context.Predictions.Values[row];
-        var (number, label) = (
-            context.Evaluated.RowNumbers[row],
-            context.Classes.ElementAtOrDefault(element)
-        );
+        var number = context.Evaluated.RowNumbers[row];
+        var label = context.Classes.ElementAtOrDefault(element);
         var whole = ValueOf(context.Predictions, row, element);
         var predictions = 0;
         foreach (var input in inputs)

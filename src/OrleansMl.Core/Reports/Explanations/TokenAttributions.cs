@@ -63,7 +63,8 @@ internal static class TokenAttributions
 
         ReportCell[] Cells(Token token)
         {
-            var (rows, column) = (request.Rows, request.Rows.IndexOf(token.Column));
+            var rows = request.Rows;
+            var column = request.Rows.IndexOf(token.Column);
             var element = (token.Row * ColumnRows.WidthOf(rows.Schema[column])) + token.Position;
             return
             [

@@ -78,7 +78,8 @@ internal sealed class TopActivations(
     /// <summary>Returns the named units, or else those that vary most between rows.</summary>
     private IEnumerable<int> ChooseUnits()
     {
-        var (named, count) = (context.Options.Units, activations[0].Length);
+        var named = context.Options.Units;
+        var count = activations[0].Length;
         if (named.Count == 0)
             return Enumerable.Range(0, count).OrderByDescending(Variance).Take(DefaultUnits);
         return named.Max() < count

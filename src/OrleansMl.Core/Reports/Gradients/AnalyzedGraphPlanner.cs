@@ -21,8 +21,11 @@ internal sealed class AnalyzedGraphPlanner
     private readonly ReportContext _context;
     private readonly TrainableGraph _source;
 
-    private AnalyzedGraphPlanner(ReportContext context, TrainableGraph source) =>
-        (_context, _source) = (context, source);
+    private AnalyzedGraphPlanner(ReportContext context, TrainableGraph source)
+    {
+        _context = context;
+        _source = source;
+    }
 
     /// <summary>Returns a context whose rows are scored with its graph, or with the reason why that has no gradients.</summary>
     /// <param name="context">The report on an imported or fine-tuned graph.</param>

@@ -29,8 +29,15 @@ internal sealed class AttackSummary(
 
     public string Title => title;
 
-    public (double Value, ConfidenceInterval Interval) Auc =>
-        field == default ? field = Attack.Auc() : field;
+    public (double Value, ConfidenceInterval Interval) Auc
+    {
+        get
+        {
+            if (field == default)
+                field = Attack.Auc();
+            return field;
+        }
+    }
 
     public void AddMetrics(SectionWriter section)
     {

@@ -80,7 +80,8 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
     /// <summary>Training leaves out the copies of held-out rows if it can; if it cannot, those held-out rows are members in effect.</summary>
     private MembershipRows WithoutCopies(ReportContext context, SectionWriter section)
     {
-        var (members, others) = (Fingerprints(context.Training), Fingerprints(context.Evaluated));
+        var members = Fingerprints(context.Training);
+        var others = Fingerprints(context.Evaluated);
         var counter = new DuplicateCounter<ulong>();
         foreach (var member in members)
             counter.Add(member);

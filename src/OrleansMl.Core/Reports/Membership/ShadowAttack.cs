@@ -38,7 +38,8 @@ internal static class ShadowAttack
             Math.Min(rows.Members.Length, rows.NonMembers.Length),
             Math.Min(MaxCandidates, size * 9 / 10)
         );
-        var (members, others) = (rows.Members[..count], rows.NonMembers[..count]);
+        var members = rows.Members[..count];
+        var others = rows.NonMembers[..count];
         var rest = ExplainedSample
             .Draw(context.Training.Count, int.MaxValue, context.Seed)
             .Except(members)

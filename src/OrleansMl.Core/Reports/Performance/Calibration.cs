@@ -24,7 +24,8 @@ internal static class Calibration
 
     public static void Write(ScoredRows scored, SectionWriter section)
     {
-        var (positive, predictions) = (scored.Context.PositiveClass, scored.Context.Predictions);
+        var positive = scored.Context.PositiveClass;
+        var predictions = scored.Context.Predictions;
         var labels = Array.ConvertAll(scored.All, row => positive ?? (int)scored.Predicted[row]);
         var claimed = Array.ConvertAll(
             scored.All,

@@ -77,10 +77,8 @@ internal static class GroupScores
         if (large.Count == 0)
             return;
 
-        var (metric, scores) = (
-            scored.MainMetric,
-            large.ConvertAll(group => group.Metrics[scored.MainMetric])
-        );
+        var metric = scored.MainMetric;
+        var scores = large.ConvertAll(group => group.Metrics[scored.MainMetric]);
         var higherIsBetter = scored.HasLabels && MetricNames.HigherIsBetter(metric);
         section.AddMetric(
             $"worst_{metric}_by_{name}",

@@ -139,7 +139,8 @@ internal static class Residuals
 
     private static void CheckBias(ScoredRows scored, double[] residuals, SectionWriter section)
     {
-        var (bias, error) = (residuals.Average(), scored.Metrics[MetricNames.RootMeanSquaredError]);
+        var bias = residuals.Average();
+        var error = scored.Metrics[MetricNames.RootMeanSquaredError];
 
         // An exact model's rounding errors can all have one sign.
         var isExact = scored.Metrics.GetValueOrDefault(MetricNames.R2) > 0.9999;
@@ -163,10 +164,8 @@ internal static class Residuals
     )
     {
         // A prediction that equals the value may count either way, which matters for targets with many ties.
-        var (below, covered) = (
-            residuals.Average(r => r < 0 ? 1.0 : 0),
-            scored.Metrics[MetricNames.Covered]
-        );
+        var below = residuals.Average(r => r < 0 ? 1.0 : 0);
+        var covered = scored.Metrics[MetricNames.Covered];
         var gap = Math.Abs(level - Math.Clamp(level, below, covered));
         if (
             gap < NotableCoverageGap

@@ -31,8 +31,11 @@ internal sealed class AttackAnalysis
         SectionWriter section
     )
     {
-        (_context, _features, _section) = (context, features, section);
-        (_options, _epsilon) = (context.Options, context.Options.AttackEpsilon);
+        _context = context;
+        _features = features;
+        _section = section;
+        _options = context.Options;
+        _epsilon = context.Options.AttackEpsilon;
         _score = new RobustnessScore(context.IsClassification);
 
         double[] factors = context.IsFull ? [0.1, 0.25, 0.5, 1, 2] : [1];
@@ -359,7 +362,8 @@ internal sealed class AttackAnalysis
             return;
 
         var rows = Math.Min(query.Clean.Count, pgd.Clean.Count);
-        var (queried, followed) = (query.Errors[_main][..rows], pgd.Errors[_main][..rows]);
+        var queried = query.Errors[_main][..rows];
+        var followed = pgd.Errors[_main][..rows];
         var missed = queried.Zip(followed).Count(pair => pair.First > pair.Second);
         var isMasked = _score.IsAccuracy
             ? missed >= Math.Max(MaskedRows, MaskedShare * queried.Length)

@@ -116,11 +116,9 @@ internal sealed class AttackExamples(ReportContext context, IReadOnlyList<Attack
         int row
     )
     {
-        var (name, old, changed) = (
-            feature.Column.Name,
-            before.Columns[feature.Index],
-            after.Columns[feature.Index]
-        );
+        var name = feature.Column.Name;
+        var old = before.Columns[feature.Index];
+        var changed = after.Columns[feature.Index];
         if (feature.Column.Shape.Count > 0)
         {
             var elements = (row * feature.Width)..((row + 1) * feature.Width);
@@ -130,7 +128,8 @@ internal sealed class AttackExamples(ReportContext context, IReadOnlyList<Attack
             return isSame ? null : $"the elements of {name}";
         }
 
-        var (from, to) = (ColumnElements.Text(old, row), ColumnElements.Text(changed, row));
+        var from = ColumnElements.Text(old, row);
+        var to = ColumnElements.Text(changed, row);
         if (from == to)
             return null;
         if (old.Numbers is { } numbers)
@@ -138,7 +137,8 @@ internal sealed class AttackExamples(ReportContext context, IReadOnlyList<Attack
         if (feature.Role is not FeatureRole.Text)
             return $"{name} {Shorten(from)} → {Shorten(to)}";
 
-        var (words, kept) = (ColumnElements.Words(from), ColumnElements.Words(to));
+        var words = ColumnElements.Words(from);
+        var kept = ColumnElements.Words(to);
         var removed = words[words.Zip(kept).TakeWhile(pair => pair.First == pair.Second).Count()];
         return $"'{Shorten(removed)}' removed from {name} '{Shorten(from)}'";
     }

@@ -78,10 +78,10 @@ internal sealed class CorruptionAnalysis(
                 corruption == TableCorruptions.Missing
                 && column is { Missing: null, Numbers: null, Texts: null }
             )
-                rows = rows.With(
-                    feature.Index,
-                    column = column with { Missing = new bool[rows.Count] }
-                );
+            {
+                column = column with { Missing = new bool[rows.Count] };
+                rows = rows.With(feature.Index, column);
+            }
 
             // Every level draws the same numbers, so that its curve shows the level and not the luck of the draw.
             var random = SplitMix64.For(context.Seed, RandomPurpose.Corruption, feature.Index);

@@ -47,10 +47,8 @@ internal sealed class EditAttack(ReportContext context, IReadOnlyList<AttackedFe
             {
                 if (edited.Errors[at] <= worst.Errors[row])
                     continue;
-                (worst.Errors[row], worst.Predicted[row]) = (
-                    edited.Errors[at],
-                    edited.Predicted[at]
-                );
+                worst.Errors[row] = edited.Errors[at];
+                worst.Predicted[row] = edited.Predicted[at];
                 chosen[row] = (feature.Index, values[row]!);
             }
         }

@@ -122,7 +122,8 @@ internal static class ImageCorruptions
     /// <summary>Applies a box filter whose outermost pixels count by the radius's fractional part. Edge pixels repeat.</summary>
     private static void BlurLine(Span<byte> pixels, int count, int step, double radius)
     {
-        var (whole, fraction) = ((int)radius, radius % 1);
+        var whole = (int)radius;
+        var fraction = radius % 1;
         var margin = whole + 1;
         var length = count + (2 * margin);
         var line = length <= 1_024 ? stackalloc byte[length] : new byte[length];

@@ -23,7 +23,8 @@ internal sealed class NumberProposals : IProposals
     )
     {
         _cells = [.. features.SelectMany(f => Enumerable.Range(0, f.Width).Select(i => (f, i)))];
-        (_origin, _epsilon) = (origin, epsilon);
+        _origin = origin;
+        _epsilon = epsilon;
         _flippedAtOnce = (int)Math.Ceiling(_cells.Length / Math.Max(1, 0.7 * rounds));
     }
 
@@ -71,7 +72,8 @@ internal sealed class NumberProposals : IProposals
         var low = Math.Max(original - radius, Math.Min(original, range.Minimum));
         var high = Math.Min(original + radius, Math.Max(original, range.Maximum));
 
-        var (column, index) = (target.Columns[feature.Index], (at * feature.Width) + element);
+        var column = target.Columns[feature.Index];
+        var index = (at * feature.Width) + element;
         position ??= ColumnElements.Number(column, index) > (low + high) / 2 ? 0 : 1;
         ColumnElements.SetNumber(column, index, double.Lerp(low, high, position.Value));
     }

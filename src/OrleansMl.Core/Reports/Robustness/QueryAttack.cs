@@ -40,7 +40,8 @@ internal sealed class QueryAttack(ReportContext context, IReadOnlyList<AttackedF
 
                 // Replaying the proposal is cheaper than copying the row.
                 Propose(proposals, worst.Rows, row, row, round);
-                (losses[row], worst.Predicted[row]) = (loss, predictions.Values[at]);
+                losses[row] = loss;
+                worst.Predicted[row] = predictions.Values[at];
                 worst.Errors[row] = Math.Max(worst.Errors[row], error);
             }
         }

@@ -51,7 +51,8 @@ internal sealed record RobustnessScore(bool IsAccuracy)
 
     private static ConfidenceInterval Normal(double[] errors)
     {
-        var (mean, half) = (errors.Average(), Z * Deviation(errors) / Math.Sqrt(errors.Length));
+        var mean = errors.Average();
+        var half = Z * Deviation(errors) / Math.Sqrt(errors.Length);
         return new ConfidenceInterval { Low = Math.Max(0, mean - half), High = mean + half };
     }
 

@@ -29,7 +29,8 @@ internal sealed class OutputReader
     /// <exception cref="InvalidInputException">The model returns neither classes nor one number per row, or not what the labels are.</exception>
     public OutputReader(ModelVersionSnapshot version, ReportTarget target)
     {
-        (_signature, _groundTruth) = (version.Signature, target.Truth);
+        _signature = version.Signature;
+        _groundTruth = target.Truth;
         (_label, _scores, var classes) = version.Lineage.Config is null
             ? FindImported(version, target)
             : FindTrained(version, target.Output);
@@ -144,7 +145,8 @@ internal sealed class OutputReader
         ReportTarget target
     )
     {
-        var (outputs, classes) = (_signature.Outputs, _signature.ClassLabels);
+        var outputs = _signature.Outputs;
+        var classes = _signature.ClassLabels;
         if (_signature.LabelOutput is { } label)
             return (label, classes.Count > 0 ? _signature.ProbabilitiesOutput : null, classes);
 
@@ -248,7 +250,10 @@ internal sealed class OutputReader
             index = _classes.FindIndex(0, 2, name => ReadFlag(name) == flag);
         if (index < 0 && ReadNumber(label) is { } number)
             index = _classes.FindIndex(name => ReadNumber(name) == number);
-        return index < 0 ? IndexOf(label) : _indices[label] = index;
+        if (index < 0)
+            return IndexOf(label);
+        _indices[label] = index;
+        return index;
 
         static decimal? ReadNumber(string text) =>
             decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
@@ -266,6 +271,7 @@ internal sealed class OutputReader
     private int IndexOf(string label)
     {
         _classes.Add(label);
-        return _indices[label] = _classes.Count - 1;
+        _indices[label] = _classes.Count - 1;
+        return _classes.Count - 1;
     }
 }

@@ -19,7 +19,8 @@ internal sealed class ReportImageFiles
         IReadOnlyList<InputPreprocessing> inputs
     )
     {
-        (_stored, _columns) = (stored, mapping.Columns);
+        _stored = stored;
+        _columns = mapping.Columns;
         var columnOf = PackedInputs
             .Expand(mapping.Signature)
             .Inputs.Zip(mapping.Columns)
@@ -37,7 +38,8 @@ internal sealed class ReportImageFiles
     /// <summary>Turns columns of image files into columns of pixels. The hashes stay, and mark the rows that have an image.</summary>
     public ReportRows Decode(ReportRows rows, CancellationToken stop)
     {
-        var (schema, columns) = (rows.Schema.ToArray(), rows.Columns.ToArray());
+        var schema = rows.Schema.ToArray();
+        var columns = rows.Columns.ToArray();
         foreach (var (name, size) in _sizes)
         {
             var at = rows.IndexOf(name);
@@ -76,7 +78,8 @@ internal sealed class ReportImageFiles
             var keys = new string?[hashes.Length];
             foreach (var row in rows.Where(row => hashes[row] is not null))
             {
-                var key = keys[row] = $"{i}/{row}";
+                var key = $"{i}/{row}";
+                keys[row] = key;
                 files[key] = ModelPixels.Encode(
                     pixels.AsSpan(row * size.Length(), size.Length()),
                     size

@@ -31,7 +31,10 @@ internal sealed class SessionModel : IReportModel
         CancellationToken stop
     )
     {
-        (_session, _mapping, _reader, _stop) = (session, mapping, reader, stop);
+        _session = session;
+        _mapping = mapping;
+        _reader = reader;
+        _stop = stop;
         var features = FeaturesOf(mapping);
         var positions = features.Index().ToDictionary(pair => pair.Item.Name, pair => pair.Index);
         _featureOfInput = [.. mapping.Columns.Select(column => positions[column.Name])];

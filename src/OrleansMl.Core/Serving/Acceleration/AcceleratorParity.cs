@@ -19,8 +19,12 @@ public sealed class AcceleratorParity
     private readonly ModelProbe? _oneRow;
     private readonly int _maxRows;
 
-    private AcceleratorParity(List<ModelProbe> runs, ModelProbe? oneRow, int maxRows) =>
-        (_runs, _oneRow, _maxRows) = (runs, oneRow, maxRows);
+    private AcceleratorParity(List<ModelProbe> runs, ModelProbe? oneRow, int maxRows)
+    {
+        _runs = runs;
+        _oneRow = oneRow;
+        _maxRows = maxRows;
+    }
 
     /// <summary>Runs the sample and synthetic inputs on the CPU.</summary>
     /// <exception cref="AcceleratorException">The model rejects all of them, so nothing can be compared.</exception>

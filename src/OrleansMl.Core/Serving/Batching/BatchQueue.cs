@@ -103,7 +103,8 @@ public sealed class BatchQueue<T>
         {
             for (var node = level?.Items.First; node is not null; )
             {
-                var (item, next) = (node.Value, node.Next);
+                var item = node.Value;
+                var next = node.Next;
                 if (item.Deadline <= now)
                 {
                     Remove(level!, node);
@@ -145,7 +146,8 @@ public sealed class BatchQueue<T>
         {
             for (var node = level?.Items.First; node is not null; )
             {
-                var (item, following) = (node.Value, node.Next);
+                var item = node.Value;
+                var following = node.Next;
                 if (item.Deadline <= now)
                 {
                     Remove(level!, node);

@@ -168,9 +168,11 @@ public sealed class BatchSafetyCheck
         if (_largest.TryGetValue((setting, scale), out var known))
             return known;
         var outputs = TryRun(_calls.Make(setting, Patterns.Length, scale));
-        return _largest[(setting, scale)] = outputs is null
+        double[] measured = outputs is null
             ? new double[_session.Signature.Outputs.Count]
             : [.. outputs.Select(TensorCloseness.Largest)];
+        _largest[(setting, scale)] = measured;
+        return measured;
     }
 
     private bool Accepts(IReadOnlyList<InferenceTensor> call) => TryRun(call) is not null;

@@ -27,7 +27,8 @@ public static class BatchShapes
             if (!output.AnyRank && output.Shape is not [< 0, ..])
                 return Fixed("output", output);
         }
-        var (first, name) = (inputs[0], ProbeShapes.NameOf(inputs[0], 0));
+        var first = inputs[0];
+        var name = ProbeShapes.NameOf(inputs[0], 0);
         foreach (var tensor in inputs.Concat(signature.Outputs.Where(output => !output.AnyRank)))
         {
             var other = ProbeShapes.NameOf(tensor, 0);

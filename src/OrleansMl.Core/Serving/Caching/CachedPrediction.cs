@@ -17,7 +17,14 @@ internal sealed class CachedPrediction
         IReadOnlyList<InferenceTensor> outputs,
         TensorMemory memory,
         long bytes
-    ) => (Key, Version, Outputs, Memory, Bytes) = (key, version, outputs, memory, bytes);
+    )
+    {
+        Key = key;
+        Version = version;
+        Outputs = outputs;
+        Memory = memory;
+        Bytes = bytes;
+    }
 
     public RequestDigest Key { get; }
 

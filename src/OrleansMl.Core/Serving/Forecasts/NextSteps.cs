@@ -33,7 +33,9 @@ public sealed class NextSteps
     /// <exception cref="InvalidInputException">The request does not fit the model.</exception>
     public NextSteps(ForecastPlan plan, ModelSignature signature, ForecastRequest request)
     {
-        (_plan, _signature, _request) = (plan, signature, request);
+        _plan = plan;
+        _signature = signature;
+        _request = request;
         _covariates = [.. signature.Inputs.Skip(plan.Keys.Count).SkipLast(1)];
         _steps = request.Steps ?? request.Known?.Count ?? plan.Horizon;
         if (_steps < 1 || _steps > plan.Horizon)
@@ -131,11 +133,9 @@ public sealed class NextSteps
         var outputs = _signature
             .Outputs.Select(output => response.Outputs.First(tensor => tensor.Name == output.Name))
             .ToList();
-        var (values, lower, upper) = (
-            TensorValues.Numbers(outputs[0]),
-            TensorValues.Numbers(outputs[1]),
-            TensorValues.Numbers(outputs[2])
-        );
+        var values = TensorValues.Numbers(outputs[0]);
+        var lower = TensorValues.Numbers(outputs[1]);
+        var upper = TensorValues.Numbers(outputs[2]);
         var note = $"{_caveat} {SeriesKeys.TextsOf(outputs[3])[0]}".Trim();
         response.Release();
 
@@ -264,7 +264,9 @@ public sealed class NextSteps
         IEnumerable<string?> values
     )
     {
-        var (input, data, rows) = (new ModelInput(signature), new ArrayBufferWriter<byte>(), 0);
+        var input = new ModelInput(signature);
+        var data = new ArrayBufferWriter<byte>();
+        var rows = 0;
         foreach (var value in values)
         {
             var text = Encoding.UTF8.GetBytes(value ?? "");

@@ -64,7 +64,8 @@ public static class SeriesKeys
 
     internal static string[] TextsOf(InferenceTensor tensor)
     {
-        var (texts, offset) = (new string[tensor.Shape[0]], 0);
+        var texts = new string[tensor.Shape[0]];
+        var offset = 0;
         for (var row = 0; row < texts.Length; row++)
             texts[row] =
                 TensorElement.Category(tensor.Datatype, tensor.Data.Span, row, ref offset) ?? "";

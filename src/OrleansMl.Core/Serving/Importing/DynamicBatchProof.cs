@@ -32,8 +32,11 @@ public sealed class DynamicBatchProof
     /// <summary>For each size of the open dimensions, the inputs and outputs of single rows.</summary>
     private readonly List<List<ModelProbe>> _recorded;
 
-    private DynamicBatchProof(int size, List<List<ModelProbe>> recorded) =>
-        (_size, _recorded) = (size, recorded);
+    private DynamicBatchProof(int size, List<List<ModelProbe>> recorded)
+    {
+        _size = size;
+        _recorded = recorded;
+    }
 
     /// <summary>Inputs that the original model accepts.</summary>
     public IReadOnlyList<InferenceTensor> Example =>
@@ -63,10 +66,8 @@ public sealed class DynamicBatchProof
 
         // A second length shows that the rewrite has not fixed a dimension that was open.
         var isOpen = signature.Inputs.Any(input => input.Shape.Contains(-1));
-        var (size, values) = (
-            (int)signature.Inputs[0].Shape[0],
-            new ProbeValues(metadata, seed: 3)
-        );
+        var size = (int)signature.Inputs[0].Shape[0];
+        var values = new ProbeValues(metadata, seed: 3);
         var recorded = Lengths
             .Take(isOpen ? Lengths.Length : 1)
             .Select(length =>

@@ -56,7 +56,8 @@ public static class MeasuredSignature
 
         TensorSignature Measure(TensorSignature output, int i)
         {
-            var (one, many) = (oneRow.Outputs[i].Shape, several.Outputs[i].Shape);
+            var one = oneRow.Outputs[i].Shape;
+            var many = several.Outputs[i].Shape;
             if (one is not [1, ..] || !many.SequenceEqual([rows, .. one.Skip(1)]))
                 return output;
 
@@ -171,7 +172,8 @@ public static class MeasuredSignature
         bool IsRequired(int input, int column)
         {
             var inputs = oneRow.Inputs.ToArray();
-            var (datatype, data) = (inputs[input].Datatype, inputs[input].Data.ToArray());
+            var datatype = inputs[input].Datatype;
+            var data = inputs[input].Data.ToArray();
             var size = TensorDatatypes.SizeOf(datatype)!.Value;
             TensorValues.Write(datatype, data.AsSpan(column * size, size), double.NaN, 0);
             inputs[input] = inputs[input] with { Data = data };

@@ -27,7 +27,9 @@ internal sealed class ModelSignatureReader(
     {
         if (_read.TryGetValue(call.Path, out var known))
             return known;
-        return _read[call.Path] = Check(call.Path, call.Model);
+        var signature = Check(call.Path, call.Model);
+        _read[call.Path] = signature;
+        return signature;
     }
 
     private ModelSignature? Check(string path, ModelStepReference model)

@@ -16,7 +16,10 @@ internal sealed class RowSets
         int[] ordered = [.. decisions.Distinct().Order()];
         var known = _sets.Find(set => set.Decisions.SequenceEqual(ordered));
         if (known is null)
-            _sets.Add(known = new RowSet(_sets.Count, ordered));
+        {
+            known = new RowSet(_sets.Count, ordered);
+            _sets.Add(known);
+        }
         return known;
     }
 

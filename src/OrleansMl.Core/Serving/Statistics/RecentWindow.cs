@@ -28,7 +28,9 @@ internal sealed class RecentWindow(long ticksPerSecond)
     public RecentCalls Read(long now)
     {
         var oldest = NumberOf(now) - Minutes + 1;
-        var (answered, ticks, failed) = (0L, 0L, 0L);
+        var answered = 0L;
+        var ticks = 0L;
+        var failed = 0L;
         var times = new long[LatencyHistogram.Buckets];
         foreach (var minute in _minutes)
         {

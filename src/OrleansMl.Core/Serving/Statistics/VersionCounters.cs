@@ -145,7 +145,8 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
                 _uncollectedFailures,
                 lastAt
             );
-            (_uncollectedLatencies, _uncollectedFailures) = (null, 0);
+            _uncollectedLatencies = null;
+            _uncollectedFailures = 0;
             return counts;
         }
     }

@@ -15,8 +15,14 @@ public sealed class ArmPosterior
     private readonly double _mean;
     private readonly double _weight;
 
-    private ArmPosterior(bool isBinary, double first, double second, double mean, double weight) =>
-        (_isBinary, _first, _second, _mean, _weight) = (isBinary, first, second, mean, weight);
+    private ArmPosterior(bool isBinary, double first, double second, double mean, double weight)
+    {
+        _isBinary = isBinary;
+        _first = first;
+        _second = second;
+        _mean = mean;
+        _weight = weight;
+    }
 
     /// <summary>The posterior mean.</summary>
     public double Mean => _isBinary ? _first / (_first + _second) : _mean;

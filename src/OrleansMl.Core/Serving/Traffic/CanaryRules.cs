@@ -130,7 +130,8 @@ public static class CanaryRules
 
     private static string? Breach(CanaryPolicy policy, CanaryEvidence evidence)
     {
-        var (stable, candidate) = (evidence.Stable, evidence.Candidate);
+        var stable = evidence.Stable;
+        var candidate = evidence.Candidate;
         var rate = Rate(candidate);
         if (candidate.Requests < policy.MinRequests)
             return

@@ -45,7 +45,8 @@ public readonly record struct OutputComparison(
             var rows = a.Shape.Count > 0 ? (int)a.Shape[0] : 1;
             if (a.Datatype is "FP32" or "FP64")
             {
-                var (left, right) = (TensorValues.Numbers(a), TensorValues.Numbers(b));
+                var left = TensorValues.Numbers(a);
+                var right = TensorValues.Numbers(b);
                 numbers += left.Length;
                 for (var i = 0; i < left.Length; i++)
                 {
@@ -69,7 +70,8 @@ public readonly record struct OutputComparison(
             }
             else if (a.Datatype == TensorDatatypes.Bytes)
             {
-                var (left, right) = (Texts(a.Data.Span, rows), Texts(b.Data.Span, rows));
+                var left = Texts(a.Data.Span, rows);
+                var right = Texts(b.Data.Span, rows);
                 CompareRows(rows, row => left[row].Span.SequenceEqual(right[row].Span));
             }
             else if (rows > 0)

@@ -59,7 +59,8 @@ public readonly record struct SampleSummary(long Count, double Sum, double Squar
         if (Count == 0 || other.Count == 0)
             return Count == 0 ? other : this;
 
-        var (count, distance) = (Count + other.Count, other.Mean - Mean);
+        var count = Count + other.Count;
+        var distance = other.Mean - Mean;
         var between = distance * distance * ((double)Count * other.Count / count);
         return new(count, Sum + other.Sum, SquaredDeviations + other.SquaredDeviations + between);
     }

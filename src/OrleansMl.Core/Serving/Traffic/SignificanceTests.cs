@@ -18,8 +18,10 @@ public static class SignificanceTests
         double confidence
     )
     {
-        var (n1, n2) = ((double)baseline.Count, (double)candidate.Count);
-        var (p1, p2) = (baseline.Sum / n1, candidate.Sum / n2);
+        var n1 = (double)baseline.Count;
+        var n2 = (double)candidate.Count;
+        var p1 = baseline.Sum / n1;
+        var p2 = candidate.Sum / n2;
         var pooled = (baseline.Sum + candidate.Sum) / (n1 + n2);
         var variance = pooled * (1 - pooled) * ((1 / n1) + (1 / n2));
         var z = Ratio(p2 - p1, variance);

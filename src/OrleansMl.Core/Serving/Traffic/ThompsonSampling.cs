@@ -60,7 +60,10 @@ public sealed class ThompsonSampling : IArmChooser
         {
             var draw = _arms[i].Posterior.Draw(random);
             if (draw > highest)
-                (best, highest) = (i, draw);
+            {
+                best = i;
+                highest = draw;
+            }
         }
         return best;
     }

@@ -45,7 +45,10 @@ public sealed class WeightedSplit : IArmChooser
         {
             var score = -weight / Math.Log(KeyHash.Unit(KeyHash.Mix(key ^ hash)));
             if (score > best)
-                (best, chosen) = (score, version);
+            {
+                best = score;
+                chosen = version;
+            }
         }
         return chosen;
     }

@@ -58,17 +58,32 @@ public sealed record SearchClause(SearchField Field, SearchOperator Operator)
     // Backtracks only to the latest %, so no pattern takes exponential time.
     private static bool IsLike(string value, string pattern)
     {
-        var (at, next, afterWildcard, retryAt) = (0, 0, -1, 0);
+        var at = 0;
+        var next = 0;
+        var afterWildcard = -1;
+        var retryAt = 0;
         while (at < value.Length)
         {
             if (next < pattern.Length && pattern[next] == '%')
-                (afterWildcard, retryAt) = (++next, at);
+            {
+                afterWildcard = ++next;
+                retryAt = at;
+            }
             else if (next < pattern.Length && pattern[next] == '_')
-                (at, next) = (at + (char.IsSurrogatePair(value, at) ? 2 : 1), next + 1);
+            {
+                at = at + (char.IsSurrogatePair(value, at) ? 2 : 1);
+                next = next + 1;
+            }
             else if (next < pattern.Length && pattern[next] == value[at])
-                (at, next) = (at + 1, next + 1);
+            {
+                at = at + 1;
+                next = next + 1;
+            }
             else if (afterWildcard >= 0)
-                (at, next) = (++retryAt, afterWildcard);
+            {
+                at = ++retryAt;
+                next = afterWildcard;
+            }
             else
                 return false;
         }

@@ -145,7 +145,8 @@ public sealed record HeadPlan
             return probabilities[positive] > threshold ? positive : 1 - positive;
         if (!IsOrdered)
             return CategoryMetrics.IndexOfMax(probabilities);
-        var (place, sum) = (0, 0f);
+        var place = 0;
+        var sum = 0f;
         while (place < probabilities.Length - 1 && (sum += probabilities[place]) < 0.5f)
             place++;
         return place;

@@ -126,7 +126,8 @@ internal static class InputPlanner
     /// </summary>
     private static string DatatypeOf(PlannedColumn column)
     {
-        var (minimum, maximum) = (column.Train.Minimum ?? 0, column.Train.Maximum ?? 0);
+        var minimum = column.Train.Minimum ?? 0;
+        var maximum = column.Train.Maximum ?? 0;
         var largest = Math.Max(Math.Abs(minimum), Math.Abs(maximum));
         if (minimum == maximum)
             return "FP32";

@@ -58,7 +58,8 @@ public static class TagTexts
     /// <summary>Returns an RE2 pattern that matches one tag.</summary>
     public static string Pattern(char separator)
     {
-        var (between, around) = ($"\\x{{{(int)separator:x}}}", @"\s\[\]'""");
+        var between = $"\\x{{{(int)separator:x}}}";
+        var around = @"\s\[\]'""";
         return $"[^{between}{around}]([^{between}]*[^{between}{around}])?";
     }
 

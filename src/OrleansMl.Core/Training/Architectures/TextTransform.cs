@@ -131,7 +131,8 @@ public sealed record TextTransform(int Width, bool AllowsMissing = false) : Inpu
         AddTerms(text, terms, terms);
 
         counts.Clear();
-        var (buckets, filled) = (new int[Math.Min(terms.Count, Width)], 0);
+        var buckets = new int[Math.Min(terms.Count, Width)];
+        var filled = 0;
         foreach (var term in terms)
         {
             var bucket = _vocabulary is null

@@ -77,7 +77,8 @@ public static class TrainingPlanner
 
         if (reading.Failed)
         {
-            (plan, errors) = (null, reading.Errors());
+            plan = null;
+            errors = reading.Errors();
             return false;
         }
 

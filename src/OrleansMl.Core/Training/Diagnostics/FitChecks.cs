@@ -231,7 +231,8 @@ public sealed class FitChecks(
         )
             return null;
 
-        var (best, last) = (losses.Min(), Math.Min(losses[^1], losses[^2]));
+        var best = losses.Min();
+        var last = Math.Min(losses[^1], losses[^2]);
         var hasRisen =
             last > best * (1.25 + (2 / Math.Sqrt(validation.Examples)))
             && last - best > 0.05 * history.Steps[0].Loss;

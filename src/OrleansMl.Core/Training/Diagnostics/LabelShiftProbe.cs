@@ -60,14 +60,13 @@ internal static class LabelShiftProbe
 
     private static double Test(byte[] bins, int width, int feature, int[] targets, int shift)
     {
-        var (cells, byBin, byTarget) = (
-            new int[FeatureBins * TargetBins],
-            new int[FeatureBins],
-            new int[TargetBins]
-        );
+        var cells = new int[FeatureBins * TargetBins];
+        var byBin = new int[FeatureBins];
+        var byTarget = new int[TargetBins];
         for (var row = Math.Max(0, -shift); row < targets.Length - Math.Max(0, shift); row++)
         {
-            var (bin, target) = (bins[(row * width) + feature], targets[row + shift]);
+            var bin = bins[(row * width) + feature];
+            var target = targets[row + shift];
             cells[(bin * TargetBins) + target]++;
             byBin[bin]++;
             byTarget[target]++;

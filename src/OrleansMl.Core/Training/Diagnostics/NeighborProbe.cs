@@ -17,7 +17,8 @@ internal static class NeighborProbe
             return null;
 
         var queries = Math.Min(MaxQueries, rows.Count);
-        var (truths, predictions) = (new float[queries], new float[queries]);
+        var truths = new float[queries];
+        var predictions = new float[queries];
         for (var i = 0; i < queries; i++)
         {
             var row = (int)((long)i * rows.Count / queries);
@@ -46,7 +47,8 @@ internal static class NeighborProbe
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static float[] NearestTargets(ProbeRows rows, int query)
     {
-        var (distances, targets) = (new float[Neighbors], new float[Neighbors]);
+        var distances = new float[Neighbors];
+        var targets = new float[Neighbors];
         Array.Fill(distances, float.MaxValue);
 
         // Adjacent rows often belong to one entity or time, and would give the answer away.
@@ -60,8 +62,12 @@ internal static class NeighborProbe
 
             var place = Neighbors - 1;
             for (; place > 0 && distances[place - 1] > distance; place--)
-                (distances[place], targets[place]) = (distances[place - 1], targets[place - 1]);
-            (distances[place], targets[place]) = (distance, rows.Targets[row]);
+            {
+                distances[place] = distances[place - 1];
+                targets[place] = targets[place - 1];
+            }
+            distances[place] = distance;
+            targets[place] = rows.Targets[row];
         }
         return targets;
     }

@@ -57,7 +57,8 @@ public static class NetworkChecks
     )
     {
         // Large updates inflate the weights, so later ratios to the current weights look harmless.
-        var (update, name) = (0.0, "");
+        var update = 0.0;
+        var name = "";
         Dictionary<string, float> initial = [];
         foreach (var layer in history.Steps.SelectMany(step => step.Layers))
         {
@@ -66,7 +67,10 @@ public static class NetworkChecks
                 initial[layer.Layer] > 0
                 && (double)layer.UpdateNorm / initial[layer.Layer] > update
             )
-                (update, name) = ((double)layer.UpdateNorm / initial[layer.Layer], layer.Layer);
+            {
+                update = (double)layer.UpdateNorm / initial[layer.Layer];
+                name = layer.Layer;
+            }
         }
 
         var first = history.Steps[0].Loss;

@@ -15,31 +15,36 @@ public static class VectorSums
         ReadOnlySpan<float> values
     )
     {
-        var (lows, highs) = (new Vector<float>(float.MaxValue), new Vector<float>(float.MinValue));
-        var (sums, squares) = (Vector<float>.Zero, Vector<float>.Zero);
+        var lows = new Vector<float>(float.MaxValue);
+        var highs = new Vector<float>(float.MinValue);
+        var sums = Vector<float>.Zero;
+        var squares = Vector<float>.Zero;
         var i = 0;
         for (; i <= values.Length - Vector<float>.Count; i += Vector<float>.Count)
         {
             var next = new Vector<float>(values[i..]);
-            (lows, highs) = (Vector.MinNative(lows, next), Vector.MaxNative(highs, next));
-            (sums, squares) = (sums + next, squares + (next * next));
+            lows = Vector.MinNative(lows, next);
+            highs = Vector.MaxNative(highs, next);
+            sums = sums + next;
+            squares = squares + (next * next);
         }
 
-        var (low, high, sum, square) = (
-            float.MaxValue,
-            float.MinValue,
-            Vector.Sum(sums),
-            Vector.Sum(squares)
-        );
+        var low = float.MaxValue;
+        var high = float.MinValue;
+        var sum = Vector.Sum(sums);
+        var square = Vector.Sum(squares);
         for (var lane = 0; lane < Vector<float>.Count; lane++)
-            (low, high) = (Math.Min(low, lows[lane]), Math.Max(high, highs[lane]));
+        {
+            low = Math.Min(low, lows[lane]);
+            high = Math.Max(high, highs[lane]);
+        }
         foreach (var value in values[i..])
-            (low, high, sum, square) = (
-                Math.Min(low, value),
-                Math.Max(high, value),
-                sum + value,
-                square + (value * value)
-            );
+        {
+            low = Math.Min(low, value);
+            high = Math.Max(high, value);
+            sum = sum + value;
+            square = square + (value * value);
+        }
         return (low, high, sum, square);
     }
 

@@ -146,7 +146,10 @@ public static class PredictedValues
         string? said
     )
     {
-        var (best, sum, squares, areShares) = (0, 0.0, 0.0, true);
+        var best = 0;
+        var sum = 0.0;
+        var squares = 0.0;
+        var areShares = true;
         for (var i = 0; i < scores.Length; i++)
         {
             if (scores[i] > scores[best])

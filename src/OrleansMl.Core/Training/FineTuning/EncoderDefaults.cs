@@ -69,7 +69,8 @@ public static class EncoderDefaults
     )
     {
         (config, var chosen, var rows) = GraphDefaults.ChooseRows(config, dataset, start);
-        var (choices, trainer) = (new TrainerChoices(config, chosen), config.Trainer);
+        var choices = new TrainerChoices(config, chosen);
+        var trainer = config.Trainer;
         var batchSize = choices.Choose(
             "batch_size",
             trainer.BatchSize,

@@ -51,7 +51,8 @@ internal static class EncoderTuning
         PlanReading reading
     )
     {
-        var (feature, path) = (config.Inputs[index], $"input_features[{index}]");
+        var feature = config.Inputs[index];
+        var path = $"input_features[{index}]";
         // Without the file, only the configuration is being checked. The worker plans again with it.
         if (config.EncoderOf(feature) is not { Open: not null } file)
             return input;

@@ -80,7 +80,8 @@ public sealed record GraphAssembly(OnnxModel Model, IReadOnlyList<string> Readou
     /// <summary>Adds adapters of zeros to a graph, whose nodes must be sorted afterwards.</summary>
     public static void AddAdapters(GraphProto graph, IReadOnlyList<LoraAdapter> adapters)
     {
-        var (index, writer) = (new GraphIndex(graph), new GraphWriter(graph));
+        var index = new GraphIndex(graph);
+        var writer = new GraphWriter(graph);
         var layers = adapters
             .SelectMany(adapter =>
                 MatrixProducts
@@ -103,7 +104,8 @@ public sealed record GraphAssembly(OnnxModel Model, IReadOnlyList<string> Readou
         // The correction follows the bias, so that the interpreter still fuses the frozen product with it.
         foreach (var (adapter, input, last) in layers)
         {
-            var (output, frozen) = (last.Output[0], $"{last.Output[0]}/frozen");
+            var output = last.Output[0];
+            var frozen = $"{last.Output[0]}/frozen";
             last.Output[0] = frozen;
             var up = writer.Node("Mul", [adapter.Up().Name, writer.Floats([], adapter.Scale)]);
             var correction = writer.Node(

@@ -295,7 +295,8 @@ internal sealed class GraphHeadPlanner(
 
     private string Describe(OutputFeatureConfig output, PlannedHead planned)
     {
-        var (head, readout) = (planned.Head, planned.Source.Readout);
+        var head = planned.Head;
+        var readout = planned.Source.Readout;
         if (head.Layers.Count == 0)
         {
             var order =

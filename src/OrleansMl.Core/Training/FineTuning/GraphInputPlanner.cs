@@ -49,7 +49,8 @@ internal sealed class GraphInputPlanner(
             notes.Add(
                 $"The graph's input '{only.Name}' reads {GraphText.Names(free.Select(feature => feature.Column))}{(free.Count > 1 ? ", in this order" : "")}."
             );
-            (matched[only.Name], free) = (free, []);
+            matched[only.Name] = free;
+            free = [];
         }
 
         foreach (var feature in free)
@@ -201,7 +202,8 @@ internal sealed class GraphInputPlanner(
 
     private GraphInput? PlanPreprocessed(TensorSignature tensor, List<InputFeatureConfig> features)
     {
-        var (feature, path) = (features[0], PathOf(features[0]));
+        var feature = features[0];
+        var path = PathOf(features[0]);
         CheckUnprocessed(feature, path);
         if (columns.Find(feature.Column, feature.Type, path) is not { } column)
             return null;

@@ -18,7 +18,8 @@ internal static class GraphOutputs
         List<string> notes
     )
     {
-        var (graph, source) = (model.Graph!, start.Graph!.Source);
+        var graph = model.Graph!;
+        var source = start.Graph!.Source;
         if (graph.Served is { } served)
             return graph with { KeptOutputs = ObjectivePlanner.KeptOutputs(served, start.Graph) };
 

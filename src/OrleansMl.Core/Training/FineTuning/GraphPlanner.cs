@@ -80,7 +80,8 @@ internal static class GraphPlanner
         List<string> notes
     )
     {
-        var (source, inputs) = (start.Graph!.Source, bound.Inputs);
+        var source = start.Graph!.Source;
+        var inputs = bound.Inputs;
         if (!CheckConnections(config, start, inputs, heads, reading))
             return null;
 

@@ -17,12 +17,13 @@ public static class GraphRequest
     {
         ArgumentNullException.ThrowIfNull(plan);
         var next = 0;
-        return
-        [
-            .. plan.Inputs.Select(input =>
-                Of(input, [.. features.Take(next..(next += input.Features))])
-            ),
-        ];
+        List<InferenceTensor> tensors = [];
+        foreach (var input in plan.Inputs)
+        {
+            tensors.Add(Of(input, [.. features.Take(next..(next + input.Features))]));
+            next += input.Features;
+        }
+        return [.. tensors];
     }
 
     private static InferenceTensor Of(GraphInput input, List<InferenceTensor> features)

@@ -74,7 +74,8 @@ public sealed record GraphStart(TrainableGraph Source, ModelSignature Signature)
         try
         {
             var source = TrainableGraph.Of(StoredLoss.Restore(OnnxModel.Read(Open)));
-            var (before, after) = (Source.Model.Graph, source.Model.Graph);
+            var before = Source.Model.Graph;
+            var after = source.Model.Graph;
             return this with
             {
                 Source = source,

@@ -34,8 +34,11 @@ internal sealed class GraphWeightPlanner
         PlanReading reading
     )
     {
-        (_config, _graph, _reading) = (config, graph, reading);
-        (_tensors, _parameters) = (tensors, graph.ParametersOf(tensors));
+        _config = config;
+        _graph = graph;
+        _reading = reading;
+        _tensors = tensors;
+        _parameters = graph.ParametersOf(tensors);
         _detached = graph.FindDetached(tensors);
         var final = heads
             .Where(head => head.Head.Layers.Count == 0)

@@ -18,7 +18,8 @@ public sealed record LoraAdapter(GraphWeight Matrix, bool IsTransposed, int Rank
     /// <summary>Adds the correction to the matrix's values.</summary>
     public void MergeInto(Span<float> matrix, ReadOnlySpan<float> down, ReadOnlySpan<float> up)
     {
-        var (inputs, outputs) = (down.Length / Rank, up.Length / Rank);
+        var inputs = down.Length / Rank;
+        var outputs = up.Length / Rank;
         var scaled = new float[down.Length];
         for (var i = 0; i < scaled.Length; i++)
             scaled[(i % Rank * inputs) + (i / Rank)] = Scale * down[i];

@@ -56,7 +56,8 @@ internal static class PreprocessedInputs
         }
 
         var text = (TextInput)preprocessing;
-        var (tokenizer, ids) = (text.CreateTokenizer(), Declare(text.Ids)!);
+        var tokenizer = text.CreateTokenizer();
+        var ids = Declare(text.Ids)!;
         var length =
             ids.Shape[1] > 0 ? (int)Math.Min(ids.Shape[1], text.MaxTokens) : text.MaxTokens;
         return Connect(

@@ -56,7 +56,8 @@ internal static class ScoreLabels
     /// <summary>Returns the labels in the dataset's spelling, where only the case differs.</summary>
     public static List<string> SpelledAs(IReadOnlyList<string> labels, IReadOnlyList<string> values)
     {
-        var (given, present) = (ByCase(labels), ByCase(values));
+        var given = ByCase(labels);
+        var present = ByCase(values);
         return
         [
             .. labels.Select(label =>

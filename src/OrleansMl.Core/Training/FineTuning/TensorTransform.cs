@@ -50,7 +50,8 @@ public sealed record TensorTransform(IReadOnlyList<int> MaxShape, double PadValu
     public void Write(TensorCell cell, Span<float> destination)
     {
         ArgumentNullException.ThrowIfNull(cell);
-        var (rank, elements) = (MaxShape.Count, Elements);
+        var rank = MaxShape.Count;
+        var elements = Elements;
         for (var axis = 0; axis < rank; axis++)
             destination[axis] = cell.LengthOf(axis);
 
@@ -75,7 +76,8 @@ public sealed record TensorTransform(IReadOnlyList<int> MaxShape, double PadValu
 
     private int OffsetOf(TensorCell cell, int element)
     {
-        var (offset, stride) = (0, 1);
+        var offset = 0;
+        var stride = 1;
         for (var axis = MaxShape.Count - 1; axis >= 0; stride *= MaxShape[axis--])
         {
             (element, var index) = Math.DivRem(element, cell.Shape[axis]);

@@ -139,7 +139,8 @@ public sealed record RunSettings(
 
     private static List<(string Key, string Value)> DefaultsOf(TrainingConfig config)
     {
-        var (trees, trainer) = (config.Trees, config.Trainer);
+        var trees = config.Trees;
+        var trainer = config.Trainer;
         return config.ModelType switch
         {
             ModelType.Ensemble => [],

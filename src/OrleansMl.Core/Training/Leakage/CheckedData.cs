@@ -28,7 +28,9 @@ internal sealed class CheckedData
 
     public CheckedData(IDatasetReader reader, TrainingJob job, TrainingPlan plan, Action pulse)
     {
-        (_reader, _job, Pulse) = (reader, job, pulse);
+        _reader = reader;
+        _job = job;
+        Pulse = pulse;
         _schema = job.Dataset.Schema.ToDictionary(column => column.Name);
 
         var inputs = plan

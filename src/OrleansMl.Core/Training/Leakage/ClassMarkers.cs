@@ -31,7 +31,9 @@ internal static class ClassMarkers
     /// <summary>Returns the evidence as the predicate of a sentence about the input; null if there is none.</summary>
     public static string? Find(InputView input, SampledTarget target)
     {
-        var (rows, classes, values) = (target.Rows, target.Outcome.Slots, input.Values);
+        var rows = target.Rows;
+        var classes = target.Outcome.Slots;
+        var values = input.Values;
         var classRows = rows.CountBy(row => classes[row]).ToDictionary();
         var valueRows = rows.CountBy(row => values[row]).ToDictionary();
         if (classRows.Count < 2)

@@ -32,7 +32,8 @@ internal sealed record InputView(
         )
             yield break;
 
-        var (subject, values) = (SubjectOf(column), sample.Values(column));
+        var subject = SubjectOf(column);
+        var values = sample.Values(column);
         yield return new InputView(
             subject,
             values,

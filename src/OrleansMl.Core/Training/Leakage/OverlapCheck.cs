@@ -32,7 +32,8 @@ internal static class OverlapCheck
         DuplicateCounter<ulong> occurrences
     )
     {
-        var (repeated, heldOut) = (occurrences.SharedOtherRows, occurrences.OtherRows);
+        var repeated = occurrences.SharedOtherRows;
+        var heldOut = occurrences.OtherRows;
         if (
             repeated < MinRows
             || (FindExcessCopies(occurrences) ?? FindExcessDuplicates(data, sample, occurrences))
@@ -59,7 +60,8 @@ internal static class OverlapCheck
     /// <returns>The fraction that chance explains; null if chance explains the overlap.</returns>
     private static double? FindExcessCopies(DuplicateCounter<ulong> occurrences)
     {
-        var (training, heldOut) = ((double)occurrences.Rows, (double)occurrences.OtherRows);
+        var training = (double)occurrences.Rows;
+        var heldOut = (double)occurrences.OtherRows;
         var expected = occurrences.RepeatedRows / training;
         var excess = (occurrences.SharedOtherRows / heldOut) - expected;
 

@@ -53,7 +53,8 @@ internal static class OwnLabelCheck
         DatasetColumn[] features
     )
     {
-        var (size, place) = (data.SampleRows(features), 0L);
+        var size = data.SampleRows(features);
+        var place = 0L;
         var earliest = new PriorityQueue<long, double>();
         foreach (var batch in data.Read([time]))
         {
@@ -181,11 +182,15 @@ internal static class OwnLabelCheck
     /// <summary>Returns the absolute Pearson correlation; 0 if either side is constant.</summary>
     private static double Correlation(double[] first, double[] second)
     {
-        var (firstMean, secondMean) = (first.Average(), second.Average());
-        var (product, firstSquares, secondSquares) = (0.0, 0.0, 0.0);
+        var firstMean = first.Average();
+        var secondMean = second.Average();
+        var product = 0.0;
+        var firstSquares = 0.0;
+        var secondSquares = 0.0;
         for (var i = 0; i < first.Length; i++)
         {
-            var (x, y) = (first[i] - firstMean, second[i] - secondMean);
+            var x = first[i] - firstMean;
+            var y = second[i] - secondMean;
             product += x * y;
             firstSquares += x * x;
             secondSquares += y * y;

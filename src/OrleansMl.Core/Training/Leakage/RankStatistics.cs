@@ -34,7 +34,8 @@ internal static class RankStatistics
     public static Estimate RocAuc(double[] scores, int[] rows, int[] classes)
     {
         var rare = rows.CountBy(row => classes[row]).MinBy(label => label.Value);
-        var (positives, negatives) = ((double)rare.Value, (double)rows.Length - rare.Value);
+        var positives = (double)rare.Value;
+        var negatives = (double)rows.Length - rare.Value;
         var ranks = Ranks(scores, rows);
         var rankSum = rows.Where(row => classes[row] == rare.Key).Sum(row => ranks[row]);
         var area = (rankSum - (positives * (positives - 1) / 2)) / (positives * negatives);

@@ -98,12 +98,10 @@ internal sealed class SingleInputSkill(Outcome outcome, int[] rows, int[] folds)
 
         public LeafMeans(Outcome outcome, int[] rows, Func<int, int> leafOf, int leaves)
         {
-            (_outcome, _leafOf, _weights, _squaredSums) = (
-                outcome,
-                leafOf,
-                new double[leaves],
-                new double[leaves]
-            );
+            _outcome = outcome;
+            _leafOf = leafOf;
+            _weights = new double[leaves];
+            _squaredSums = new double[leaves];
             foreach (var row in rows)
             {
                 var leaf = leafOf(row);
@@ -123,7 +121,8 @@ internal sealed class SingleInputSkill(Outcome outcome, int[] rows, int[] folds)
         public double? ErrorOf(int row)
         {
             var leaf = _leafOf(row);
-            var (value, weight) = (_outcome.Values[row], _weights[leaf]);
+            var value = _outcome.Values[row];
+            var weight = _weights[leaf];
             if (weight == 0)
                 return null;
 

@@ -44,7 +44,9 @@ internal static partial class TextViews
         bool isProse
     )
     {
-        var (texts, rows, classes) = (sample.Texts(column), target.Rows, target.Outcome.Slots);
+        var texts = sample.Texts(column);
+        var rows = target.Rows;
+        var classes = target.Outcome.Slots;
         var classRows = rows.CountBy(row => classes[row]).ToDictionary();
         var wordRows = rows.SelectMany(row => WordsOf(texts[row]))
             .CountBy(word => word)

@@ -51,7 +51,8 @@ internal static class BaselineInterval
         if (differing > 50)
             return (onlyModel - onlyBaseline - 1) / Math.Sqrt(differing) > CriticalZ;
         // Exact binomial test for small counts.
-        var (chance, term) = (0.0, Math.Pow(0.5, differing));
+        var chance = 0.0;
+        var term = Math.Pow(0.5, differing);
         for (var k = 0L; k <= onlyBaseline; k++)
         {
             chance += term;
@@ -63,7 +64,9 @@ internal static class BaselineInterval
     /// <summary>Tests mean per-class recall against 1 / classes, for models trained with balanced class weights.</summary>
     public static bool IsBetter(ConfusionMatrix confusion)
     {
-        var (gain, variance, classes) = (0.0, 0.0, 0);
+        var gain = 0.0;
+        var variance = 0.0;
+        var classes = 0;
         for (var c = 0; c < confusion.Classes; c++)
         {
             var rows = confusion.Actual(c);

@@ -108,8 +108,13 @@ internal sealed class ClassPredictions(int classes, long maxScores = ClassPredic
 
     private LinearizedMetric[] LinearizeAreas(int[] rows)
     {
-        var (roc, pr) = (new double[rows.Length], new double[rows.Length]);
-        var (rocSum, prSum, count, positives, rarer) = (0.0, 0.0, 0, 0, 0);
+        var roc = new double[rows.Length];
+        var pr = new double[rows.Length];
+        var rocSum = 0.0;
+        var prSum = 0.0;
+        var count = 0;
+        var positives = 0;
+        var rarer = 0;
         foreach (var ranked in Rank(rows))
         {
             ranked.AddInfluence(roc, pr);
@@ -123,7 +128,10 @@ internal sealed class ClassPredictions(int classes, long maxScores = ClassPredic
             return [];
 
         for (var i = 0; i < rows.Length; i++)
-            (roc[i], pr[i]) = (roc[i] / count, pr[i] / count);
+        {
+            roc[i] = roc[i] / count;
+            pr[i] = pr[i] / count;
+        }
 
         // A row that is ranked at random still gets half of its pairs right, so it weighs half a case.
         return

@@ -112,7 +112,8 @@ public sealed class ConfusionMatrix
 
     private double Macro(Func<int, double> metric)
     {
-        var (sum, classes) = (0.0, 0);
+        var sum = 0.0;
+        var classes = 0;
         for (var c = 0; c < Classes; c++)
         {
             if (Actual(c) + Predicted(c) == 0)

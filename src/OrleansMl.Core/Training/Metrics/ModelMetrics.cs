@@ -93,7 +93,10 @@ public sealed class ModelMetrics
     public void AddScore(float score, float target, double group)
     {
         if (!_units.TryGetValue(group, out var unit))
-            _units[group] = unit = $"{group}";
+        {
+            unit = $"{group}";
+            _units[group] = unit;
+        }
 
         var scores = (UnitScores)_metrics[0];
         if (
@@ -276,7 +279,8 @@ public sealed class ModelMetrics
         if (_metrics[head] is not ClassMetrics classes)
         {
             // Training sees large targets relative to an offset; the summary is in the served unit.
-            var (offset, predictions) = (_heads[head].TargetOffset ?? 0, Number(head).Predictions);
+            var offset = _heads[head].TargetOffset ?? 0;
+            var predictions = Number(head).Predictions;
             return new OutputSummary
             {
                 BaselineValue = _baselines[head].Mean + offset,

@@ -73,7 +73,8 @@ internal sealed class RankedScores
     public double RocAuc()
     {
         // Twice the number of ordered pairs is an integer, so the sum is exact.
-        var (pairs, above) = (0L, default(Level));
+        var pairs = 0L;
+        var above = default(Level);
         foreach (var level in _levels)
         {
             pairs +=
@@ -87,7 +88,8 @@ internal sealed class RankedScores
     /// <summary>Computes PR AUC as scikit-learn's <c>average_precision_score</c> does: each level's precision, weighted by the recall it adds.</summary>
     public double AveragePrecision()
     {
-        var (sum, found) = (0.0, 0);
+        var sum = 0.0;
+        var found = 0;
         foreach (var level in _levels)
         {
             sum += (level.TruePositives - found) * level.Precision;
@@ -99,13 +101,16 @@ internal sealed class RankedScores
     /// <summary>Adds each row's influence on both areas: the derivative of the area with respect to the row's weight.</summary>
     public void AddInfluence(Span<double> rocAuc, Span<double> prAuc)
     {
-        var (roc, pr) = (RocAuc(), AveragePrecision());
+        var roc = RocAuc();
+        var pr = AveragePrecision();
 
         // A row changes the precision of its own level and of every level below it.
-        var (gain, dilution) = (0.0, 0.0);
+        var gain = 0.0;
+        var dilution = 0.0;
         for (var i = _levels.Count - 1; i >= 0; i--)
         {
-            var (level, above) = (_levels[i], i == 0 ? default : _levels[i - 1]);
+            var level = _levels[i];
+            var above = i == 0 ? default : _levels[i - 1];
             var weight = (double)(level.TruePositives - above.TruePositives) / level.Rows;
             gain += weight;
             dilution += weight * level.Precision;

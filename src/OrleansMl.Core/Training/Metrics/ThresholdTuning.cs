@@ -172,7 +172,8 @@ public static class ThresholdTuning
                 null
             );
 
-        var (falseAlarm, miss) = (goal.FalsePositiveCost ?? 1, goal.FalseNegativeCost ?? 1);
+        var falseAlarm = goal.FalsePositiveCost ?? 1;
+        var miss = goal.FalseNegativeCost ?? 1;
         return (
             Best(level => (miss * level.TruePositives) - (falseAlarm * level.FalsePositives)),
             $"the lowest cost at {falseAlarm} per false positive and {miss} per false negative",
@@ -204,7 +205,8 @@ public static class ThresholdTuning
     /// </summary>
     private static float Between(float low, float high)
     {
-        var (middle, quarter) = (((double)low + high) / 2, ((double)high - low) / 4);
+        var middle = ((double)low + high) / 2;
+        var quarter = ((double)high - low) / 4;
         for (var decimals = 1; decimals <= MaxDecimals; decimals++)
         {
             var rounded = (float)Math.Round(middle, decimals);

@@ -22,7 +22,8 @@ internal sealed class ObjectiveGraph
     public ObjectiveGraph(OnnxModel model, GraphPlan plan)
     {
         OpsetUpgrade.Apply(model, GraphGradients.MinOpset);
-        (_graph, _writer) = (model.Graph, new GraphWriter(model.Graph));
+        _graph = model.Graph;
+        _writer = new GraphWriter(model.Graph);
 
         foreach (var tokens in plan.Inputs.Select(input => input.Preprocessing))
         {
@@ -30,10 +31,8 @@ internal sealed class ObjectiveGraph
                 continue;
 
             var labels = _graph.Input.First(input => input.Name == tokens.Values.Name).Clone();
-            (labels.Name, labels.Type.TensorType.ElemType) = (
-                tokens.Labels.Name,
-                (int)DataType.Int64
-            );
+            labels.Name = tokens.Labels.Name;
+            labels.Type.TensorType.ElemType = (int)DataType.Int64;
             if (tokens.HasSeparateLabels && tokens.HasVariableLength())
                 labels.Type.TensorType.Shape.Dim[1].DimParam = LabelsInput;
 
@@ -73,7 +72,8 @@ internal sealed class ObjectiveGraph
     {
         var input = _graph.Input[0].Clone();
         var type = input.Type.TensorType;
-        (input.Name, type.ElemType) = (name, (int)DataType.Uint8);
+        input.Name = name;
+        type.ElemType = (int)DataType.Uint8;
         type.Shape = new()
         {
             Dim =

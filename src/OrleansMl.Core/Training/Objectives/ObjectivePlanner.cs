@@ -38,7 +38,8 @@ internal static class ObjectivePlanner
         if (task.Plan(config, request) is not { } planned)
             return null;
 
-        var (objective, signature) = (planned.Objective, request.Graph.Signature);
+        var objective = planned.Objective;
+        var signature = request.Graph.Signature;
         var served = signature with
         {
             Inputs = [],

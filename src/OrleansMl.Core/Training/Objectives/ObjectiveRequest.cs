@@ -41,7 +41,8 @@ internal sealed record ObjectiveRequest(
     /// <summary>Makes the graph's only input, a text, take a task's tokens and labels in training.</summary>
     public void Encode(TokenEncoding encoding)
     {
-        var (feature, tokens) = (Features.Single(), Inputs[0].Preprocessing!);
+        var feature = Features.Single();
+        var tokens = Inputs[0].Preprocessing!;
         var transform = (TokenTransform)feature.Transform with { Encoding = encoding };
 
         Features[0] = feature with { Transform = transform, Width = transform.Width };

@@ -96,7 +96,9 @@ public sealed class PrivateMetrics(IReadOnlyList<HeadPlan> heads)
         if (!HasTwoClasses(head))
             return [(MetricNames.Accuracy, cells[0] / rows)];
 
-        var (truePositives, falsePositives, falseNegatives) = (cells[0], cells[1], cells[3]);
+        var truePositives = cells[0];
+        var falsePositives = cells[1];
+        var falseNegatives = cells[3];
         return
         [
             (MetricNames.Accuracy, (truePositives + cells[2]) / rows),

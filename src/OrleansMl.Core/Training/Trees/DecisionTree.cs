@@ -49,7 +49,8 @@ public sealed class DecisionTree : ISplitTree
         if ((_kinds[decision] & IsCategory) == 0)
             return null;
         var place = (int)Thresholds[decision];
-        var (start, end) = (_categoryStarts[place], _categoryStarts[place + 1]);
+        var start = _categoryStarts[place];
+        var end = _categoryStarts[place + 1];
         return from word in Enumerable.Range(start, end - start)
             from bit in Enumerable.Range(0, 32)
             where (_categoryBits[word] >> bit & 1) != 0

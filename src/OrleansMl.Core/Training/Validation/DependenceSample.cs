@@ -66,7 +66,8 @@ internal sealed class DependenceSample
         var byValue = rows.GroupBy(row => target[row]).ToList();
         if (head.Type is FeatureType.Number)
         {
-            var (ranks, below) = (new double[target.Length], 0.0);
+            var ranks = new double[target.Length];
+            var below = 0.0;
             foreach (var ties in byValue.OrderBy(ties => ties.Key))
             {
                 var count = ties.Count();

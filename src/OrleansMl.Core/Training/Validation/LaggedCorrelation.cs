@@ -23,7 +23,10 @@ internal static class LaggedCorrelation
         bool centersSeries = false
     )
     {
-        var (product, own, earlier, pairs) = (0.0, 0.0, 0.0, 0);
+        var product = 0.0;
+        var own = 0.0;
+        var earlier = 0.0;
+        var pairs = 0;
         var variance = 0.0;
         foreach (var rows in series)
         {

@@ -12,7 +12,8 @@ public sealed record ParameterTransfer(int[]? Rows = null, int[]? Columns = null
     /// <param name="rowsHere">Rows of <paramref name="to"/>.</param>
     public void Apply(ReadOnlySpan<float> from, long rowsThere, Span<float> to, long rowsHere)
     {
-        var (widthThere, width) = ((int)(from.Length / rowsThere), (int)(to.Length / rowsHere));
+        var widthThere = (int)(from.Length / rowsThere);
+        var width = (int)(to.Length / rowsHere);
         for (var row = 0; row < rowsHere; row++)
         {
             var there = Rows is null ? row : Rows[row];

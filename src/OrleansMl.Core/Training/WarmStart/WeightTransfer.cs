@@ -231,10 +231,8 @@ public sealed class WeightTransfer
         int[]? outputs = null
     )
     {
-        var (here, there) = (
-            ParameterNames.OfLayers(list, now),
-            ParameterNames.OfLayers(list, then)
-        );
+        var here = ParameterNames.OfLayers(list, now);
+        var there = ParameterNames.OfLayers(list, then);
         if (here.Count != there.Count || now.Count != then.Count)
             return false;
         var found = new List<(string, ParameterTransfer)>();
@@ -250,7 +248,10 @@ public sealed class WeightTransfer
             var rows = isLast ? outputs : null;
             var columns = isFirst && here[i].Shape.Count == 2 ? inputs : null;
             if (isFirst && now[0] is EmbeddingLayer)
-                (rows, columns) = (inputs, null);
+            {
+                rows = inputs;
+                columns = null;
+            }
             if (
                 here[i].Name != there[i].Name
                 || here[i].Shape.Count != there[i].Shape.Count

@@ -49,7 +49,10 @@ internal sealed class ConllLines(TextReader text, string name, int longest) : ID
         while (true)
         {
             if (_start == _end)
-                (_start, _end) = (0, text.Read(_buffer.AsSpan()));
+            {
+                _start = 0;
+                _end = text.Read(_buffer.AsSpan());
+            }
             if (_end == 0)
                 return _line.Length == 0 ? null : _line.ToString();
 

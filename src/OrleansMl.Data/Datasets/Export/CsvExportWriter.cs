@@ -32,7 +32,9 @@ internal sealed class CsvExportWriter : IExportWriter
     )
     {
         _output = new StreamWriter(output, new UTF8Encoding(false), leaveOpen: true);
-        (_schema, _dates, _images) = (schema, dates, images);
+        _schema = schema;
+        _dates = dates;
+        _images = images;
 
         string[] names = [.. schema.SelectMany(NamesOf)];
         _cells = names.Length;

@@ -14,7 +14,8 @@ internal sealed class ExportSelection
     /// <exception cref="InvalidInputException">The options do not fit the dataset.</exception>
     public ExportSelection(DatasetManifest dataset, DatasetExportOptions options)
     {
-        _stored = Schema = dataset.Schema;
+        Schema = dataset.Schema;
+        _stored = Schema;
         _split = options.Split is { } name ? FindSplit(dataset, name) : null;
 
         var names =

@@ -28,7 +28,8 @@ internal sealed class ExportedCsvSource : IRowSource
                 $"Dataset '{request.Name}': the format '{Format}' requires exactly one file and does not accept table options such as 'separator'."
             );
 
-        (_file, _options) = (file, options);
+        _file = file;
+        _options = options;
         BytesTotal = new FileInfo(file.Path).Length;
         Schema = FindSchema(request);
     }
@@ -49,7 +50,8 @@ internal sealed class ExportedCsvSource : IRowSource
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var (rows, letters) = (0, 0L);
+            var rows = 0;
+            var letters = 0L;
             while (rows < buffer.Capacity && letters < _options.MaxBytesPerBatch && records.Read())
             {
                 for (var i = 0; i < Schema.Count; i++)

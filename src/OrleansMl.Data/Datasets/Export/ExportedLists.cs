@@ -70,7 +70,8 @@ internal static class ExportedLists
     {
         int[] filled = [.. shape.TakeWhile(length => length > 0)];
         var entries = filled.Aggregate(1, (product, length) => product * length);
-        var (definitions, repetitions) = (new short[entries], new short[entries]);
+        var definitions = new short[entries];
+        var repetitions = new short[entries];
         definitions.AsSpan().Fill((short)(filled.Length + (isOptional ? 1 : 0)));
 
         var stride = 1;

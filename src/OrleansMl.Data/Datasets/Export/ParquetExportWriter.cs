@@ -29,7 +29,8 @@ internal sealed class ParquetExportWriter : IExportWriter
         DatasetImages images
     )
     {
-        (_schema, _images) = (schema, images);
+        _schema = schema;
+        _images = images;
         _output = new ManagedOutputStream(output, leaveOpen: true);
 
         using var root = new GroupNode("schema", Repetition.Required, [.. schema.Select(ToNode)]);
@@ -92,7 +93,8 @@ internal sealed class ParquetExportWriter : IExportWriter
         }
 
         _pending.Clear();
-        (_rows, _bytes) = (0, 0);
+        _rows = 0;
+        _bytes = 0;
     }
 
     private void WriteColumn(ColumnWriter writer, DatasetColumn column, ColumnBatch values)

@@ -35,7 +35,10 @@ internal sealed class DuplicateImages(
             else if (_splits.TryGetValue(hash, out split))
                 _duplicates++;
             else
-                split = _splits[hash] = batch.Splits[row];
+            {
+                split = batch.Splits[row];
+                _splits[hash] = split;
+            }
 
             if (SplitColumns.DecideSplits(policy))
                 continue;

@@ -14,7 +14,8 @@ internal sealed class ImageArchive : IDisposable
 
     private ImageArchive(string name, ZipArchive zip)
     {
-        (Name, _zip) = (name, zip);
+        Name = name;
+        _zip = zip;
         Files =
         [
             .. zip

@@ -29,11 +29,9 @@ internal sealed class ImageFolderSource : IRowSource
         DataOptions options
     )
     {
-        (_request, _collector, _batchRows) = (
-            request,
-            collector,
-            Math.Min(BatchRows, options.RowsPerBatch)
-        );
+        _request = request;
+        _collector = collector;
+        _batchRows = Math.Min(BatchRows, options.RowsPerBatch);
         if (
             request.ColumnKinds.Any(kind =>
                 (kind.Key, kind.Value)

@@ -20,7 +20,8 @@ internal sealed class ImagePathIndex
         foreach (var file in archive.Files)
         {
             // Names are normalized like a table's cells. A path may include or omit the name of the folder or ZIP file.
-            var (folder, path) = (PlainText.Of($"{archive.Folder}/"), PlainText.Of(file.Path));
+            var folder = PlainText.Of($"{archive.Folder}/");
+            var path = PlainText.Of(file.Path);
             Add(_paths, path, file);
             Add(_aliases, folder + path, file);
             if (path.StartsWith(folder, StringComparison.Ordinal))
@@ -36,9 +37,14 @@ internal sealed class ImagePathIndex
         var key = PlainText.Of(ImageNames.Normalize(path));
         var isKnown = _paths.TryGetValue(key, out var file) || _aliases.TryGetValue(key, out file);
         if (file is not null)
-            return _hashes.TryGetValue(file, out var hash)
-                ? hash
-                : _hashes[file] = _collector.Add(file, path);
+        {
+            if (!_hashes.TryGetValue(file, out var hash))
+            {
+                hash = _collector.Add(file, path);
+                _hashes[file] = hash;
+            }
+            return hash;
+        }
 
         _collector.Reject(
             $"{place}: '{path}' {(isKnown ? "matches several uploaded files" : "was not found among the uploaded files")}."

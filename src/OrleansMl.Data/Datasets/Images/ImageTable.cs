@@ -25,7 +25,8 @@ internal sealed class ImageTable : ITable, IImageFiles
 
     private ImageTable(ImageArchive archive, TableRequest request, DataOptions limits)
     {
-        (_archive, _maxBytes) = (archive, limits.MaxBytesPerValue);
+        _archive = archive;
+        _maxBytes = limits.MaxBytesPerValue;
         _files = archive.Files.ToLookup(file => PlainText.Of(file.Path));
         _metadata = OpenMetadata(archive, request, limits);
 

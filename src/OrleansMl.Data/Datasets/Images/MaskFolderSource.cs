@@ -26,11 +26,9 @@ internal sealed class MaskFolderSource : IRowSource
         DataOptions options
     )
     {
-        (_request, _collector, _batchRows) = (
-            request,
-            collector,
-            Math.Min(BatchRows, options.RowsPerBatch)
-        );
+        _request = request;
+        _collector = collector;
+        _batchRows = Math.Min(BatchRows, options.RowsPerBatch);
         if (
             request.ColumnKinds.Any(kind =>
                 kind.Value is not (ColumnKind.Image or ColumnKind.ImageFile)
@@ -155,7 +153,8 @@ internal sealed class MaskFolderSource : IRowSource
     private byte[]? ReadMask(List<FolderImage> files, byte[] photo)
     {
         byte[]? union = null;
-        var (height, width) = (0, 0);
+        var height = 0;
+        var width = 0;
         foreach (var file in files)
         {
             if (
@@ -167,11 +166,9 @@ internal sealed class MaskFolderSource : IRowSource
             if (files.Count == 1)
                 return content;
 
-            (union, height, width) = (
-                union ?? new byte[mask.Values.Length],
-                mask.Height,
-                mask.Width
-            );
+            union = union ?? new byte[mask.Values.Length];
+            height = mask.Height;
+            width = mask.Width;
             var values = mask.Values.Span;
             for (var i = 0; i < union.Length; i++)
                 union[i] |= values[i] == 0 ? byte.MinValue : byte.MaxValue;

@@ -37,10 +37,8 @@ internal sealed class MaskInventory(IReadOnlyList<DatasetColumn> schema)
         if (_columns.Length < 2 || _masks.ContainsKey(hash))
             return;
 
-        var (header, orientation) = (
-            ImageDecoder.Inspect(file, name),
-            ImageDecoder.ReadOrientation(file, name)
-        );
+        var header = ImageDecoder.Inspect(file, name);
+        var orientation = ImageDecoder.ReadOrientation(file, name);
         if (
             orientation != Upright
             && (orientation < FirstTransposed || header.Height == header.Width)

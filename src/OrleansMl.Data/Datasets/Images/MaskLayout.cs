@@ -83,7 +83,8 @@ internal sealed partial record MaskLayout(
         if (role < 0)
             return null;
 
-        var (own, isNested) = (folders[role], folders.Take(role).Any(UsualFolder().IsMatch));
+        var own = folders[role];
+        var isNested = folders.Take(role).Any(UsualFolder().IsMatch);
         var split =
             folders.FindLast(FolderLayout.IsSplitName)
             ?? own.Split('_', '-').FirstOrDefault(FolderLayout.IsSplitName);

@@ -137,7 +137,8 @@ internal sealed class JsonTable : IForeignTable
     /// <summary>Returns why a value keeps its property from being a column, or null.</summary>
     private string? FindProblem(JsonProperty property)
     {
-        var (name, kind) = (property.Name, property.Value.ValueKind);
+        var name = property.Name;
+        var kind = property.Value.ValueKind;
         if (kind is JsonValueKind.Null)
             return null;
         if (kind is not (JsonValueKind.Array or JsonValueKind.Object))
@@ -188,10 +189,8 @@ internal sealed class JsonTable : IForeignTable
             return _builder.Problem;
 
         // An empty list fits any rank.
-        var (known, rank) = (
-            _ranks.GetValueOrDefault(name),
-            cell.Length == 0 ? 0 : cell.Shape.Length
-        );
+        var known = _ranks.GetValueOrDefault(name);
+        var rank = cell.Length == 0 ? 0 : cell.Shape.Length;
         _ranks[name] = Math.Max(known, rank);
         return known > 0 && rank > 0 && known != rank
             ? $"{rank} dimensions instead of {known}"

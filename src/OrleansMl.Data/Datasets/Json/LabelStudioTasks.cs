@@ -59,7 +59,8 @@ internal sealed class LabelStudioTasks : ITaskLayout
         )
             return null;
 
-        var (flat, results) = (JsonObject.Create(data)!, Items(Member(annotation, "result")));
+        var flat = JsonObject.Create(data)!;
+        var results = Items(Member(annotation, "result"));
         foreach (var name in _spans)
         {
             var spans = results

@@ -33,7 +33,10 @@ internal sealed class TokenLists : ITaskLayout
         IReadOnlyList<string> tagNames
     )
     {
-        (_tags, WordKey, TagKey, _tagNames) = (new(file), words, tags, tagNames);
+        _tags = new(file);
+        WordKey = words;
+        TagKey = tags;
+        _tagNames = tagNames;
         Text = keys.Contains(TaggedWords.Text) ? words : TaggedWords.Text;
         Spans = keys.Contains(TaggedWords.Spans) ? $"{tags}_spans" : TaggedWords.Spans;
     }
@@ -84,7 +87,8 @@ internal sealed class TokenLists : ITaskLayout
 
     public void Inspect(JsonElement record, string place)
     {
-        var (words, tags) = (ItemsOf(record, WordKey), ItemsOf(record, TagKey));
+        var words = ItemsOf(record, WordKey);
+        var tags = ItemsOf(record, TagKey);
         if (
             words.Count != tags.Count
             || words.Exists(word => word.ValueKind is not JsonValueKind.String)
@@ -110,10 +114,8 @@ internal sealed class TokenLists : ITaskLayout
 
     public JsonObject Flatten(JsonElement record)
     {
-        var (words, tags) = (
-            ItemsOf(record, WordKey).ConvertAll(word => word.GetString()!),
-            ItemsOf(record, TagKey)
-        );
+        var words = ItemsOf(record, WordKey).ConvertAll(word => word.GetString()!);
+        var tags = ItemsOf(record, TagKey);
         var flat = JsonObject.Create(record)!;
         flat.Remove(WordKey);
         flat[Text] = string.Join(' ', words);

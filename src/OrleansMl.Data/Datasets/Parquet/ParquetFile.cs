@@ -28,7 +28,8 @@ internal sealed class ParquetFile : IDisposable
             // Read in pieces: a row group may be as large as the file.
             using var properties = ReaderProperties.GetDefaultReaderProperties();
             properties.EnableBufferedStream();
-            Reader = reader = new ParquetFileReader(file.Path, properties);
+            reader = new ParquetFileReader(file.Path, properties);
+            Reader = reader;
             Columns = WithMetadata(file.Path, Find(file));
         }
         catch (Exception e) when (IsFromFile(e))

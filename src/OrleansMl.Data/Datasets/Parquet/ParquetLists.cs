@@ -26,8 +26,10 @@ internal sealed class ParquetLists
 
     public ParquetLists(ColumnReader reader, bool isUnsigned, int maxElements)
     {
-        (_reader, _maxElements) = (reader, maxElements);
-        var level = _present = reader.ColumnDescriptor.MaxDefinitionLevel;
+        _reader = reader;
+        _maxElements = maxElements;
+        _present = reader.ColumnDescriptor.MaxDefinitionLevel;
+        var level = _present;
         for (Node? node = reader.ColumnDescriptor.SchemaNode; level > 0; node = node.Parent)
         {
             if (node!.Repetition is Repetition.Repeated)
@@ -106,7 +108,11 @@ internal sealed class ParquetLists
     private bool HasEntry()
     {
         if (_next == _count && _reader.HasNext)
-            (_count, _next, _value) = (_read(), 0, 0);
+        {
+            _count = _read();
+            _next = 0;
+            _value = 0;
+        }
         return _next < _count;
     }
 

@@ -31,7 +31,10 @@ internal sealed class ParquetText : RecordText
     protected override bool Write(StringBuilder record)
     {
         if (_next == _rows)
-            (_rows, _next) = (_reader.Read(), 0);
+        {
+            _rows = _reader.Read();
+            _next = 0;
+        }
         if (_rows == 0)
             return false;
         Span<char> text = stackalloc char[DatasetDates.LongestText];
@@ -39,7 +42,8 @@ internal sealed class ParquetText : RecordText
         {
             if (c > 0)
                 record.Append(Separator);
-            var (kind, values) = (_columns[c].Column.Kind, _buffer.Columns[c]);
+            var kind = _columns[c].Column.Kind;
+            var values = _buffer.Columns[c];
             if (kind == ColumnKind.Text)
             {
                 if (values.Texts![_next] is { } value)

@@ -48,11 +48,9 @@ internal sealed class SvmLightLines(TextReader text, string name, int longest) :
             )
                 continue;
 
-            (Label, Query, Comment) = (
-                RequireNumber(label, "a numeric label"),
-                "",
-                parts.ElementAtOrDefault(1) ?? ""
-            );
+            Label = RequireNumber(label, "a numeric label");
+            Query = "";
+            Comment = parts.ElementAtOrDefault(1) ?? "";
             Features.Clear();
             foreach (var field in fields)
                 Add(field);

@@ -30,7 +30,10 @@ internal sealed partial class SvmLightTable : IForeignTable
             _hasQueries |= lines.Query.Length > 0;
             _hasComments |= lines.Comment.Length > 0;
             foreach (var index in lines.Features.Keys)
-                (_first, _last) = (Math.Min(_first, index), Math.Max(_last, index));
+            {
+                _first = Math.Min(_first, index);
+                _last = Math.Max(_last, index);
+            }
         }
 
         Names =

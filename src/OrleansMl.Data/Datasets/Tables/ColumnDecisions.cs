@@ -32,7 +32,8 @@ internal sealed class ColumnDecisions
         bool isWhole
     )
     {
-        _evidence = evidence = [.. evidence.Select(f => f.WithoutUnit)];
+        evidence = [.. evidence.Select(f => f.WithoutUnit)];
+        _evidence = evidence;
         _ambiguities = new TableAmbiguityErrors(isWhole);
         _isWhole = isWhole;
         _mark =

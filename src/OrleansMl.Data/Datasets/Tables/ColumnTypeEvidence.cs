@@ -181,7 +181,8 @@ internal sealed class ColumnTypeEvidence
 
     private void AddNumber(ReadOnlySpan<char> cell, NumberCell number, TableFile file)
     {
-        var (point, comma) = (number.Point, number.Comma);
+        var point = number.Point;
+        var comma = number.Comma;
         NumbersWithPoint += point.IsNumber ? 1 : 0;
         NumbersWithComma += comma.IsNumber ? 1 : 0;
         if (!comma.IsNumber)
@@ -253,7 +254,8 @@ internal sealed class ColumnTypeEvidence
     {
         NumbersWithPoint++;
         NumbersWithComma++;
-        HasDecimalsWithPoint = HasDecimalsWithComma = true;
+        HasDecimalsWithComma = true;
+        HasDecimalsWithPoint = true;
         CountsUp = false;
     }
 

@@ -37,7 +37,10 @@ internal sealed class HeaderFinder
         var hasHeader = options.Header ?? (options.Names is null ? null : false);
         var first = options.SkipLines is null ? FirstOfTable() : 0;
         if (hasHeader != false && Known(expected) is { } known)
-            (first, hasHeader) = (known, true);
+        {
+            first = known;
+            hasHeader = true;
+        }
         if (hasHeader ?? IsHeader(first))
             Header = first;
         FirstRow = Header < 0 ? first : first + 1;
@@ -97,7 +100,8 @@ internal sealed class HeaderFinder
     {
         var header = _records[at];
         var typed = Typed(at);
-        var (named, alike) = (0, 0);
+        var named = 0;
+        var alike = 0;
         for (var c = 0; c < _width; c++)
         {
             if (!typed[c] || MissingWords.IsDefaultMarker(header[c]))
@@ -116,7 +120,8 @@ internal sealed class HeaderFinder
         var typed = new bool[_width];
         for (var c = 0; c < _width; c++)
         {
-            var (values, words) = (0, 0);
+            var values = 0;
+            var words = 0;
             for (var r = at + 1; r < _records.Count; r++)
                 if (IsValue(_records[r][c]))
                     values++;
@@ -162,7 +167,8 @@ internal sealed class HeaderFinder
         // A rule under the header, or bracketed notes on all columns.
         if (units.Filled > 0 && (units.Cells.All(IsLine) || units.Cells.All(IsBracketed)))
             return true;
-        var (words, gaps) = (0, 0);
+        var words = 0;
+        var gaps = 0;
         for (var c = 0; c < _width; c++)
         {
             var cell = units[c];

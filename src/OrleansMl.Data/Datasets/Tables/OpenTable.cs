@@ -22,7 +22,8 @@ internal sealed class OpenTable : ITable
     public OpenTable(TableRequest request, DataOptions limits)
     {
         _limits = limits;
-        (_isVerbatim, _keepsSpaces) = (request.IsVerbatim, request.KeepsSpaces);
+        _isVerbatim = request.IsVerbatim;
+        _keepsSpaces = request.KeepsSpaces;
         _table = new TextTable(
             [request.File],
             request.Options,

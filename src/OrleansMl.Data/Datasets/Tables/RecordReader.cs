@@ -269,7 +269,8 @@ internal sealed class RecordReader : IDisposable
             ref var field = ref _fields[i];
             if (!field.IsEscaped)
                 continue;
-            var (from, to) = (field.Start, field.Start);
+            var from = field.Start;
+            var to = field.Start;
             var end = field.Start + field.Length;
             while (from < end)
             {

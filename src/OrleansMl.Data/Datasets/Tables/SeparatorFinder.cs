@@ -52,12 +52,18 @@ internal static class SeparatorFinder
         var best = RecordReader.None;
         var bestScore = 0.5;
         if (HasUnquotedTabs(text, skippedLines))
-            (best, bestScore) = ('\t', UnquotedTabsScore);
+        {
+            best = '\t';
+            bestScore = UnquotedTabsScore;
+        }
         foreach (var candidate in Candidates)
         {
             var score = Score(text, candidate, skippedLines);
             if (score > bestScore)
-                (best, bestScore) = (candidate, score);
+            {
+                best = candidate;
+                bestScore = score;
+            }
         }
         return best == RecordReader.None && IsAligned(text.Read(' ', skippedLines, out _))
             ? ' '

@@ -21,7 +21,8 @@ internal sealed class TableAmbiguityErrors(bool isWhole)
     public Exception Date(string column, CellPlace cell)
     {
         _ = DateText.TryRead(cell.Text, out var date);
-        var (day, month) = (Day(date.DayFirst), Day(date.MonthFirst));
+        var day = Day(date.DayFirst);
+        var month = Day(date.MonthFirst);
         return CreateError(
             $"{cell.File}, column '{column}': {cell.Text} (line {cell.Line}) is ambiguous: it could be {day} or {month}. Set date-order=dmy if it means {day}, or date-order=mdy if it means {month}."
         );

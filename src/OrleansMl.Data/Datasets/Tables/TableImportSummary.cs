@@ -70,7 +70,8 @@ internal sealed class TableImportSummary(
             yield return $"{string.Join(", ", first)} and {last} are each {kind.Key}";
         foreach (var c in kind)
         {
-            var (note, missing) = (readings[c].Note, cells[c].Missing);
+            var note = readings[c].Note;
+            var missing = cells[c].Missing;
             if (note is null && missing == 0)
                 continue;
             yield return $"'{table.Names[c]}' is {kind.Key}{(note is null ? "" : $", {note}")}{(missing == 0 ? "" : $", {Count(missing)} missing")}";

@@ -143,7 +143,8 @@ internal sealed class TextSource : IRowSource
         for (var f = 0; f < _request.Files.Count; f++)
         {
             var (file, places) = _table.Open(f);
-            using var closed = _file = file;
+            _file = file;
+            using var closed = file;
             while (true)
             {
                 cancellationToken.ThrowIfCancellationRequested();
@@ -321,7 +322,8 @@ internal sealed class TextSource : IRowSource
             return new ReadAgainException(
                 "A value does not match the column type inferred from the first rows."
             );
-        var (name, kind) = (Schema[column].Name, Schema[column].Kind);
+        var name = Schema[column].Name;
+        var kind = Schema[column].Kind;
         var place = $"{file.Name}, line {file.Line}, column '{name}'";
         var text = CellPlace.Shorten(cell);
         if (_cells[_kept[column]].TensorProblem is { } problem)

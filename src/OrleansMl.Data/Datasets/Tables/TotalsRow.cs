@@ -92,7 +92,8 @@ internal static class TotalsRow
             }
         for (; isRow; isRow = file.Read())
         {
-            var (equal, other) = (0, 0);
+            var equal = 0;
+            var other = 0;
             for (var c = 0; c < width; c++)
                 if (!NumberText.TryParse(file[c], mark, out double value) || value == 0)
                     continue;

@@ -57,7 +57,8 @@ internal sealed class Utf8ByteStatistics
             {
                 if (Bad == 0)
                 {
-                    (FirstBad, FirstBadAt) = (bytes[at], _offset + at);
+                    FirstBad = bytes[at];
+                    FirstBadAt = _offset + at;
                     FirstBadLine = _lines + bytes[..at].Count((byte)'\n');
                     IsCut =
                         status == OperationStatus.NeedMoreData

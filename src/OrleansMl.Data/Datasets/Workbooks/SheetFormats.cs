@@ -43,7 +43,8 @@ internal sealed class SheetFormats
     /// <summary>Classifies a format code such as <c>dd/mm/yyyy</c> or <c>[$-409]h:mm AM/PM</c> by its first section's letters outside quotes and brackets.</summary>
     public static SheetFormat Of(string code)
     {
-        var (day, time) = (false, false);
+        var day = false;
+        var time = false;
         for (var i = 0; i < code.Length && code[i] != ';'; i++)
             switch (code[i])
             {

@@ -39,7 +39,8 @@ internal sealed class Workbook : IForeignTable
     {
         _file = file;
         _options = options;
-        (_part, _sheet) = ("", "");
+        _part = "";
+        _sheet = "";
         try
         {
             CheckSize();
@@ -56,12 +57,10 @@ internal sealed class Workbook : IForeignTable
             );
             var sheets = Sheets(book);
             var found = Find(book, sheets, sheet);
-            (_part, _sheet, _width, _merged) = (
-                found.Part,
-                found.Name,
-                found.Width,
-                [.. found.Merged.OrderBy(m => m.First)]
-            );
+            _part = found.Part;
+            _sheet = found.Name;
+            _width = found.Width;
+            _merged = [.. found.Merged.OrderBy(m => m.First)];
             Notes = [.. NotesOf(book, sheets, found)];
         }
         catch (Exception e) when (IsFromFile(e))
@@ -177,7 +176,8 @@ internal sealed class Workbook : IForeignTable
     private Found Look(WorkbookPart book, Entry sheet)
     {
         using var rows = Rows((WorksheetPart)book.GetPartById(sheet.Part), sheet.Name, []);
-        var (width, full) = (0, 0);
+        var width = 0;
+        var full = 0;
         while (rows.Read())
         {
             width = Math.Max(width, rows.Cells.Count);

@@ -64,7 +64,7 @@ internal sealed class WebGpuAccelerator(string name, int index) : OnnxAccelerato
             if (!s_isRegistered)
                 Register();
             s_isRegistered = true;
-            return s_device =
+            s_device =
                 OrtEnv
                     .Instance()
                     .GetEpDevices()
@@ -72,6 +72,7 @@ internal sealed class WebGpuAccelerator(string name, int index) : OnnxAccelerato
                 ?? throw Unavailable(
                     "ONNX Runtime found no GPU. Install the GPU's driver, give this process access to the GPU, and restart it."
                 );
+            return s_device;
         }
     }
 

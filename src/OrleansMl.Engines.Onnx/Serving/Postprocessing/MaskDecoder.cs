@@ -73,7 +73,8 @@ internal sealed class MaskDecoder(MaskOutput output, ImageFeed feed) : IOutputDe
     /// <summary>Returns one row's logits as height × width × classes. A missing first class has the logit 0.</summary>
     private float[] PixelMajor(InferenceTensor logits, int row)
     {
-        var (given, classes) = ((int)logits.Shape[1], output.Values.Count);
+        var given = (int)logits.Shape[1];
+        var classes = output.Values.Count;
         var pixels = (int)(logits.Shape[2] * logits.Shape[3]);
         var planes = MemoryMarshal.Cast<byte, float>(logits.Data.Span)[(row * given * pixels)..];
         var scores = new float[pixels * classes];
@@ -90,7 +91,9 @@ internal sealed class MaskDecoder(MaskOutput output, ImageFeed feed) : IOutputDe
     private byte[] ChooseValues(float[] scores, int height, int width, ImageHeader size)
     {
         var classes = output.Values.Count;
-        var (line, mixed, best) = (new float[width * classes], new float[classes], new int[width]);
+        var line = new float[width * classes];
+        var mixed = new float[classes];
+        var best = new int[width];
         var columns = Enumerable
             .Range(0, size.Width)
             .Select(x => Neighbors(x, width, size.Width))

@@ -247,12 +247,16 @@ internal sealed class Preprocessor
     )
     {
         List<InferenceTensor[]> results = [];
-        var (source, position) = (new int[rows], new int[rows]);
+        var source = new int[rows];
+        var position = new int[rows];
         var bytes = 0L;
         foreach (var bucket in buckets)
         {
             foreach (var (i, row) in bucket.Index())
-                (source[row], position[row]) = (results.Count, i);
+            {
+                source[row] = results.Count;
+                position[row] = i;
+            }
             results.Add(run(bucket));
 
             foreach (var output in results[^1])

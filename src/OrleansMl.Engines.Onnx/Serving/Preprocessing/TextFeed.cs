@@ -79,7 +79,8 @@ internal sealed class TextFeed(TextInput input, IReadOnlyDictionary<string, Node
                 Math.Max(length, input.MaxTokens)
             );
 
-        var (ids, mask) = (new int[texts.Length * length], new int[texts.Length * length]);
+        var ids = new int[texts.Length * length];
+        var mask = new int[texts.Length * length];
         var types = new int[ids.Length];
         Array.Fill(ids, _tokenizer.PadId);
         foreach (var (row, text) in texts.Index())

@@ -16,7 +16,8 @@ internal sealed class WeightGroup : IDisposable
 
     public WeightGroup(long id, ModelPartFiles files, IEnumerable<ArtifactPart> parts)
     {
-        (Id, Scope) = (id, files.Scope);
+        Id = id;
+        Scope = files.Scope;
         try
         {
             foreach (var part in parts)

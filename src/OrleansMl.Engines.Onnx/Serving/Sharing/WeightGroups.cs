@@ -24,7 +24,10 @@ internal sealed class WeightGroups
             // ONNX Runtime identifies prepacked weights by a hash that is not cryptographic, so scopes must not share a container.
             var group = _groups.Where(each => each.Scope == files.Scope).MaxBy(OverlapWith);
             if (group is null || OverlapWith(group) < MinOverlap * parts.Sum(part => part.Bytes))
-                _groups.Add(group = new WeightGroup(++_lastId, files, parts));
+            {
+                group = new WeightGroup(++_lastId, files, parts);
+                _groups.Add(group);
+            }
 
             group.Users++;
             return new(this, group, [.. tensors.Where(tensor => group.Contains(tensor.Part))]);

@@ -42,8 +42,14 @@ internal sealed unsafe class CpuConvolution : CpuLayer
     )
         : base(pool?.Output ?? convolved)
     {
-        (_convolved, _pool, _groupRows) = (convolved, pool, GroupRows(convolved.Size));
-        (_layer, _input, _weight, _bias, _multiplier) = (layer, input, weight, bias, multiplier);
+        _convolved = convolved;
+        _pool = pool;
+        _groupRows = GroupRows(convolved.Size);
+        _layer = layer;
+        _input = input;
+        _weight = weight;
+        _bias = bias;
+        _multiplier = multiplier;
         _patchSize = layer.KernelSize * layer.KernelSize * layer.InputChannels;
         _patches = Allocate(ChunkPixels);
         _filters = Allocate(layer.OutputChannels);
@@ -118,7 +124,9 @@ internal sealed unsafe class CpuConvolution : CpuLayer
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Propagate(in Matrix results, int firstRow)
     {
-        var (rows, end, pixels) = (results.Rows, firstRow + results.Rows, ByPixel(results));
+        var rows = results.Rows;
+        var end = firstRow + results.Rows;
+        var pixels = ByPixel(results);
         var images = _input.Values(end).Block(firstRow, 0, rows, _input.Size);
         var imageGradients = _input.Gradients(end).Block(firstRow, 0, rows, _input.Size);
         for (var first = 0; first < pixels.Rows; first += ChunkPixels)
@@ -155,14 +163,18 @@ internal sealed unsafe class CpuConvolution : CpuLayer
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void MovePatches(in Matrix images, int first, in Matrix patches, bool toImages)
     {
-        var (kernel, stride, padding) = (_layer.KernelSize, _layer.Stride, _layer.Padding);
-        var (height, width) = (_convolved.Height, _convolved.Width);
+        var kernel = _layer.KernelSize;
+        var stride = _layer.Stride;
+        var padding = _layer.Padding;
+        var height = _convolved.Height;
+        var width = _convolved.Width;
         var lastInside = (_input.Width - kernel + padding) / stride;
         for (int row = 0, count; row < patches.Rows; row += count)
         {
             var (image, pixel) = Math.DivRem(first + row, height * width);
             var (y, x) = Math.DivRem(pixel, width);
-            var (top, left) = ((y * stride) - padding, (x * stride) - padding);
+            var top = (y * stride) - padding;
+            var left = (x * stride) - padding;
             var isInside =
                 Math.Min(top, left) >= 0
                 && top + kernel <= _input.Height
@@ -184,8 +196,10 @@ internal sealed unsafe class CpuConvolution : CpuLayer
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     private void CopyInnerPatches(float* corner, float* target, int count)
     {
-        var (kernel, line) = (_layer.KernelSize, Offset(1, 0));
-        var (run, step) = (Offset(0, kernel), Offset(0, _layer.Stride));
+        var kernel = _layer.KernelSize;
+        var line = Offset(1, 0);
+        var run = Offset(0, kernel);
+        var step = Offset(0, _layer.Stride);
         for (; count > 0; count--, corner += step)
         {
             var source = corner;
@@ -204,12 +218,16 @@ internal sealed unsafe class CpuConvolution : CpuLayer
     private void MovePatch(float* image, int top, int left, float* patch, bool toImage)
     {
         var kernel = _layer.KernelSize;
-        var (fromY, toY) = (Math.Max(0, top), Math.Min(_input.Height, top + kernel));
-        var (fromX, toX) = (Math.Max(0, left), Math.Min(_input.Width, left + kernel));
+        var fromY = Math.Max(0, top);
+        var toY = Math.Min(_input.Height, top + kernel);
+        var fromX = Math.Max(0, left);
+        var toX = Math.Min(_input.Width, left + kernel);
         if (!toImage)
             VectorMath.Clear(patch, _patchSize);
 
-        var (run, imageLine, patchLine) = (Offset(0, toX - fromX), Offset(1, 0), Offset(0, kernel));
+        var run = Offset(0, toX - fromX);
+        var imageLine = Offset(1, 0);
+        var patchLine = Offset(0, kernel);
         image += Offset(fromY, fromX);
         patch += ((fromY - top) * patchLine) + Offset(0, fromX - left);
         for (var y = fromY; y < toY; y++, image += imageLine, patch += patchLine)

@@ -20,7 +20,8 @@ internal sealed unsafe class CpuEmbedding(
     public override void Forward(Batch batch)
     {
         var indices = MemoryMarshal.Cast<byte, long>(batch.Features[feature].bytes);
-        var (values, width) = (Output.Values(batch.Rows), layer.Dimension);
+        var values = Output.Values(batch.Rows);
+        var width = layer.Dimension;
         for (var row = 0; row < indices.Length; row++)
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(
@@ -36,7 +37,8 @@ internal sealed unsafe class CpuEmbedding(
     public override void Backward(Batch batch)
     {
         var indices = MemoryMarshal.Cast<byte, long>(batch.Features[feature].bytes);
-        var (gradients, width) = (Output.Gradients(batch.Rows), layer.Dimension);
+        var gradients = Output.Gradients(batch.Rows);
+        var width = layer.Dimension;
         var sums = table.Gradient.Data;
         for (var row = 0; row < indices.Length; row++)
             VectorMath.Add(gradients[row] + column, sums + (indices[row] * width), width);

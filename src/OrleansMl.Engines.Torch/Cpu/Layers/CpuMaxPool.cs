@@ -28,11 +28,9 @@ internal sealed unsafe class CpuMaxPool(
     public void Pool(in Matrix images, int first)
     {
         var pooled = Output.Values(first + images.Rows).Data;
-        var (channels, line, at) = (
-            input.Channels,
-            input.Width * input.Channels,
-            first * Output.Size
-        );
+        var channels = input.Channels;
+        var line = input.Width * input.Channels;
+        var at = first * Output.Size;
         for (var row = 0; row < images.Rows; row++)
         {
             var image = images[row];
@@ -61,7 +59,8 @@ internal sealed unsafe class CpuMaxPool(
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Unpool(in Matrix gradients, int first)
     {
-        var (pooled, size) = (Output.Gradients(first + gradients.Rows), Output.Size);
+        var pooled = Output.Gradients(first + gradients.Rows);
+        var size = Output.Size;
         for (var row = 0; row < gradients.Rows; row++)
         {
             var source = pooled[first + row];

@@ -44,7 +44,8 @@ internal sealed unsafe class CpuNormalization(
                 target[group][at] = (source[group][at] - (float)mean) * inverse;
         }
 
-        var (values, results) = (standardized.Values(batch.Rows), Output.Values(batch.Rows));
+        var values = standardized.Values(batch.Rows);
+        var results = Output.Values(batch.Rows);
         results.Fill(bias.Values);
         for (var row = 0; row < batch.Rows; row++)
             VectorMath.AddProduct(values[row], weight.Values, results[row], input.Size);
@@ -53,10 +54,8 @@ internal sealed unsafe class CpuNormalization(
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public override void Backward(Batch batch)
     {
-        var (values, scaled) = (
-            standardized.Values(batch.Rows),
-            standardized.Gradients(batch.Rows)
-        );
+        var values = standardized.Values(batch.Rows);
+        var scaled = standardized.Gradients(batch.Rows);
         var gradients = Output.Gradients(batch.Rows);
         gradients.AddTo(bias.Gradient.Data, stride: 0);
         scaled.Fill(null);
@@ -85,14 +84,18 @@ internal sealed unsafe class CpuNormalization(
             return (running!.Value.Mean.Span[group], running.Value.Variance.Span[group]);
 
         // Sums of the distances from the first value keep their digits even if the mean is large.
-        var (count, origin, sum, squares) = (values.Columns, (double)*values[group], 0.0, 0.0);
+        var count = values.Columns;
+        var origin = (double)*values[group];
+        var sum = 0.0;
+        var squares = 0.0;
         for (nint i = 0, at = 0; i < count; i++, at += values.ColumnStride)
         {
             var distance = values[group][at] - origin;
             sum += distance;
             squares += distance * distance;
         }
-        var (mean, deviations) = (origin + (sum / count), squares - (sum * sum / count));
+        var mean = origin + (sum / count);
+        var deviations = squares - (sum * sum / count);
 
         if (running is var (means, variances))
         {
@@ -108,19 +111,22 @@ internal sealed unsafe class CpuNormalization(
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void AddInputGradients(in Matrix values, in Matrix gradients, in Matrix target)
     {
-        var (count, stride) = (values.Columns, values.ColumnStride);
+        var count = values.Columns;
+        var stride = values.ColumnStride;
         var measured = IsFrozen ? 0 : count;
         for (var group = 0; group < values.Rows; group++)
         {
             // The gradient also flows through the group's own mean and variance.
-            var (sum, products) = (0.0, 0.0);
+            var sum = 0.0;
+            var products = 0.0;
             for (nint i = 0, at = 0; i < measured; i++, at += stride)
             {
                 sum += gradients[group][at];
                 products += gradients[group][at] * values[group][at];
             }
 
-            var (mean, slope) = ((float)(sum / count), (float)(products / count));
+            var mean = (float)(sum / count);
+            var slope = (float)(products / count);
             var inverse = _inverseDeviations[group];
             for (nint i = 0, at = 0; i < count; i++, at += stride)
                 target[group][at] +=

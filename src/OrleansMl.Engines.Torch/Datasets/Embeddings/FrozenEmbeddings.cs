@@ -122,8 +122,10 @@ internal sealed class FrozenEmbeddings(
     private long? Embed(InputPlan input, ModelPlan model, Embedder embedder)
     {
         var path = Path.Combine(job.ScratchDirectory, $"embeddings-{_columns.Count}");
-        var column = _columns[input.Name] = new EmbeddedColumn(path, embedder.Width);
-        var (done, labeled) = (0L, 0L);
+        var column = new EmbeddedColumn(path, embedder.Width);
+        _columns[input.Name] = column;
+        var done = 0L;
+        var labeled = 0L;
         var cells = input.Tuning is null ? ReadCells(input, model) : SampleCells(input, model);
         foreach (var rows in cells.Chunk(embedder.ChunkSize))
         {

@@ -23,7 +23,8 @@ internal static class TruncatedTexts
             return null;
 
         var tokenizer = step.CreateTokenizer();
-        var (texts, truncated) = (0L, 0L);
+        var texts = 0L;
+        var truncated = 0L;
         foreach (var chunk in cells.OfType<string>().Chunk(512))
         {
             pulse.Beat();

@@ -26,9 +26,10 @@ internal static class DocumentFrequencies
         return config with
         {
             FitText = (input, text) =>
-                fitted.GetValueOrDefault((input.Column, text))
-                ?? (
-                    fitted[(input.Column, text)] = TermFrequencies.Fit(
+            {
+                var transform =
+                    fitted.GetValueOrDefault((input.Column, text))
+                    ?? TermFrequencies.Fit(
                         text,
                         Read(
                             input.Column,
@@ -37,8 +38,10 @@ internal static class DocumentFrequencies
                             pulse,
                             startProgress($"counting the terms of '{input.Column}'")
                         )
-                    )
-                ),
+                    );
+                fitted[(input.Column, text)] = transform;
+                return transform;
+            },
         };
     }
 

@@ -131,7 +131,10 @@ internal sealed unsafe class Booster : IDisposable
         var text = GC.AllocateUninitializedArray<byte>(TypicalTextBytes);
         var length = WriteTo(text, iterations);
         if (length > text.Length)
-            WriteTo(text = new byte[length], iterations);
+        {
+            text = new byte[length];
+            WriteTo(text, iterations);
+        }
         return Encoding.UTF8.GetString(text.AsSpan(0, (int)length - 1));
     }
 

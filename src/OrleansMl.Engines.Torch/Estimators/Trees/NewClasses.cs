@@ -48,7 +48,8 @@ internal static class NewClasses
 
     private static double ScoreFor(double frequency, double[] known)
     {
-        var (low, high) = (known.Min() - ScoreRange, known.Max() + ScoreRange);
+        var low = known.Min() - ScoreRange;
+        var high = known.Max() + ScoreRange;
         for (var i = 0; i < Bisections; i++)
         {
             var middle = (low + high) / 2;

@@ -40,8 +40,10 @@ internal sealed class SoftLabelObjective
     public bool Boost(Booster booster)
     {
         booster.ReadTrainingScores(_scores);
-        var (predicted, target) = (new double[_classes], new double[_classes]);
-        var (loss, weights) = (0.0, 0.0);
+        var predicted = new double[_classes];
+        var target = new double[_classes];
+        var loss = 0.0;
+        var weights = 0.0;
         var curvature = _classes > 2 ? _classes / (_classes - 1.0) : 1;
         for (var row = 0; row < _rows; row++)
         {
@@ -50,10 +52,11 @@ internal sealed class SoftLabelObjective
             var weight = 0.0;
             for (var k = 0; k < _classes; k++)
             {
-                weight += target[k] =
+                target[k] =
                     labels[k]
                     * _target.WeightOf(row)
                     * (_head.ClassWeights.Count > 0 ? _head.ClassWeights[k] : 1);
+                weight += target[k];
                 loss -= target[k] * Math.Log(Math.Max(predicted[k], 1e-15));
             }
             weights += weight;

@@ -52,7 +52,8 @@ internal static unsafe class StreamedBins
 
     private static nint CreateEmpty(RowStore<float> features, int scores, string parameters)
     {
-        var (rows, width) = ((int)features.Rows, features.Width);
+        var rows = (int)features.Rows;
+        var width = features.Width;
         var sample = new int[Math.Min(rows, features.Spill!.Budget.BinSampleRows(width))];
         int sampled;
         fixed (int* indices = sample)
@@ -69,7 +70,8 @@ internal static unsafe class StreamedBins
                 if (Math.Abs(row[column]) <= Zero)
                     continue;
                 var place = (column * sampled) + counts[column]++;
-                (values[place], places[place]) = (row[column], i);
+                values[place] = row[column];
+                places[place] = i;
             }
         }
         CheckMemory(
@@ -78,7 +80,8 @@ internal static unsafe class StreamedBins
             counts.Sum(count => Math.Min(1, (double)BytesPerSparseValue * count / sampled))
         );
 
-        var (valueColumns, placeColumns) = (new nint[width], new nint[width]);
+        var valueColumns = new nint[width];
+        var placeColumns = new nint[width];
         fixed (double* firstValue = values)
         fixed (int* firstPlace = places)
         {
@@ -116,7 +119,8 @@ internal static unsafe class StreamedBins
 
     private static void Fill(nint dataset, RowStore<float> features)
     {
-        var (rows, width) = ((int)features.Rows, features.Width);
+        var rows = (int)features.Rows;
+        var width = features.Width;
         var chunkRows = Math.Clamp(ChunkBytes / features.RowBytes, 1, rows);
         var chunk = new float[chunkRows * width];
         for (var first = 0; first < rows; )

@@ -28,7 +28,8 @@ internal sealed unsafe class TreeRows : IDisposable
         for (var i = 0; i < pieces.Length; i++)
         {
             data[i] = pins[i].Pointer;
-            (rows[i], order[i]) = (pieces[i].Length / features.Width, 1);
+            rows[i] = pieces[i].Length / features.Width;
+            order[i] = 1;
         }
         try
         {

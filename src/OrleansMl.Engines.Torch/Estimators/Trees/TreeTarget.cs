@@ -126,7 +126,8 @@ internal sealed class TreeTarget
 
     private double Mean(Func<int, double> valueOf)
     {
-        var (sum, all) = (0.0, 0.0);
+        var sum = 0.0;
+        var all = 0.0;
         for (var row = 0; row < Values.Length; row++)
         {
             var weight = Weights?[row] ?? 1;

@@ -16,7 +16,9 @@ internal sealed class TreeValidationScorer
 
     public TreeValidationScorer(HeadPlan head, HeadTrees before, SplitTable rows, int index)
     {
-        (_head, _rows, _index) = (head, rows, index);
+        _head = head;
+        _rows = rows;
+        _index = index;
         _scores = before.Predict(rows);
         Loss = Score();
     }
@@ -33,7 +35,8 @@ internal sealed class TreeValidationScorer
         var count = iterations - _iterations;
         FittedTrees.Add(booster, _rows, 0, _rows.Rows, _iterations, count, _scores);
         _iterations = iterations;
-        return Loss = Score();
+        Loss = Score();
+        return Loss;
     }
 
     private double Score()

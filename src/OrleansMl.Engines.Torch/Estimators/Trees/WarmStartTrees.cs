@@ -14,8 +14,11 @@ internal sealed class WarmStartTrees : IFittedModel
 {
     private readonly ModelPlan _plan;
 
-    private WarmStartTrees(ModelPlan plan, IReadOnlyDictionary<string, HeadTrees> trees) =>
-        (_plan, Trees) = (plan, trees);
+    private WarmStartTrees(ModelPlan plan, IReadOnlyDictionary<string, HeadTrees> trees)
+    {
+        _plan = plan;
+        Trees = trees;
+    }
 
     /// <summary>The base trees by output, remapped to the new feature layout.</summary>
     public IReadOnlyDictionary<string, HeadTrees> Trees { get; }

@@ -63,7 +63,8 @@ internal sealed class TreesExporter(GraphWriter graph)
         for (var i = 0; i < head.Trees.Count; i++)
         {
             var tree = head.Trees[i];
-            var (firstDecision, firstLeaf) = (modes.Count, leaves.Count);
+            var firstDecision = modes.Count;
+            var firstLeaf = leaves.Count;
             roots.Add(firstDecision);
             leaves.AddRange(tree.Leaves);
             classes.AddRange(

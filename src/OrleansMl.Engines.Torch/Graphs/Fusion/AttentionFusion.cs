@@ -43,7 +43,8 @@ internal sealed class AttentionFusion
         if (_graph.Inner(products) is not { Kind: "MatMul", Inputs: [var query, var key] })
             return null;
 
-        (query, key) = (SkipFactors(query, operand: 0), SkipFactors(key, operand: 1));
+        query = SkipFactors(query, operand: 0);
+        key = SkipFactors(key, operand: 1);
         string[] inputs =
         [
             query,
@@ -75,7 +76,8 @@ internal sealed class AttentionFusion
             if (rest is [{ Length: > 0 } ratio, ..] && _graph.Constant(ratio) is null)
                 return null;
 
-            (_dropout, node) = (node.DropoutRatio, _graph.Inner(dropped));
+            _dropout = node.DropoutRatio;
+            node = _graph.Inner(dropped);
         }
         while (
             node is { Kind: "Identity" }
@@ -108,7 +110,8 @@ internal sealed class AttentionFusion
         if (_graph.Number(hidesTrue ? whenTrue : whenFalse) is not (<= MaxFill and var value))
             return scores;
 
-        (_mask, _fill) = (condition, (value, hidesTrue));
+        _mask = condition;
+        _fill = (value, hidesTrue);
         return hidesTrue ? whenFalse : whenTrue;
     }
 
@@ -162,18 +165,18 @@ internal sealed class AttentionFusion
                 dropout
             );
 
-        var (q, k, v) = (
-            op.Lower(op[0]).unsqueeze(0),
-            op.Lower(op[1]).transpose(1, 2).unsqueeze(0),
-            op.Lower(op[2]).unsqueeze(0)
-        );
+        var q = op.Lower(op[0]).unsqueeze(0);
+        var k = op.Lower(op[1]).transpose(1, 2).unsqueeze(0);
+        var v = op.Lower(op[2]).unsqueeze(0);
         return AttentionOperators.Attend(q, k, v, scale, mask, dropout).squeeze(0);
     }
 
     // Ranks and shapes are known only at run time.
     private bool FitsKernel(NodeCall op, Tensor? mask)
     {
-        var (q, k, v) = (op[0].shape, op[1].shape, op[2].shape);
+        var q = op[0].shape;
+        var k = op[1].shape;
+        var v = op[2].shape;
         if (
             q.Length is not (3 or 4)
             || k.Length != q.Length

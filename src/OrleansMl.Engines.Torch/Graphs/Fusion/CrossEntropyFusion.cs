@@ -57,7 +57,10 @@ internal static class CrossEntropyFusion
 
     private static Tensor Run(NodeCall op)
     {
-        var (x, matrix, bias, isLabeled) = (op[0], op[1], op.Optional(2), op[4]);
+        var x = op[0];
+        var matrix = op[1];
+        var bias = op.Optional(2);
+        var isLabeled = op[4];
         var classes = IndexOperators.Resolve(op, op.Value(3).Tensor, matrix.shape[^1]);
         var fits =
             x is { ndim: 3, dtype: not ScalarType.Float64 }
@@ -104,9 +107,12 @@ internal static class CrossEntropyFusion
         bool needsSlopes
     )
     {
-        var (x, matrix, positions) = (op.Lower(features), op[1], features.shape[0]);
+        var x = op.Lower(features);
+        var matrix = op[1];
+        var positions = features.shape[0];
         var logSum = full([positions, 1], EmptyLogSum, ScalarType.Float32, op.Device);
-        var (target, expected) = (zeros_like(logSum), needsSlopes ? zeros_like(features) : null);
+        var target = zeros_like(logSum);
+        var expected = needsSlopes ? zeros_like(features) : null;
         var width = Math.Clamp(MaxLogits / Math.Max(1, positions), MinClasses, MaxClasses);
         for (var start = 0L; start < matrix.shape[1]; start += width)
         {

@@ -94,7 +94,8 @@ internal sealed class FusionGraph(
         switch (depth == 0 ? null : node)
         {
             case { Kind: "Mul", Inputs: [var left, var right] }:
-                var (first, second) = (Operand(left), Operand(right));
+                var first = Operand(left);
+                var second = Operand(right);
                 return (
                     first.Coefficient * second.Coefficient,
                     [.. first.Factors, .. second.Factors]

@@ -82,7 +82,9 @@ internal static class LayerFusion
 
     private static Tensor Normalize(NodeCall op, long axis, double epsilon)
     {
-        var (x, scale, bias) = (op[0].Widened(), op.Optional(1), op.Optional(2));
+        var x = op[0].Widened();
+        var scale = op.Optional(1);
+        var bias = op.Optional(2);
         var last = x.Axis(-1);
         if (x.Axis(axis) == last)
             return NormalizationOperators.Normalize(x, last, scale, bias, epsilon);

@@ -13,7 +13,8 @@ internal sealed class RecordedSegment : IDisposable
     /// <summary>Keeps its own references to each part's inputs.</summary>
     public RecordedSegment(GraphProgram program, IEnumerable<GraphValue[]> inputs, RunMode mode)
     {
-        (_program, _mode) = (program, mode);
+        _program = program;
+        _mode = mode;
         _inputs = [.. inputs.Select(part => Array.ConvertAll(part, value => value.Share()))];
 
         // TorchSharp can save only the CPU's generator, so other devices start each segment from a seed.

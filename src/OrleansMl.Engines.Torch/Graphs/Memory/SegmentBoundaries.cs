@@ -16,10 +16,8 @@ internal static class SegmentBoundaries
         List<int> cuts = [];
         for (var last = length - 1; last >= 0 && last < layers.Count - 1; )
         {
-            var (first, end) = (
-                layers[last] + 1,
-                layers[Math.Min(last + length, layers.Count - 1)]
-            );
+            var first = layers[last] + 1;
+            var end = layers[Math.Min(last + length, layers.Count - 1)];
             var cut = Enumerable.Range(first, end - first + 1).MinBy(i => crossing[i]);
             if (crossing[cut] <= nodes.Count)
                 cuts.Add(cut);

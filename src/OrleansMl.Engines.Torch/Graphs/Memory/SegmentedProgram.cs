@@ -9,7 +9,8 @@ internal sealed class SegmentedProgram : IDisposable
     /// <summary>Cuts a program. The two share their constants and subgraphs.</summary>
     public SegmentedProgram(GraphProgram whole)
     {
-        var (nodes, held) = (whole.Nodes, whole.Held);
+        var nodes = whole.Nodes;
+        var held = whole.Held;
         var cuts = SegmentBoundaries.Of(nodes, held.Keys.Where(name => held[name].IsParameter));
         _inputs = whole.Inputs;
 
@@ -64,7 +65,8 @@ internal sealed class SegmentedProgram : IDisposable
     /// <summary>Estimates the bytes of the largest segment's activations and of the values between segments.</summary>
     public long MeasureActivationBytes(GraphValue[] inputs, RunMode mode)
     {
-        var (estimate, known) = (new ActivationEstimate(), _inputs.Zip(inputs).ToDictionary());
+        var estimate = new ActivationEstimate();
+        var known = _inputs.Zip(inputs).ToDictionary();
         List<GraphValue> results = [];
         var largest = 0L;
         try

@@ -11,13 +11,16 @@ internal static class AttentionOperators
     public static Tensor[] Attention(NodeCall op)
     {
         var query = ToHeads(op[0], op.Int("q_num_heads"));
-        var (key, value) = (WithPast(op, 1), WithPast(op, 2));
+        var key = WithPast(op, 1);
+        var value = WithPast(op, 2);
         var group = query.shape[1] / key.shape[1];
         var (keys, values) =
             group > 1
                 ? (key.repeat_interleave(group, 1), value.repeat_interleave(group, 1))
                 : (key, value);
-        var (q, k, v) = (op.Lower(query), op.Lower(keys), op.Lower(values));
+        var q = op.Lower(query);
+        var k = op.Lower(keys);
+        var v = op.Lower(values);
         var scale = op.Float("scale", 1 / Math.Sqrt(q.shape[3]));
 
         var isPlainCausal = op.Flag("is_causal") && !op.Has(3) && !op.Has(4) && !op.Has(6);
@@ -45,13 +48,15 @@ internal static class AttentionOperators
         var x = ToHeads(op[0], op.Int("num_heads"));
         var size = x.shape[3];
         var rotated = op.Int("rotary_embedding_dim") is > 0 and var given ? given : size;
-        var (cos, sin) = (Angles(1), Angles(2));
+        var cos = Angles(1);
+        var sin = Angles(2);
 
         // The pair's two members are neighbors, or half of the rotated width apart.
         var pairAxis = op.Flag("interleaved") ? 4 : 3;
         var pairs = x.narrow(3, 0, rotated)
             .unflatten(3, pairAxis == 4 ? [rotated / 2, 2] : [2, rotated / 2]);
-        var (first, second) = (pairs.select(pairAxis, 0), pairs.select(pairAxis, 1));
+        var first = pairs.select(pairAxis, 0);
+        var second = pairs.select(pairAxis, 1);
         var y = stack([(first * cos) - (second * sin), (first * sin) + (second * cos)], pairAxis)
             .flatten(3);
         if (rotated < size)
@@ -149,7 +154,8 @@ internal static class AttentionOperators
     /// <summary>Combines the node's mask, causality and key lengths into one additive mask; null if it has none of them.</summary>
     private static Tensor? MaskOf(NodeCall op, Tensor q, Tensor k)
     {
-        var (queries, keys) = (q.shape[2], k.shape[2]);
+        var queries = q.shape[2];
+        var keys = k.shape[2];
         var positions = arange(keys, ScalarType.Int64, op.Device);
         List<Tensor> terms = [];
         if (op.Optional(3) is { } given)

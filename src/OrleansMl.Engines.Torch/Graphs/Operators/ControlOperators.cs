@@ -66,7 +66,8 @@ internal static class ControlOperators
 
     public static GraphValue[] SplitToSequence(NodeCall op)
     {
-        var (x, axis) = (op[0], op.Axis(0));
+        var x = op[0];
+        var axis = op.Axis(0);
         if (!op.Has(1) && !op.Flag("keepdims", otherwise: true))
             return [GraphValue.Sequence(x.Unstack(axis))];
         if (op.Has(1) && op.Value(1).Tensor.ndim > 0)
@@ -95,7 +96,8 @@ internal static class ControlOperators
 
     public static Tensor SequenceAt(NodeCall op)
     {
-        var (items, position) = (op.Value(0).Items, (int)op.Integers(1)[0]);
+        var items = op.Value(0).Items;
+        var position = (int)op.Integers(1)[0];
         return items[position < 0 ? position + items.Count : position];
     }
 

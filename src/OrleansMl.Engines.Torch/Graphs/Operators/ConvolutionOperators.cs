@@ -13,23 +13,26 @@ internal static class ConvolutionOperators
 
     public static Tensor Conv(NodeCall op)
     {
-        var (x, weight, bias) = (op.Lower(op[0]), op.Lower(op[1]), op.LowerOptional(2));
+        var x = op.Lower(op[0]);
+        var weight = op.Lower(op[1]);
+        var bias = op.LowerOptional(2);
         var window = new KernelWindow(op, weight.shape[2..]);
-        var (strides, dilations, groups, pads) = (
-            window.Strides,
-            window.Dilations,
-            Groups(op),
-            window.Before
-        );
+        var strides = window.Strides;
+        var dilations = window.Dilations;
+        var groups = Groups(op);
+        var pads = window.Before;
         if (!window.IsSymmetric)
-            (x, pads) = (
-                ShapeOperators.PadLast(x, window.Before, window.After, 0),
-                new long[pads.Length]
-            );
+        {
+            x = ShapeOperators.PadLast(x, window.Before, window.After, 0);
+            pads = new long[pads.Length];
+        }
 
         // oneDNN corrupts the heap in the gradient of a strided 1×1 convolution over a few channels that are stored last.
         if (window.Kernel.Max() == 1 && pads.Max() == 0 && weight.shape[1] % ChannelBlock != 0)
-            (x, strides) = (Subsample(x, strides), window.Map(_ => 1));
+        {
+            x = Subsample(x, strides);
+            strides = window.Map(_ => 1);
+        }
 
         return pads.Length switch
         {
@@ -42,9 +45,12 @@ internal static class ConvolutionOperators
     // The padding of a transposed convolution crops its result.
     public static Tensor ConvTranspose(NodeCall op)
     {
-        var (x, weight) = (op.Lower(op[0]), op.Lower(op[1]));
+        var x = op.Lower(op[0]);
+        var weight = op.Lower(op[1]);
         var window = new KernelWindow(op, weight.shape[2..]);
-        var (strides, dilations, groups) = (window.Strides, window.Dilations, Groups(op));
+        var strides = window.Strides;
+        var dilations = window.Dilations;
+        var groups = Groups(op);
         var full = strides.Length switch
         {
             1 => F.conv_transpose1d(
@@ -90,7 +96,8 @@ internal static class ConvolutionOperators
 
     public static Tensor[] MaxPool(NodeCall op)
     {
-        var (x, ceils) = (op[0], op.Flag("ceil_mode"));
+        var x = op[0];
+        var ceils = op.Flag("ceil_mode");
         var window = new KernelWindow(op, op.Ints("kernel_shape") ?? []);
         if (window.FitsPooling && !op.Wants(1))
             return [Largest(x, window, window.Before, ceils).Values];
@@ -119,7 +126,9 @@ internal static class ConvolutionOperators
 
     public static Tensor AveragePool(NodeCall op)
     {
-        var (x, ceils, countsPadding) = (op[0], op.Flag("ceil_mode"), op.Flag("count_include_pad"));
+        var x = op[0];
+        var ceils = op.Flag("ceil_mode");
+        var countsPadding = op.Flag("count_include_pad");
         var window = new KernelWindow(op, op.Ints("kernel_shape") ?? []);
         if (window.FitsPooling)
             return Average(x, window, window.Before, ceils, countsPadding);

@@ -31,14 +31,17 @@ internal static class CreationOperators
     public static Tensor Range(NodeCall op)
     {
         var type = op.Value(0).Tensor.dtype;
-        var (start, limit, delta) = (op.Number(0), op.Number(1), op.Number(2));
+        var start = op.Number(0);
+        var limit = op.Number(1);
+        var delta = op.Number(2);
         var count = checked((long)Math.Max(0, Math.Ceiling((limit - start) / delta)));
         return ((arange(count, ScalarType.Float64) * delta) + start).to(type);
     }
 
     public static Tensor EyeLike(NodeCall op)
     {
-        var (like, diagonal) = (op.Value(0).Tensor, op.Int("k"));
+        var like = op.Value(0).Tensor;
+        var diagonal = op.Int("k");
         return ones(like.shape).triu(diagonal).tril(diagonal).to(TypeOf(op, like.dtype));
     }
 

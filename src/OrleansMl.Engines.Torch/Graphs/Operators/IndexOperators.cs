@@ -17,7 +17,8 @@ internal static class IndexOperators
 
     public static Tensor ScatterElements(NodeCall op)
     {
-        var (x, updates) = (op[0].Widened(), op[2].Widened());
+        var x = op[0].Widened();
+        var updates = op[2].Widened();
         return op.Text("reduction", "none") == "add"
             ? x.scatter_add(op.Axis(0), ElementIndices(op), updates)
             : x.scatter(op.Axis(0), ElementIndices(op), updates);
@@ -57,7 +58,8 @@ internal static class IndexOperators
 
     public static Tensor OneHot(NodeCall op)
     {
-        var (indices, depth) = (op[0].to(ScalarType.Int64), op.Integers(1)[0]);
+        var indices = op[0].to(ScalarType.Int64);
+        var depth = op.Integers(1)[0];
         var isHot = where(indices.lt(0), indices + depth, indices)
             .unsqueeze(-1)
             .eq(arange(depth, ScalarType.Int64, op.Device));
@@ -66,7 +68,8 @@ internal static class IndexOperators
 
     public static Tensor ReverseSequence(NodeCall op)
     {
-        var (x, time) = (op[0], op[0].Axis(op.Int("time_axis")));
+        var x = op[0];
+        var time = op[0].Axis(op.Int("time_axis"));
         var size = x.shape[time];
         var lengths = Resolve(op, op.Value(1).Tensor, size + 1)
             .Along(x, x.Axis(op.Int("batch_axis", 1)));
@@ -76,7 +79,8 @@ internal static class IndexOperators
 
     private static Tensor Select(NodeCall op)
     {
-        var (x, axis) = (op[0], op.Axis(0));
+        var x = op[0];
+        var axis = op.Axis(0);
         var shape = x.shape;
         var padding = x.requires_grad ? op.Node.Source.PaddingIndex() : null;
         if (padding is null && op.IsNumber(1) && op.Value(1).Tensor.ndim == 0)
@@ -95,7 +99,8 @@ internal static class IndexOperators
     /// <summary>Merges the dimensions that index tuples address into one, and turns each tuple into a position in it.</summary>
     private static (Tensor Rows, Tensor Positions) AsRows(NodeCall op, Tensor x, int batchAxes)
     {
-        var (shape, tuples) = (x.shape, op.Value(1).Tensor);
+        var shape = x.shape;
+        var tuples = op.Value(1).Tensor;
         var addressed = batchAxes + (int)tuples.shape[^1];
         var positions = arange(shape[..batchAxes].Product(), ScalarType.Int64, op.Device)
             .reshape([.. tuples.shape[..^1].Select((size, axis) => axis < batchAxes ? size : 1)]);
@@ -116,7 +121,8 @@ internal static class IndexOperators
         if (indices.numel() > 0)
         {
             var range = stack([indices.min(), indices.max()]).cpu();
-            var (lowest, highest) = (range[0].item<long>(), range[1].item<long>());
+            var lowest = range[0].item<long>();
+            var highest = range[1].item<long>();
             if (lowest < -size || highest >= size)
                 throw new InvalidInputException(
                     $"The index {(highest >= size ? highest : lowest)} is out of range for a dimension of size {size}."

@@ -18,7 +18,9 @@ internal sealed class KernelWindow
                 $"A kernel has 1 to 3 dimensions, and its input has 2 more; got {rank} and {op[0].ndim}."
             );
 
-        (Kernel, Input, _autoPad) = (kernel, op[0].shape[2..], op.Text("auto_pad", "NOTSET"));
+        Kernel = kernel;
+        Input = op[0].shape[2..];
+        _autoPad = op.Text("auto_pad", "NOTSET");
         Strides = op.Ints("strides") ?? Map(_ => 1);
         Dilations = op.Ints("dilations") ?? Map(_ => 1);
         var pads = (_autoPad == "VALID" ? null : op.Ints("pads")) ?? new long[2 * rank];
@@ -32,7 +34,8 @@ internal sealed class KernelWindow
                 $"Expected a positive kernel size, stride and dilation, and two pads, for each of {rank} dimensions."
             );
 
-        (Before, After) = (pads[..rank], pads[rank..]);
+        Before = pads[..rank];
+        After = pads[rank..];
         if (IsSame)
             Distribute(
                 Map(i =>

@@ -12,8 +12,10 @@ internal static class MatrixOperators
 
     public static Tensor Gemm(NodeCall op)
     {
-        var (a, b) = (op.Lower(op[0]), op.Lower(op[1]));
-        (a, b) = (op.Flag("transA") ? a.t() : a, op.Flag("transB") ? b.t() : b);
+        var a = op.Lower(op[0]);
+        var b = op.Lower(op[1]);
+        a = op.Flag("transA") ? a.t() : a;
+        b = op.Flag("transB") ? b.t() : b;
         var alpha = (float)op.Float("alpha", 1);
         if (op.LowerOptional(2) is { } c)
             return c.addmm(a, b, (float)op.Float("beta", 1), alpha);
@@ -27,7 +29,9 @@ internal static class MatrixOperators
     /// <summary>Computes a product and adds a bias, in one kernel if they form a linear layer.</summary>
     internal static Tensor Linear(NodeCall op)
     {
-        var (x, weight, bias) = (op.Lower(op[0]), op.Lower(op[1]), op[2]);
+        var x = op.Lower(op[0]);
+        var weight = op.Lower(op[1]);
+        var bias = op[2];
         return
             x.ndim > 1
             && weight.shape is [_, var columns]

@@ -10,7 +10,10 @@ internal static class NormalizationOperators
 {
     public static Tensor[] BatchNormalization(NodeCall op)
     {
-        var (x, scale, mean, variance) = (op[0], op[1], op[3], op[4]);
+        var x = op[0];
+        var scale = op[1];
+        var mean = op[3];
+        var variance = op[4];
         RequireChannels(x, op.All[1..]);
 
         // LibTorch's kernel does not differentiate statistics that the graph computes itself.
@@ -61,7 +64,8 @@ internal static class NormalizationOperators
     // Before opset 21, the scale and bias have one element per group.
     public static Tensor GroupNormalization(NodeCall op)
     {
-        var (x, groups) = (op[0].Widened().contiguous(), op.Int("num_groups"));
+        var x = op[0].Widened().contiguous();
+        var groups = op.Int("num_groups");
         var repeats = x.shape[1] / op[1].numel();
         if (groups < 1)
             throw new InvalidInputException("The number of groups must be positive.");
@@ -77,7 +81,8 @@ internal static class NormalizationOperators
 
     public static Tensor[] LayerNormalization(NodeCall op)
     {
-        var (x, axis) = (op[0].Widened(), op.Axis(-1));
+        var x = op[0].Widened();
+        var axis = op.Axis(-1);
         var y = Normalize(x, axis, op[1], op.Optional(2), Epsilon(op));
         if (!op.Wants(1) && !op.Wants(2))
             return [y];
@@ -108,7 +113,8 @@ internal static class NormalizationOperators
 
     public static Tensor LRN(NodeCall op)
     {
-        var (x, size) = (op[0].Widened(), op.Int("size"));
+        var x = op[0].Widened();
+        var size = op.Int("size");
         var squares = ShapeOperators.PadLast(
             x.square().movedim([1], [-1]),
             [(size - 1) / 2],

@@ -26,20 +26,21 @@ internal sealed class RecurrentPass
     public RecurrentPass(NodeCall op, int direction, int states, string[] standard)
     {
         var directionAxis = op.Flag("layout") ? 1 : 0;
-        (_op, _isReversed) = (op, direction == 1 || op.Text("direction", "") == "reverse");
-        (_steps, _weight, Recurrent) = (
-            op[0].Widened().transpose(0, directionAxis),
-            op[1][direction],
-            op[2][direction]
-        );
+        _op = op;
+        _isReversed = direction == 1 || op.Text("direction", "") == "reverse";
+        _steps = op[0].Widened().transpose(0, directionAxis);
+        _weight = op[1][direction];
+        Recurrent = op[2][direction];
         if (_steps.ndim != 3 || _weight.ndim != 2 || Recurrent.ndim != 2)
             throw new InvalidInputException("The input and the weights must have 3 dimensions.");
 
-        var (rows, hidden) = (Recurrent.shape[0], Recurrent.shape[1]);
+        var rows = Recurrent.shape[0];
+        var hidden = Recurrent.shape[1];
         var biases = (
             op.Optional(3)?[direction] ?? zeros([2 * rows], _steps.dtype, op.Device)
         ).reshape(2, rows);
-        (_bias, RecurrentBias) = (biases[0], biases[1]);
+        _bias = biases[0];
+        RecurrentBias = biases[1];
         Peepholes = op.Optional(7)?[direction].Chunks(3);
         _initial =
         [
@@ -85,7 +86,8 @@ internal sealed class RecurrentPass
     public Tensor[] Unroll(Func<Tensor, Tensor[], Tensor[]> cell)
     {
         var inputs = F.linear(_steps, _weight, _bias).Unstack();
-        var (outputs, states) = (new Tensor[inputs.Length], _initial);
+        var outputs = new Tensor[inputs.Length];
+        var states = _initial;
         for (var i = 0; i < inputs.Length; i++)
         {
             using var scope = NewDisposeScope();

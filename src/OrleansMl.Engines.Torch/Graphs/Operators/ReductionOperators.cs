@@ -68,7 +68,8 @@ internal static class ReductionOperators
     // A stable sort puts the lower index first among equal values, as ONNX requires and topk does not.
     public static Tensor[] TopK(NodeCall op)
     {
-        var (axis, count) = (op.Axis(-1), op.Has(1) ? op.Integers(1)[0] : op.Int("k"));
+        var axis = op.Axis(-1);
+        var count = op.Has(1) ? op.Integers(1)[0] : op.Int("k");
         var (_, order) = op[0]
             .detach()
             .sort(axis, op.Flag("largest", otherwise: true), stable: true);
@@ -78,7 +79,8 @@ internal static class ReductionOperators
 
     public static Tensor CumSum(NodeCall op)
     {
-        var (x, axis) = (op[0].Widened(), op[0].Axis(op.Integers(1)[0]));
+        var x = op[0].Widened();
+        var axis = op[0].Axis(op.Integers(1)[0]);
         var sums = (op.Flag("reverse") ? x.flip(axis) : x).cumsum(axis, x.dtype);
         if (op.Flag("exclusive"))
             sums = cat(
@@ -115,7 +117,9 @@ internal static class ReductionOperators
 
     private static Tensor Locate(NodeCall op, Func<Tensor, long, bool, Tensor> function)
     {
-        var (x, axis, keeps) = (op[0], op.Axis(0), op.Flag("keepdims", otherwise: true));
+        var x = op[0];
+        var axis = op.Axis(0);
+        var keeps = op.Flag("keepdims", otherwise: true);
         return op.Flag("select_last_index")
             ? x.shape[axis] - 1 - function(x.flip(axis), axis, keeps)
             : function(x, axis, keeps);

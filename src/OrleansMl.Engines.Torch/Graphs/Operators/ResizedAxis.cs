@@ -100,11 +100,9 @@ internal sealed record ResizedAxis(NodeCall Op, int Axis, long Length, long Size
     public double[] Weights()
     {
         var weights = new double[checked((int)(Size * Length))];
-        var (isCubic, a, excludesOutside) = (
-            Mode == "cubic",
-            Op.Float("cubic_coeff_a", -0.75),
-            Op.Flag("exclude_outside")
-        );
+        var isCubic = Mode == "cubic";
+        var a = Op.Float("cubic_coeff_a", -0.75);
+        var excludesOutside = Op.Flag("exclude_outside");
 
         // Antialiasing widens the filter when the tensor shrinks.
         var stretch = Op.Flag("antialias") ? Math.Max(1, 1 / Scale) : 1;

@@ -16,7 +16,8 @@ internal static class ShapeOperators
     public static Tensor Shape(NodeCall op)
     {
         var shape = op.Value(0).Tensor.shape;
-        var (start, end) = (Clamp(op.Int("start")), Clamp(op.Int("end", shape.Length)));
+        var start = Clamp(op.Int("start"));
+        var end = Clamp(op.Int("end", shape.Length));
         return start < end ? tensor(shape[start..end]) : empty([0], ScalarType.Int64);
 
         int Clamp(long axis) =>
@@ -27,7 +28,8 @@ internal static class ShapeOperators
 
     public static Tensor Reshape(NodeCall op)
     {
-        var (x, allowsZero) = (op[0], op.Flag("allowzero"));
+        var x = op[0];
+        var allowsZero = op.Flag("allowzero");
         return x.reshape([
             .. op.Integers(1).Select((size, i) => size == 0 && !allowsZero ? x.shape[i] : size),
         ]);
@@ -77,7 +79,8 @@ internal static class ShapeOperators
 
     public static Tensor[] Split(NodeCall op)
     {
-        var (axis, parts) = (op.Axis(0), op.Node.Outputs.Length);
+        var axis = op.Axis(0);
+        var parts = op.Node.Outputs.Length;
         var length = op[0].shape[axis];
         var size = (length + parts - 1) / parts;
         var sizes =
@@ -96,7 +99,8 @@ internal static class ShapeOperators
         var x = op[0];
         var starts = op.Integers(1, "starts") ?? op.Integers(1);
         var ends = op.Integers(2, "ends") ?? op.Integers(2);
-        var (axes, steps) = (op.Integers(3, "axes"), op.Integers(4, "steps"));
+        var axes = op.Integers(3, "axes");
+        var steps = op.Integers(4, "steps");
         for (var i = 0; i < starts.Length; i++)
             x = SliceAxis(x, x.Axis(axes?[i] ?? i), starts[i], ends[i], steps?[i] ?? 1);
         return x;
@@ -107,14 +111,18 @@ internal static class ShapeOperators
         var x = op[0];
         var pads = op.Integers(1, "pads") ?? op.Integers(1);
         var axes = op.Has(3) ? op.Integers(3) : x.AxesFrom(0);
-        var (before, after) = (new long[x.ndim], new long[x.ndim]);
+        var before = new long[x.ndim];
+        var after = new long[x.ndim];
         if (pads.Length != 2 * axes.Length)
             throw new InvalidInputException(
                 $"Expected {2 * axes.Length} pads, but got {pads.Length}."
             );
 
         foreach (var (i, axis) in axes.Select(x.Axis).Index())
-            (before[axis], after[axis]) = (pads[i], pads[i + axes.Length]);
+        {
+            before[axis] = pads[i];
+            after[axis] = pads[i + axes.Length];
+        }
 
         var mode = op.Text("mode", "constant");
         if (mode == "constant")
@@ -136,13 +144,12 @@ internal static class ShapeOperators
 
     public static Tensor DepthToSpace(NodeCall op)
     {
-        var (shape, block) = (op[0].shape, op.Int("blocksize"));
-        var (batch, channels, height, width) = (
-            shape[0],
-            shape[1] / (block * block),
-            shape[2],
-            shape[3]
-        );
+        var shape = op[0].shape;
+        var block = op.Int("blocksize");
+        var batch = shape[0];
+        var channels = shape[1] / (block * block);
+        var height = shape[2];
+        var width = shape[3];
         var blocks =
             op.Text("mode", "DCR") == "DCR"
                 ? op[0]
@@ -156,13 +163,12 @@ internal static class ShapeOperators
 
     public static Tensor SpaceToDepth(NodeCall op)
     {
-        var (shape, block) = (op[0].shape, op.Int("blocksize"));
-        var (batch, channels, height, width) = (
-            shape[0],
-            shape[1],
-            shape[2] / block,
-            shape[3] / block
-        );
+        var shape = op[0].shape;
+        var block = op.Int("blocksize");
+        var batch = shape[0];
+        var channels = shape[1];
+        var height = shape[2] / block;
+        var width = shape[3] / block;
         return op[0]
             .reshape(batch, channels, height, block, width, block)
             .permute(0, 3, 5, 1, 2, 4)
@@ -190,19 +196,20 @@ internal static class ShapeOperators
     private static Tensor SliceAxis(Tensor x, int axis, long start, long end, long step)
     {
         var size = x.shape[axis];
-        (start, end) = (start < 0 ? start + size : start, end < 0 ? end + size : end);
+        start = start < 0 ? start + size : start;
+        end = end < 0 ? end + size : end;
         if (step < 0)
         {
             // LibTorch has no negative steps.
-            (start, end) = (
-                size - 1 - Math.Min(Math.Max(start, 0), size - 1),
-                size - 1 - Math.Clamp(end, -1, size - 1)
-            );
-            (x, step) = (x.flip(axis), Math.Abs(Math.Max(step, -int.MaxValue)));
+            start = size - 1 - Math.Min(Math.Max(start, 0), size - 1);
+            end = size - 1 - Math.Clamp(end, -1, size - 1);
+            x = x.flip(axis);
+            step = Math.Abs(Math.Max(step, -int.MaxValue));
         }
 
         // The gradient of a slice is a copy, even if the slice is the whole tensor.
-        (start, end) = (Math.Clamp(start, 0, size), Math.Clamp(end, 0, size));
+        start = Math.Clamp(start, 0, size);
+        end = Math.Clamp(end, 0, size);
         return start == 0 && end == size && step == 1 ? x : x.slice(axis, start, end, step);
     }
 

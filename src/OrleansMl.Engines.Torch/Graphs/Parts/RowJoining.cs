@@ -21,10 +21,8 @@ internal static class RowJoining
         )
             return 0;
 
-        var (shared, varying) = (
-            Array.FindAll(slots, slot => slot >= 0 && values.IsShared(slot)),
-            Array.FindAll(slots, slot => slot >= 0 && !values.IsShared(slot))
-        );
+        var shared = Array.FindAll(slots, slot => slot >= 0 && values.IsShared(slot));
+        var varying = Array.FindAll(slots, slot => slot >= 0 && !values.IsShared(slot));
         var rank = node.Kind switch
         {
             "Gemm" when node.Source.Integer("transA") != 0 => 0,

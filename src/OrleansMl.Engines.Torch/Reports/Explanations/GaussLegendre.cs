@@ -25,7 +25,8 @@ internal static class GaussLegendre
 
     private static (double Value, double Derivative) Legendre(int degree, double x)
     {
-        var (previous, value) = (1.0, x);
+        var previous = 1.0;
+        var value = x;
         for (var n = 2; n <= degree; n++)
             (previous, value) = (value, ((((2 * n) - 1) * x * value) - ((n - 1) * previous)) / n);
         return (value, degree * ((x * value) - previous) / ((x * x) - 1));

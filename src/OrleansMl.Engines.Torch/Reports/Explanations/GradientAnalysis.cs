@@ -141,8 +141,10 @@ internal sealed class GradientAnalysis(
         ];
 
         var shift = head.TargetShift + (head.TargetOffset ?? 0);
-        var (scores, baseScores) = (ToRows(Score(inputs)), ToRows(Score(baselines)));
-        var (sums, tokens) = (SumsPerInput(attributions), SumsPerToken(attributions));
+        var scores = ToRows(Score(inputs));
+        var baseScores = ToRows(Score(baselines));
+        var sums = SumsPerInput(attributions);
+        var tokens = SumsPerToken(attributions);
         var (pixels, saliency) = PixelMaps(attributions, gradients.Gradients(inputs));
         return
         [

@@ -25,7 +25,8 @@ internal sealed record CalibrationRows(int[] Rows, double[] Weights)
         var sizes = Enumerable.Range(0, table.Rows).CountBy(StratumOf).ToDictionary();
 
         var seen = sizes.Keys.ToDictionary(stratum => stratum, _ => 0L);
-        var (rows, weights) = (new List<int>(), new List<double>());
+        var rows = new List<int>();
+        var weights = new List<double>();
         for (var row = 0; row < table.Rows; row++)
         {
             var stratum = StratumOf(row);

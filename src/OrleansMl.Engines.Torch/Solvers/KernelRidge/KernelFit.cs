@@ -101,7 +101,8 @@ internal sealed record KernelFit(
         var size = x.shape[1];
         for (var block = 0; block < Blocks; block++)
         {
-            var (start, end) = (size * block / Blocks, size * (block + 1) / Blocks);
+            var start = size * block / Blocks;
+            var end = size * (block + 1) / Blocks;
             sum.narrow(0, start, end - start)
                 .narrow(1, 0, end)
                 .addmm_(

@@ -71,7 +71,8 @@ internal static class KernelMetric
         gram.diagonal().add_(penalty);
         var weights = targets.cholesky_solve(torch.linalg.cholesky(gram));
 
-        var (rows, outputs) = (features.shape[0], targets.shape[1]);
+        var rows = features.shape[0];
+        var outputs = targets.shape[1];
         var perOutput = Math.Clamp(Gradients / outputs, 1, rows);
         var sum = torch.zeros_like(projection);
         for (var output = 0L; output < outputs; output++)

@@ -31,11 +31,15 @@ internal sealed class KernelRows(SplitTable table, ModelPlan plan)
     private double[] Features(int[] rows)
     {
         var values = new double[rows.Length * _layer.Inputs];
-        var (start, loaded) = (0, 0);
+        var start = 0;
+        var loaded = 0;
         for (var i = 0; i < rows.Length; i++)
         {
             if (rows[i] >= start + loaded)
-                (start, loaded) = (rows[i], _design.Load(rows[i]));
+            {
+                start = rows[i];
+                loaded = _design.Load(rows[i]);
+            }
 
             var from = rows[i] - start;
             var to = values.AsSpan(i * _layer.Inputs, _layer.Inputs);

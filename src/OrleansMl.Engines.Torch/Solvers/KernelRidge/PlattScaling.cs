@@ -36,7 +36,8 @@ internal static class PlattScaling
                 next.narrow(0, 0, 1).clamp_min_(0);
                 if (Loss(next) is var lower && lower < loss)
                 {
-                    (current, loss) = (next, lower);
+                    current = next;
+                    loss = lower;
                     break;
                 }
             }

@@ -151,7 +151,8 @@ internal sealed class IsolationForest
                 .Where(double.IsFinite)
                 .DefaultIfEmpty()
                 .ToList();
-            var (min, max) = (values.Min(), values.Max());
+            var min = values.Min();
+            var max = values.Max();
             if (min < max)
                 return (
                     feature,

@@ -16,7 +16,8 @@ internal static class ForecastNotes
         IEnumerable<string> known
     )
     {
-        var (plan, table) = (rows.Plan, rows.Table);
+        var plan = rows.Plan;
+        var table = rows.Table;
         var seasons = plan.Seasons is [1]
             ? "no season"
             : $"{(plan.Seasons.Count > 1 ? "seasons" : "a season")} of {string.Join(" and ", plan.Seasons)} steps";

@@ -34,7 +34,9 @@ internal sealed class ForecastTrainer : ITrainingAttempt
     /// <exception cref="InvalidInputException">The rows are not regular series, or are too short.</exception>
     public ForecastTrainer(AttemptContext context, TrainingPlan plan, CheckedTables tables)
     {
-        (_context, _plan, _clock) = (context, plan, new TrainingClock(context.Time, 0));
+        _context = context;
+        _plan = plan;
+        _clock = new TrainingClock(context.Time, 0);
         _rows = ForecastRows.Load(plan, context.Job.Dataset, tables, Pulse);
         _windows = new BacktestWindows(Forecast, _rows.Fitted);
         _methods =

@@ -26,7 +26,8 @@ internal sealed class ActivationProbe
     public static IReadOnlyList<UnitActivity> Measure(StepContext context, long step)
     {
         var probe = new ActivationProbe();
-        var (plan, table) = (context.Network.Plan, context.Tables.ScoredTrain);
+        var plan = context.Network.Plan;
+        var table = context.Tables.ScoredTrain;
         var network = new Network(plan, context.Network.Parameters, activations: probe.Observe);
         var count = Math.Min(
             table.Rows,
@@ -54,7 +55,10 @@ internal sealed class ActivationProbe
     {
         using var scope = torch.NewDisposeScope();
         if (!_layers.TryGetValue(layer, out var counts))
-            _layers[layer] = counts = new Counts(new bool[output.shape[1]]);
+        {
+            counts = new Counts(new bool[output.shape[1]]);
+            _layers[layer] = counts;
+        }
 
         if (kind is ActivationKind.Tanh or ActivationKind.Sigmoid)
         {

@@ -37,7 +37,8 @@ internal sealed class NetworkRecorder
     /// <param name="probed">Called after each measurement of the activations during training.</param>
     public NetworkRecorder(StepContext context, Action<NetworkRecorder> probed)
     {
-        (_context, _probed) = (context, probed);
+        _context = context;
+        _probed = probed;
         _period = Math.Max(MinStepsBetweenSamples, context.Length.TotalSteps / Samples);
         History = new TrainingHistory { Graph = ModelGraph.Of(context.Network.Plan) };
         _layers = ChooseLayers(History.Graph, context.Network.Parameters);
@@ -75,7 +76,10 @@ internal sealed class NetworkRecorder
 
             // A new large array for each sample would cause full garbage collections.
             if (!_copies.TryGetValue(name, out var before))
-                _copies[name] = before = new float[values.Length];
+            {
+                before = new float[values.Length];
+                _copies[name] = before;
+            }
             Floats(weights.Tensor).CopyTo(before);
             var sample = new LayerSample(
                 name,
@@ -110,7 +114,9 @@ internal sealed class NetworkRecorder
         History.Steps.Add(
             new StepSample(InAllSlots(step), History.PendingLoss / History.PendingSteps, layers)
         );
-        (_pending, History.PendingLoss, History.PendingSteps) = (null, 0, 0);
+        _pending = null;
+        History.PendingLoss = 0;
+        History.PendingSteps = 0;
 
         // After an overflow, every unit would look dead.
         if (

@@ -69,9 +69,8 @@ internal sealed class FileHashes(TimeProvider time)
             if (_contents.Count >= MaxCached)
                 _contents.Clear();
             await using var content = new FilePrefix(path, file.Length);
-            _contents[key] = hash = ArtifactId.FromDigest(
-                await SHA256.HashDataAsync(content, cancellationToken)
-            );
+            hash = ArtifactId.FromDigest(await SHA256.HashDataAsync(content, cancellationToken));
+            _contents[key] = hash;
         }
         return new InboxFile(path, file.Length, hash);
     }

@@ -62,7 +62,8 @@ internal sealed class NewFiles(Derivations derivations, IArtifactStore store, Ti
         if (!appends)
             return (news, []);
 
-        var (files, notes) = (new List<InboxFile>(), new List<string>());
+        var files = new List<InboxFile>();
+        var notes = new List<string>();
         foreach (var file in news)
         {
             var start = earlier

@@ -84,7 +84,10 @@ internal sealed class RecordScan
     {
         // Bytes above 127 at the start are a byte order mark.
         if (letter < 128 && _isJson is null)
-            (_isJson, _isList) = (letter == '{', letter == '[');
+        {
+            _isJson = letter == '{';
+            _isList = letter == '[';
+        }
 
         var separator = Separators.IndexOf((char)letter, StringComparison.Ordinal);
         if (separator >= 0 && !_isQuoted)

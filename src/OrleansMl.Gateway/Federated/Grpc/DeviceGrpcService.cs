@@ -133,7 +133,8 @@ internal sealed class DeviceGrpcService(
                         RetryAfterSeconds = response.RetryAfterSeconds,
                         Reason = response.Reason,
                     };
-                var (round, device) = (response.Round, call.Device.Number);
+                var round = response.Round;
+                var device = call.Device.Number;
                 return new CheckInReply
                 {
                     Task = tasks.Issue(round, device),

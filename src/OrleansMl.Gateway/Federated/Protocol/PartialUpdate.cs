@@ -14,7 +14,10 @@ internal sealed class PartialUpdate : IDisposable
 
     public PartialUpdate(in TaskClaims task, ArtifactId content, long total, SpoolFolder folder)
     {
-        (Task, Content, Total, _folder) = (task, content, total, folder);
+        Task = task;
+        Content = content;
+        Total = total;
+        _folder = folder;
         Path = folder.NextFile();
     }
 

@@ -124,7 +124,8 @@ internal static class ArtifactEndpoints
     private static async Task<object?> UploadToRunAsync(MlflowCall call)
     {
         var request = call.Context.Request;
-        var (id, path) = (Required("run_uuid"), Required("path"));
+        var id = Required("run_uuid");
+        var path = Required("path");
         if (!TrackedPath.IsSafe(path))
             throw new InvalidInputException(
                 $"Invalid path '{path}': expected a path inside the run's artifacts."
@@ -153,7 +154,8 @@ internal static class ArtifactEndpoints
 
     private static async Task<object?> StoreAsync(MlflowCall call, ArtifactLocation location)
     {
-        var (context, spool) = (call.Context, call.Service<Spool>());
+        var context = call.Context;
+        var spool = call.Service<Spool>();
         var limit = context.Options.MaxUploadBytes;
         if (context.Request.ContentLength > limit)
             throw TooLarge();

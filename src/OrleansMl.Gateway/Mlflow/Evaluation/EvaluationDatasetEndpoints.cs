@@ -68,7 +68,8 @@ internal static class EvaluationDatasetEndpoints
         var project = experiments.FirstOrDefault()?.Project ?? call.Scope.Home;
         call.Scope.Require(project);
 
-        var (now, user) = (call.Now, tags.GetValueOrDefault("mlflow.user"));
+        var now = call.Now;
+        var user = tags.GetValueOrDefault("mlflow.user");
         var dataset = new EvaluationDataset($"d-{Guid.NewGuid():N}", project, name, now, now)
         {
             CreatedBy = user,
@@ -88,10 +89,12 @@ internal static class EvaluationDatasetEndpoints
 
     private static async Task<object?> SearchAsync(MlflowCall call)
     {
-        var (fields, grammar) = (call.Fields, SearchGrammar.EvaluationDatasets);
+        var fields = call.Fields;
+        var grammar = SearchGrammar.EvaluationDatasets;
         var filter = grammar.ParseFilter(fields.OptionalText("filter_string"));
         var order = grammar.ParseOrderBy(fields.Texts("order_by")).Append(NewestFirst);
-        var (offset, limit) = (fields.Offset(), fields.MaxResults(1000, 50_000));
+        var offset = fields.Offset();
+        var limit = fields.MaxResults(1000, 50_000);
         var experiments = await ExperimentIdsAsync(call);
 
         var page = (await Store(call).ListAsync(call.Scope.ReadableProjects, call.Aborted))
@@ -173,7 +176,8 @@ internal static class EvaluationDatasetEndpoints
 
     private static async Task<object?> ReadRecordsAsync(MlflowCall call)
     {
-        var (offset, limit) = (call.Fields.Offset(), call.Fields.MaxResults(1000, 100_000));
+        var offset = call.Fields.Offset();
+        var limit = call.Fields.MaxResults(1000, 100_000);
         var page = await Store(call)
             .ReadRecordsAsync((await FindAsync(call)).Id, offset, limit, call.Aborted);
         return new { Records = $"[{string.Join(',', page.Items)}]", page.NextPageToken };
@@ -181,7 +185,8 @@ internal static class EvaluationDatasetEndpoints
 
     private static async Task<object?> DeleteRecordsAsync(MlflowCall call)
     {
-        var (dataset, ids) = (await FindAsync(call), call.Fields.Texts("dataset_record_ids"));
+        var dataset = await FindAsync(call);
+        var ids = call.Fields.Texts("dataset_record_ids");
         return new
         {
             DeletedCount = await Store(call).DeleteRecordsAsync(dataset.Id, ids, call.Aborted),

@@ -50,7 +50,8 @@ internal static class ScorerEndpoints
 
     private static async Task<object?> RegisterAsync(MlflowCall call)
     {
-        var (name, definition) = (call.Fields.Text("name"), call.Fields.Text("serialized_scorer"));
+        var name = call.Fields.Text("name");
+        var definition = call.Fields.Text("serialized_scorer");
         if (string.IsNullOrWhiteSpace(name))
             throw call.Fields.Missing("name");
 
@@ -72,7 +73,8 @@ internal static class ScorerEndpoints
 
     private static async Task<object?> DeleteAsync(MlflowCall call)
     {
-        var (name, version) = (call.Fields.Text("name"), call.Fields.OptionalInteger("version"));
+        var name = call.Fields.Text("name");
+        var version = call.Fields.OptionalInteger("version");
         var (experiment, displayId) = await ExperimentAsync(call);
         return await Store(call).DeleteAsync(experiment, name, version, call.Aborted)
             ? null
@@ -81,7 +83,8 @@ internal static class ScorerEndpoints
 
     private static async Task<object?> GetAsync(MlflowCall call)
     {
-        var (name, version) = (call.Fields.Text("name"), call.Fields.OptionalInteger("version"));
+        var name = call.Fields.Text("name");
+        var version = call.Fields.OptionalInteger("version");
         var (experiment, displayId) = await ExperimentAsync(call);
         var scorer = (
             await Store(call).ListVersionsAsync(experiment, name, call.Aborted)

@@ -25,7 +25,8 @@ internal static class LoggedModelSearch
                 )),
         ];
         var order = fields.Children("order_by").Select(ReadOrder).ToList();
-        var (offset, limit) = (fields.Offset(), fields.MaxResults(DefaultResults, MaxResults));
+        var offset = fields.Offset();
+        var limit = fields.MaxResults(DefaultResults, MaxResults);
         var models = await ListAsync(call, filter);
 
         // A model can have very many points, so they are read only if the search needs them, and only its sort keys are kept.

@@ -131,10 +131,8 @@ internal static class RegisteredModelEndpoints
     {
         var name = call.Fields.Text("new_name");
         var model = await new RegistryReader(call).RequestedModelAsync();
-        var (fullName, project) = (
-            call.Scope.FullName(name),
-            call.Service<IProjects>().OwnerOf(model.Id)
-        );
+        var fullName = call.Scope.FullName(name);
+        var project = call.Service<IProjects>().OwnerOf(model.Id);
         if (call.Scope.ProjectOf(name) != project)
             throw new InvalidInputException(
                 $"Renaming the model to '{name}' would move it from project '{project}' to project '{call.Scope.ProjectOf(name)}'. Models cannot move between projects. Create a model with the new name, and copy the versions to it."

@@ -21,14 +21,13 @@ internal static class RegistrySearch
 
     public static async Task<object?> ModelsAsync(MlflowCall call)
     {
-        var (fields, grammar, reader) = (
-            call.Fields,
-            SearchGrammar.RegisteredModels,
-            new RegistryReader(call)
-        );
+        var fields = call.Fields;
+        var grammar = SearchGrammar.RegisteredModels;
+        var reader = new RegistryReader(call);
         var filter = ReadFilter(grammar, fields);
         var order = grammar.ParseOrderBy(fields.Texts("order_by")).Append(ByName);
-        var (offset, limit) = (fields.Offset(), fields.MaxResults(100, 1000));
+        var offset = fields.Offset();
+        var limit = fields.MaxResults(100, 1000);
         var page = (await reader.ListAsync()).Search(filter, order, ValueOf).Page(offset, limit);
 
         List<object> models = [];
@@ -48,15 +47,14 @@ internal static class RegistrySearch
 
     public static async Task<object?> VersionsAsync(MlflowCall call)
     {
-        var (fields, grammar, reader) = (
-            call.Fields,
-            SearchGrammar.ModelVersions,
-            new RegistryReader(call)
-        );
+        var fields = call.Fields;
+        var grammar = SearchGrammar.ModelVersions;
+        var reader = new RegistryReader(call);
         var filter = ReadFilter(grammar, fields);
         var requested = grammar.ParseOrderBy(fields.Texts("order_by"));
         SortKey[] order = [.. requested.DefaultIfEmpty(ByUpdate), ByName, ByNumber];
-        var (offset, limit) = (fields.Offset(), fields.MaxResults(10_000, 200_000));
+        var offset = fields.Offset();
+        var limit = fields.MaxResults(10_000, 200_000);
 
         var records = (await reader.ListAsync())
             .Where(record =>

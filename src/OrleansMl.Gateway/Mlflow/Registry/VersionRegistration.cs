@@ -58,11 +58,9 @@ internal sealed class VersionRegistration(MlflowCall call)
         AuditTrail.AddDetail(call.Context, $"version {number}");
 
         // The version exists now, so it is completed even if the caller disconnects.
-        var (root, files, now) = (
-            FileRoot.OfVersion(model.Id, number),
-            call.Service<ITrackedFiles>(),
-            call.Now
-        );
+        var root = FileRoot.OfVersion(model.Id, number);
+        var files = call.Service<ITrackedFiles>();
+        var now = call.Now;
         await files.DeleteAsync(root, "", CancellationToken.None);
         await files.PutAsync(
             root,

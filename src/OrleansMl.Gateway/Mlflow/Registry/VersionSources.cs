@@ -98,11 +98,9 @@ internal sealed class VersionSources(MlflowCall call)
             return await OfUriAsync(logged.Location) with { Logged = logged };
         }
 
-        var (name, selector, reader) = (
-            reference[..split],
-            reference[(split + 1)..],
-            new RegistryReader(call)
-        );
+        var name = reference[..split];
+        var selector = reference[(split + 1)..];
+        var reader = new RegistryReader(call);
         var model =
             await reader.FindReadableAsync(name) ?? throw RegistryReader.ModelNotFound(name);
         RegisteredVersionRecord version;

@@ -101,7 +101,8 @@ internal sealed class PeftAdapter
         foreach (var module in _adapters)
         {
             var first = module.First().Adapter;
-            var (inputs, outputs) = ((int)first.Down().Shape[0], (int)first.Up().Shape[1]);
+            var inputs = (int)first.Down().Shape[0];
+            var outputs = (int)first.Up().Shape[1];
             tensors.Add(
                 ($"{module.Key}.lora_A.weight", [_rank, inputs], () => JoinDown(module, inputs))
             );
@@ -183,7 +184,8 @@ internal sealed class PeftAdapter
     /// <summary>Returns PEFT's matrix A, rank × inputs.</summary>
     private float[] JoinDown(IEnumerable<(LoraAdapter, string)> module, int inputs)
     {
-        var (joined, start) = (new float[_rank * inputs], 0);
+        var joined = new float[_rank * inputs];
+        var start = 0;
         foreach (var (adapter, path) in module)
         {
             var down = Read(path, adapter.Down());
@@ -198,10 +200,12 @@ internal sealed class PeftAdapter
     /// <summary>Returns PEFT's matrix B, outputs × rank, which makes up for the runs' different scales.</summary>
     private float[] JoinUp(IEnumerable<(LoraAdapter, string)> module, int outputs)
     {
-        var (joined, start) = (new float[outputs * _rank], 0);
+        var joined = new float[outputs * _rank];
+        var start = 0;
         foreach (var (adapter, path) in module)
         {
-            var (up, factor) = (Read(path, adapter.Up()), adapter.Scale / _scale);
+            var up = Read(path, adapter.Up());
+            var factor = adapter.Scale / _scale;
             for (var i = 0; i < up.Length; i++)
                 joined[(i % outputs * _rank) + start + (i / outputs)] = factor * up[i];
             start += adapter.Rank;

@@ -313,7 +313,8 @@ internal sealed partial class JwtIssuer(
     private async Task ReadAsync(CancellationToken cancellationToken)
     {
         var requestedAt = time.GetTimestamp();
-        (_triedAt, _tried) = (requestedAt, true);
+        _triedAt = requestedAt;
+        _tried = true;
         try
         {
             var text = await reader.ReadAsync(options, cancellationToken);

@@ -42,7 +42,8 @@ internal sealed record EmbeddingRequest
         if (Input.ValueKind is not JsonValueKind.Array)
             return [Read(Input, "input")];
 
-        var (count, limit) = (Input.GetArrayLength(), Math.Min(MaxInputs, maxInstances));
+        var count = Input.GetArrayLength();
+        var limit = Math.Min(MaxInputs, maxInstances);
         return count > 0 && count <= limit
             ? [.. Input.EnumerateArray().Select((value, i) => Read(value, $"input[{i}]"))]
             : throw RequestException.Invalid($"input: expected 1 to {limit} strings, got {count}.");

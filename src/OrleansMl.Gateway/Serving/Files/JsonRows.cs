@@ -34,10 +34,8 @@ internal sealed class JsonRows(ModelSignature signature, TableInputs inputs) : I
             for (var i = 0; i < inputs.Truths.Count; i++)
             {
                 writer.WritePropertyName(inputs.Truths[i].Output.Name);
-                var (column, values) = (
-                    inputs.Truths[i].Column,
-                    answers.Batch.Columns[inputs.True + i]
-                );
+                var column = inputs.Truths[i].Column;
+                var values = answers.Batch.Columns[inputs.True + i];
                 if (column.Shape.Count > 0)
                     writer.WriteRawValue(
                         TensorColumns.CellOf(column, values, row)?.ToString() ?? "null"

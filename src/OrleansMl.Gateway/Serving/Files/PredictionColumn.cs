@@ -21,7 +21,13 @@ internal sealed class PredictionColumn
         string output,
         IReadOnlyList<string> labels,
         bool isProbability
-    ) => (Name, _output, _labels, _isProbability) = (name, output, labels, isProbability);
+    )
+    {
+        Name = name;
+        _output = output;
+        _labels = labels;
+        _isProbability = isProbability;
+    }
 
     public string Name { get; }
 
@@ -178,12 +184,16 @@ internal sealed class PredictionColumn
                 output.Tensor.Datatype
             );
         }
-        var (best, highest) = (0, double.NegativeInfinity);
+        var best = 0;
+        var highest = double.NegativeInfinity;
         for (var i = 0; !cursor.AtEnd; i++)
         {
             var score = cursor.NextNumber();
             if (score > highest)
-                (best, highest) = (i, score);
+            {
+                best = i;
+                highest = score;
+            }
         }
         return _isProbability ? Number(highest, output.Tensor.Datatype) : _labels[best];
     }

@@ -42,7 +42,8 @@ internal sealed class PredictionStream(
     /// <summary>Writes the response. Nothing is sent before the first rows are scored, so that a table that does not fit gets a 4xx.</summary>
     public async Task WriteAsync(InferenceRoute route, ScoredTable table, HttpContext context)
     {
-        var (version, aborted) = (route.Version, context.RequestAborted);
+        var version = route.Version;
+        var aborted = context.RequestAborted;
         var source = table.Source with
         {
             AllowsOrder = true,
@@ -59,7 +60,10 @@ internal sealed class PredictionStream(
         {
             // Applications must not evade the payload log. Trainers can already run unmonitored evaluation tasks.
             if (Caller.May(context, Permission.Train, ResourceKind.Model, version.Name))
-                (calls, hasIds) = (calls.WithoutMonitoring(), false);
+            {
+                calls = calls.WithoutMonitoring();
+                hasIds = false;
+            }
             else
                 table = table with { Reading = [StillMonitored, .. table.Reading] };
         }

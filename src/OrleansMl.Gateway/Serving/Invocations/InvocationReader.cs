@@ -254,7 +254,9 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
             return place;
 
         place = _columns.Find(Encoding.UTF8.GetBytes(name), out _);
-        return _places[name] = place >= 0 ? place : _columns.FindConverted(name);
+        var resolved = place >= 0 ? place : _columns.FindConverted(name);
+        _places[name] = resolved;
+        return resolved;
     }
 
     private void Write(JsonNode? value)

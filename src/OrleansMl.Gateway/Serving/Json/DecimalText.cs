@@ -81,7 +81,8 @@ internal static class DecimalText
         if (negative)
             i++;
         ulong mantissa = 0;
-        var (digits, fraction) = (0, 0);
+        var digits = 0;
+        var fraction = 0;
         for (; i < number.Length && IsDigit(number[i]); i++, digits++)
             mantissa = mantissa * 10 + (uint)(number[i] - '0');
         if (i < number.Length && number[i] == '.')

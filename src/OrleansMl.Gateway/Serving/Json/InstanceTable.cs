@@ -123,7 +123,8 @@ internal sealed class InstanceTable
     /// <summary>Gives a bare value to all inputs, such as a text's embedding and its n-grams.</summary>
     private void ReadShared(ref JsonCursor cursor, int index, int rows)
     {
-        (_given[0], _starts[0]) = (index + 1, cursor.TokenStart);
+        _given[0] = index + 1;
+        _starts[0] = cursor.TokenStart;
         _columns[0].Append(ref cursor, index, rows);
         FillIn(ref cursor, index, rows);
     }
@@ -153,7 +154,10 @@ internal sealed class InstanceTable
         if (byInputName)
             input = _inputs.FindByInputName(key);
         if (input < 0)
-            (input, name) = (_inputs.FindConverted(reader.GetString()!), key.ToArray());
+        {
+            input = _inputs.FindConverted(reader.GetString()!);
+            name = key.ToArray();
+        }
         if (input < 0)
             throw new InvalidInputException(
                 $"{_instances.Of(index)}: unknown input '{reader.GetString()}'; expected {Names()}.{ColumnsHint()}"
@@ -162,7 +166,10 @@ internal sealed class InstanceTable
                 Cause = ErrorCauses.UnknownInput,
             };
         if (place < _order.Length)
-            (_order[place], _names[place]) = (input, name!);
+        {
+            _order[place] = input;
+            _names[place] = name!;
+        }
         return input;
     }
 

@@ -51,7 +51,8 @@ internal sealed class FederatedDirectoryGrain(LongPoll polls, TimeProvider time)
             changed |= _offers.Remove(job);
         else if (known is null || known.Offer.Round.Round != offer.Round.Round)
         {
-            _offers[job] = known = new OpenOffer(offer);
+            known = new OpenOffer(offer);
+            _offers[job] = known;
             changed = true;
         }
         else if (
@@ -97,7 +98,8 @@ internal sealed class FederatedDirectoryGrain(LongPoll polls, TimeProvider time)
 
         if (!_silos.TryGetValue(silo, out var view))
         {
-            _silos[silo] = view = new SiloView();
+            view = new SiloView();
+            _silos[silo] = view;
             _revision = Math.Max(_revision, report.Seen);
             NotifySilo(silo);
         }

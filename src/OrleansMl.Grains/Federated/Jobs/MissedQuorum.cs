@@ -45,7 +45,8 @@ internal static class MissedQuorum
         int accepted
     )
     {
-        var (plan, cohort) = (state.Round!, state.Spec!.Cohort);
+        var plan = state.Round!;
+        var cohort = state.Spec!.Cohort;
         if (reports.Refused.Count > 0)
             yield return $"Updates were rejected: {string.Join(", ", reports.Refused.Select(reason => $"{reason.Value:N0} for '{reason.Key}'"))}.";
         if (FederatedNotes.DescribeDeclined(reports.Declined) is { } declined)

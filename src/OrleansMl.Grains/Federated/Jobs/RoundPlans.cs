@@ -148,7 +148,8 @@ internal static class RoundPlans
     private static DevicePlan Device(FederatedJobState state, int round, long seed, int devices)
     {
         var spec = state.Spec!;
-        var (work, evaluation) = (spec.Work, spec.Evaluation);
+        var work = spec.Work;
+        var evaluation = spec.Evaluation;
         return new DevicePlan
         {
             // The learning rate and seeds change every round, so each round has its own plan revision.

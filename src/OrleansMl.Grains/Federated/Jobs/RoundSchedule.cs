@@ -22,7 +22,8 @@ internal static class RoundSchedule
         double idleSeconds
     )
     {
-        var (cohort, now) = (state.Spec!.Cohort, plan.OpenedAt);
+        var cohort = state.Spec!.Cohort;
+        var now = plan.OpenedAt;
         var opened = state with
         {
             Round = plan,

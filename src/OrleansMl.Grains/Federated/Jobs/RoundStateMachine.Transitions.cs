@@ -147,17 +147,15 @@ internal sealed partial class RoundStateMachine
     /// <summary>Ends a sealed round that has too few updates, or that was only a rehearsal.</summary>
     private Task FailSealedAsync(FederatedJobState state, CancellationToken cancellationToken)
     {
-        var (plan, updates) = (state.Round!, MissedQuorum.CountDevices(state, RoundSteps.Update));
+        var plan = state.Round!;
+        var updates = MissedQuorum.CountDevices(state, RoundSteps.Update);
         if (plan.IsRehearsal && updates >= plan.Quorum)
-            return FailRoundAsync(
-                state with
-                {
-                    MustRehearse = false,
-                },
-                $"this round was a rehearsal after a missed quorum, so its {updates} updates were discarded and cost no privacy budget. The next round counts.",
-                counts: false,
-                cancellationToken
-            );
+        {
+            var rehearsed = state with { MustRehearse = false };
+            var explanation =
+                $"this round was a rehearsal after a missed quorum, so its {updates} updates were discarded and cost no privacy budget. The next round counts.";
+            return FailRoundAsync(rehearsed, explanation, counts: false, cancellationToken);
+        }
 
         var selected = Progress.DeviceReports.Steps(_offers.Selected, updates, state.Leaves)[
             RoundSteps.Task

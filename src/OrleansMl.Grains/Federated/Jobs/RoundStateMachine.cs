@@ -34,7 +34,10 @@ internal sealed partial class RoundStateMachine
 
     public RoundStateMachine(IJobHost host, IJobCalls calls, RoundServices services, ILogger logger)
     {
-        (_host, _calls, _services, _logger) = (host, calls, services, logger);
+        _host = host;
+        _calls = calls;
+        _services = services;
+        _logger = logger;
         Progress = new(services.Time);
         _offers = new(calls.Directory, host.Job, services.Time, logger);
         _opener = new(

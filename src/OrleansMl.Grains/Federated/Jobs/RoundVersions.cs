@@ -19,7 +19,9 @@ internal static class RoundVersions
         CancellationToken cancellationToken
     )
     {
-        var (spec, result, start) = (state.Spec!, state.Result!, state.Start!.Start);
+        var spec = state.Spec!;
+        var result = state.Result!;
+        var start = state.Start!.Start;
         var parent =
             await grains
                 .GetGrain<IModelGrain>(start.Name)

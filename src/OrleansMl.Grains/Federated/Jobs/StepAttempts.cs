@@ -22,5 +22,10 @@ internal sealed class StepAttempts(int maxAttempts, TimeProvider time)
     /// <summary>Counts a failure, and returns whether another attempt is allowed.</summary>
     public bool CountFailure() => ++_failures < maxAttempts;
 
-    public void Reset() => (_lastAttemptAt, _failures, BlockedReason) = (null, 0, null);
+    public void Reset()
+    {
+        _lastAttemptAt = null;
+        _failures = 0;
+        BlockedReason = null;
+    }
 }

@@ -87,7 +87,8 @@ internal static class CanaryTransitions
         DateTimeOffset now
     )
     {
-        var (policy, status) = (state.Policy!.Canary!, state.Canary!);
+        var policy = state.Policy!.Canary!;
+        var status = state.Canary!;
         var stable = ExperimentAnalysis.Arm(state.StepArms, status.Stable);
 
         var next = status with { Since = now, Reason = reason };

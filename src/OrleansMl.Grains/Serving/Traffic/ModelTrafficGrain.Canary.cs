@@ -127,7 +127,8 @@ internal sealed partial class ModelTrafficGrain
             commandId,
             time.GetUtcNow()
         );
-        var (status, next) = (state.Canary!, changed.Canary!);
+        var status = state.Canary!;
+        var next = changed.Canary!;
 
         var text =
             move == CanaryMove.Advance

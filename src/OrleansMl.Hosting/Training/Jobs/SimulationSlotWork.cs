@@ -94,7 +94,8 @@ internal sealed class SimulationSlotWork(
             if (received is not DevicesReady ready)
                 return Task.CompletedTask;
 
-            (_devices, _threads) = (new SlotDevices(services, channel, stop), ready.Threads);
+            _devices = new SlotDevices(services, channel, stop);
+            _threads = ready.Threads;
             slots.Add(work.Id, _devices.RunAsync);
             return work.ReportAsync(
                 0,
@@ -109,7 +110,8 @@ internal sealed class SimulationSlotWork(
         CancellationToken stop
     )
     {
-        var (id, name) = (task.Simulation.Dataset, task.Simulation.Job);
+        var id = task.Simulation.Dataset;
+        var name = task.Simulation.Job;
         var dataset =
             await grains.GetGrain<IDatasetGrain>(id.Name).GetVersionAsync(id.Version, stop)
             ?? throw new NotFoundException($"Dataset version {id} was not found.");

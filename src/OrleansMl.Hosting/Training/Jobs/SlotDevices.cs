@@ -37,10 +37,13 @@ internal sealed class SlotDevices(
                 || known.Round != round
                 || known.Result.IsFaulted
             )
-                _latest[assignment.Device] = known = (
+            {
+                known = (
                     round,
                     Task.Run(() => RelayAsync(assignment, round), CancellationToken.None)
                 );
+                _latest[assignment.Device] = known;
+            }
             return known.Result;
         }
     }

@@ -36,7 +36,8 @@ internal sealed class SlotModels : ISlotModels
         CancellationToken stop
     )
     {
-        (_services, Slot) = (services, slot);
+        _services = services;
+        Slot = slot;
         _kill = CancellationTokenSource.CreateLinkedTokenSource(stop);
         _session = new SlotSession(services, slot, task, attempt, _kill.Token);
     }
@@ -131,7 +132,10 @@ internal sealed class SlotModels : ISlotModels
         CancellationToken cancellationToken
     )
     {
-        var reply = _pending[batch.Path] = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        var reply = new TaskCompletionSource<BatchScored>(
+            TaskCreationOptions.RunContinuationsAsynchronously
+        );
+        _pending[batch.Path] = reply;
         try
         {
             await (await _loaded.Task).SendAsync(batch, cancellationToken);

@@ -25,7 +25,9 @@ internal sealed class SlotSession : IDisposable
         CancellationToken stop
     )
     {
-        (_services, _slot, _stop) = (services, slot, stop);
+        _services = services;
+        _slot = slot;
+        _stop = stop;
         Device = AcceleratorMonitor.IsGpu(slot) ? WorkerCall.DeviceOf(slot) : "cpu:0";
         Scratch = services.Directories.CreateScratch(task, attempt);
         Files = new AttemptFiles(id => services.Local.AcquireAsync(id, stop));

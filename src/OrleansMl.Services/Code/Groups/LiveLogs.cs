@@ -15,7 +15,9 @@ internal sealed class LiveLogs(CodeOptions options, TimeProvider time)
         {
             _opened.SetResult();
             _opened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            return _logs[(task, attempt)] = new CodeLog(options.MaxLogBytes);
+            var log = new CodeLog(options.MaxLogBytes);
+            _logs[(task, attempt)] = log;
+            return log;
         }
     }
 

@@ -42,7 +42,8 @@ internal sealed class RemoteWorkers(
 
     private async Task<WorkerUpdate> FollowAsync(CodeLog log, CancellationToken stop)
     {
-        var (offset, isStopping) = (0, false);
+        var offset = 0;
+        var isStopping = false;
         while (true)
         {
             var next = _grain.FollowWorkersAsync(

@@ -16,7 +16,8 @@ internal sealed class SocketRelay : IDisposable
     /// <exception cref="SocketException">The endpoint is in use.</exception>
     public SocketRelay(EndPoint listen, EndPoint target)
     {
-        (_listener, _target) = (CreateSocket(listen), target);
+        _listener = CreateSocket(listen);
+        _target = target;
         try
         {
             _listener.Bind(listen);

@@ -55,7 +55,8 @@ public sealed class CodeSearchWork(
                 Metric = document.Metric,
                 Maximize = document.Direction is SearchDirection.Maximize,
             };
-        var (startedAt, earlierSeconds) = (time.GetTimestamp(), state.Seconds);
+        var startedAt = time.GetTimestamp();
+        var earlierSeconds = state.Seconds;
         var earlierFailures = Count(state, CodeTrialPhase.Failed);
         var plan = new CodeSearchPlan(document);
         var trials = new CodeTrials(

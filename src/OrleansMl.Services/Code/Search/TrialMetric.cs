@@ -51,7 +51,8 @@ internal sealed class TrialMetric(
 
         if (followed.Info.Id != RunId)
         {
-            (RunId, _offset) = (followed.Info.Id, 0);
+            RunId = followed.Info.Id;
+            _offset = 0;
             Curve.Clear();
         }
 

@@ -90,7 +90,8 @@ public sealed class DatasetProfiler(ILocalArtifacts artifacts, IDatasetShards re
 
     private static IEnumerable<Range> PlanPasses(IReadOnlyList<DatasetColumn> schema, long rows)
     {
-        var (first, bytes) = (0, 0L);
+        var first = 0;
+        var bytes = 0L;
         for (var i = 0; i < schema.Count; i++)
         {
             // A growing list can take twice its length, and a counted text about 400 bytes.
@@ -101,7 +102,8 @@ public sealed class DatasetProfiler(ILocalArtifacts artifacts, IDatasetShards re
             if (bytes < MaxBytesPerPass && i < schema.Count - 1)
                 continue;
             yield return first..(i + 1);
-            (first, bytes) = (i + 1, 0);
+            first = i + 1;
+            bytes = 0;
         }
     }
 

@@ -51,7 +51,8 @@ public sealed class DatasetRows(
 
         using var condition = new RowCondition(filter, version.Schema, sql);
         var started = time.GetTimestamp();
-        var (next, total) = (from, 0L);
+        var next = from;
+        var total = 0L;
         List<long> page = [];
         foreach (var (shard, start) in ShardScan.Locate(version.Shards))
         {

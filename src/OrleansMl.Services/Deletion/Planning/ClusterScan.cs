@@ -24,7 +24,10 @@ internal sealed class ClusterScan(
     public async Task<T> OnceAsync<T>(string key, Func<Task<T>> read)
     {
         if (!_cached.TryGetValue((typeof(T), key), out var value))
-            _cached[(typeof(T), key)] = value = await read();
+        {
+            value = await read();
+            _cached[(typeof(T), key)] = value;
+        }
 
         return (T)value!;
     }

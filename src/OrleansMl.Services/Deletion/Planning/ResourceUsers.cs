@@ -263,7 +263,8 @@ internal sealed class ResourceUsers(
             var schedule in await scan.ReadAsync<BatchScheduleSummary>(CatalogKinds.BatchSchedule)
         )
         {
-            var (user, batch) = (UserOf(DeletionKinds.Schedule, schedule.Name), schedule.Batch);
+            var user = UserOf(DeletionKinds.Schedule, schedule.Name);
+            var batch = schedule.Batch;
             yield return new(user, ResourceKind.Model, $"{batch.Model}@{batch.Reference}")
             {
                 Definition = schedule,

@@ -45,7 +45,10 @@ internal sealed class DatasetRule(
             var stamp =
                 $"{dataset.UpdatedAt:O} {string.Join(',', (await GetAsync(resource, scan))?.Versions ?? [])}";
             if (!_known.TryGetValue(dataset.Name, out var known) || known.Stamp != stamp)
-                _known[dataset.Name] = known = new(stamp, await ReadVersionsAsync(resource, scan));
+            {
+                known = new(stamp, await ReadVersionsAsync(resource, scan));
+                _known[dataset.Name] = known;
+            }
 
             listed.AddRange(known.Versions);
         }

@@ -101,6 +101,8 @@ internal sealed class RequestLogCheck(
                 sent.AddRange((input.Feature?.Keys ?? []).Select(name => (name, name)));
             }
         }
-        return _identifiers[model] = sent.FindAll(input => attempt.Values.Names(input.Column));
+        var identifiers = sent.FindAll(input => attempt.Values.Names(input.Column));
+        _identifiers[model] = identifiers;
+        return identifiers;
     }
 }

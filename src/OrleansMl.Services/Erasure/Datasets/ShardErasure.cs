@@ -37,7 +37,8 @@ internal sealed class ShardErasure(ILocalArtifacts artifacts, IDatasetShards sha
                 var filter = CreateFilter(eraser, positions, first, cancellationToken);
                 await ReadAsync(shard, columns, batch => filter(batch), cancellationToken);
             }
-            found.Add(_searched[key] = eraser);
+            _searched[key] = eraser;
+            found.Add(eraser);
         }
 
         return (
@@ -134,7 +135,8 @@ internal sealed class ShardErasure(ILocalArtifacts artifacts, IDatasetShards sha
             );
 
         DatasetColumn[] columns = [.. version.Schema.Where(RowEraser.IsSearchable)];
-        var (eraser, rows) = (new RowEraser(values, columns), 0L);
+        var eraser = new RowEraser(values, columns);
+        var rows = 0L;
         foreach (var shard in version.Shards)
             await ReadAsync(shard, columns, Locate, cancellationToken);
         return (positions, rows);
@@ -173,7 +175,8 @@ internal sealed class ShardErasure(ILocalArtifacts artifacts, IDatasetShards sha
         HashSet<long> positions
     )
     {
-        var (types, first) = (HashOf(version.Schema), 0L);
+        var types = HashOf(version.Schema);
+        var first = 0L;
         foreach (var shard in version.Shards)
         {
             yield return (

@@ -17,7 +17,8 @@ internal sealed class CallerSignatures
         IReadOnlyDictionary<string, ModelSignature> encoders
     )
     {
-        (Requirement, Model) = (requirement, signature);
+        Requirement = requirement;
+        Model = signature;
 
         // A feature that is computed from the row is never sent; the columns that it is computed from are.
         List<TensorSignature> inputs =

@@ -185,15 +185,19 @@ internal sealed class TableJoinPlanner(
         var key = Find(name)!;
         RequireSingleValues(key);
         if (!table.IsFile)
-            return _keys[name] = Add(key);
+        {
+            _keys[name] = Add(key);
+            return _keys[name];
+        }
 
         // Text keeps leading zeros; dates need the file's own date order.
-        return _keys[name] = Add(
+        _keys[name] = Add(
             key with
             {
                 Kind = kindInView is ColumnKind.Date ? ColumnKind.Date : ColumnKind.Text,
             }
         );
+        return _keys[name];
     }
 
     private int? AddDate(string? name)

@@ -40,15 +40,16 @@ public sealed class EventFeatures
         for (var row = 0; row < rows.Length; row++)
         {
             if (times.Missing![row])
-                (times.Integers![row], times.Missing[row]) = (
-                    DatasetDates.Of(events[row].PublishedAt.UtcDateTime),
-                    false
-                );
+            {
+                times.Integers![row] = DatasetDates.Of(events[row].PublishedAt.UtcDateTime);
+                times.Missing[row] = false;
+            }
         }
 
         foreach (var group in inputs.GroupBy(input => FeatureGroups.KeyOf(input.Feature!)))
         {
-            var (view, origin) = (served.Find(group.Key.View), group.First().Feature!);
+            var view = served.Find(group.Key.View);
+            var origin = group.First().Feature!;
             if (view is { IsReady: false, Error: { } error })
                 throw new InvalidInputException(
                     $"The feature view {origin.View} cannot be read: {error}"

@@ -98,7 +98,10 @@ public static class ClusterStarts
         {
             var mean = 0.0;
             for (var cluster = 0; cluster < draws.Length; cluster++)
-                mean += draws[cluster] = (2 * randoms[cluster].NextDouble()) - 1;
+            {
+                draws[cluster] = (2 * randoms[cluster].NextDouble()) - 1;
+                mean += draws[cluster];
+            }
             mean /= draws.Length;
             for (var cluster = 0; cluster < draws.Length; cluster++)
                 changed[cluster][i] = (float)(

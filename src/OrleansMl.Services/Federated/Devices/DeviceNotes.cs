@@ -23,7 +23,8 @@ internal sealed partial class DeviceNotes : IDisposable
 
     public DeviceNotes(IDeviceRegistry devices, TimeProvider time, ILogger<DeviceNotes> logger)
     {
-        (_devices, _logger) = (devices, logger);
+        _devices = devices;
+        _logger = logger;
         _flush = new DelayedFlush(time, () => _ = WriteAsync());
     }
 
@@ -71,7 +72,8 @@ internal sealed partial class DeviceNotes : IDisposable
         List<DeviceReport> reports;
         lock (_gate)
         {
-            (reports, _reports) = (_reports, []);
+            reports = _reports;
+            _reports = [];
             reports.AddRange(
                 _moved.Select(static moved => new DeviceReport
                 {

@@ -25,7 +25,9 @@ internal sealed class RoundCounts : IStepCounts, IDisposable
         TimeProvider time
     )
     {
-        (_grains, _silo, _notes) = (grains, silo, notes);
+        _grains = grains;
+        _silo = silo;
+        _notes = notes;
         _flush = new DelayedFlush(time, () => Report(all: false));
     }
 
@@ -89,7 +91,10 @@ internal sealed class RoundCounts : IStepCounts, IDisposable
         lock (_gate)
         {
             if (!_counters.TryGetValue((job, round), out var counters))
-                _counters.Add((job, round), counters = new Counters());
+            {
+                counters = new Counters();
+                _counters.Add((job, round), counters);
+            }
             change(counters);
             counters.Changed = true;
             _flush.Request();

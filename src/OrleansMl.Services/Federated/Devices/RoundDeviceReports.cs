@@ -62,12 +62,13 @@ internal sealed class RoundDeviceReports
             [RoundSteps.Update] = Math.Max(accepted, reported.GetValueOrDefault(RoundSteps.Update)),
         };
         var reached = 0;
-        return RoundSteps
-            .InOrder.Where(steps.ContainsKey)
-            .Reverse()
-            .Select(step => (Step: step, Devices: reached = Math.Max(reached, steps[step])))
-            .Reverse()
-            .ToDictionary(static step => step.Step, static step => step.Devices);
+        var order = RoundSteps.InOrder.Where(steps.ContainsKey);
+        foreach (var step in order.Reverse())
+        {
+            reached = Math.Max(reached, steps[step]);
+            steps[step] = reached;
+        }
+        return order.ToDictionary(step => step, step => steps[step]);
     }
 
     /// <summary>Resets for the next round.</summary>

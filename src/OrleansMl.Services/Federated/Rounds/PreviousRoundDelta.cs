@@ -25,7 +25,8 @@ internal sealed class PreviousRoundDelta : IDisposable
         IReadOnlyList<IDisposable> leases
     )
     {
-        (_layout, _leases) = (layout, leases);
+        _layout = layout;
+        _leases = leases;
         _after = SafetensorsSource.Open(after);
         _before = SafetensorsSource.Open(before);
     }
@@ -34,8 +35,12 @@ internal sealed class PreviousRoundDelta : IDisposable
     public double? Cosine(UpdateFile update)
     {
         var size = (int)Math.Min(RoundWindow.Elements, _layout.Elements);
-        var (changes, after, before) = (new float[size], new float[size], new float[size]);
-        var (product, squares, steps) = (0.0, 0.0, 0.0);
+        var changes = new float[size];
+        var after = new float[size];
+        var before = new float[size];
+        var product = 0.0;
+        var squares = 0.0;
+        var steps = 0.0;
         for (long window = 0; window < RoundWindow.Count(_layout.Elements); window++)
         {
             var (offset, count) = RoundWindow.At(window, _layout.Elements);

@@ -24,7 +24,8 @@ internal sealed class RoundMeasurement(RoundFiles files)
 
     private static CombinedRound Compute(CombineRound request, RoundPrivacy? privacy, long[] totals)
     {
-        var (round, updates) = (request.Round, request.Leaves.Sum(static leaf => leaf.Updates));
+        var round = request.Round;
+        var updates = request.Leaves.Sum(static leaf => leaf.Updates);
         privacy?.Noise(totals.Length)?.Add(totals);
         var sums = new MeasuredSums(
             round.Plan.Measure!,

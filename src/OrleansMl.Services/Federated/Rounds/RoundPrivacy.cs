@@ -28,7 +28,9 @@ internal sealed class RoundPrivacy
     private RoundPrivacy(CombineRound request, PrivacySpec privacy)
     {
         Check(request.Spec);
-        (_privacy, _spec, _plan) = (privacy, request.Spec, request.Round);
+        _privacy = privacy;
+        _spec = request.Spec;
+        _plan = request.Round;
         var poisson = _spec.Cohort.Selection is CohortSelection.Poisson;
         Denominator = Math.Max(
             1,

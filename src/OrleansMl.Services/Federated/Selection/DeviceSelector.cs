@@ -346,7 +346,8 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
         string reason
     )
     {
-        var (seconds, hasLabels) = (double.PositiveInfinity, false);
+        var seconds = double.PositiveInfinity;
+        var hasLabels = false;
         for (var i = 0; i < book.Open.Count; i++)
         {
             var round = book.Open[i];
@@ -358,7 +359,8 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
                 continue;
 
             var wait = GetWaitSeconds(round, request);
-            (seconds, hasLabels) = (matches == hasLabels ? Math.Min(seconds, wait) : wait, matches);
+            seconds = matches == hasLabels ? Math.Min(seconds, wait) : wait;
+            hasLabels = matches;
         }
         return new SelectionResult(null, seconds, reason);
     }

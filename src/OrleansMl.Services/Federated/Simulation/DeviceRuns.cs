@@ -45,12 +45,9 @@ internal sealed partial class DeviceRuns(
     public Task Start(int device, RoundPlan round, bool isRepeated)
     {
         progress.Begin(device, round.Round);
-        return _lastTasks[device] = RunAsync(
-            _lastTasks.GetValueOrDefault(device),
-            device,
-            round,
-            isRepeated
-        );
+        var run = RunAsync(_lastTasks.GetValueOrDefault(device), device, round, isRepeated);
+        _lastTasks[device] = run;
+        return run;
     }
 
     /// <summary>Throws once a device has failed too often.</summary>

@@ -50,7 +50,8 @@ internal sealed class PacedCheckIns(
                 continue;
 
             await slots.WaitForSlotAsync(cancellationToken);
-            var (sleep, result) = (_sleeps[device], selector.CheckIn(fleet.RequestOf(device)));
+            var sleep = _sleeps[device];
+            var result = selector.CheckIn(fleet.RequestOf(device));
             if (result.Round is not { } round)
             {
                 _ = WakeAsync(
@@ -63,7 +64,10 @@ internal sealed class PacedCheckIns(
             }
 
             if (round.Round > saved)
-                await progress.SaveAsync(saved = round.Round, 0, cancellationToken);
+            {
+                saved = round.Round;
+                await progress.SaveAsync(saved, 0, cancellationToken);
+            }
 
             // A device whose task ended without an accepted update gets it again, which must not repeat its work.
             var work = Task.CompletedTask;

@@ -34,8 +34,10 @@ internal sealed class SimulationProgress : IDisposable
         SimulationSpec spec
     )
     {
-        (_work, _attackers) = (work, spec.Attackers());
-        _current = _saved = work.Checkpoint ?? new SimulationResult { Job = work.Document.Job };
+        _work = work;
+        _attackers = spec.Attackers();
+        _saved = work.Checkpoint ?? new SimulationResult { Job = work.Document.Job };
+        _current = _saved;
         _participants = [.. DeviceNumbers.Unpack((_saved.Position?.Participants ?? default).Span)];
         _states = work.Start.Files.ToDictionary(file => file.Name, StringComparer.Ordinal);
     }
@@ -74,7 +76,10 @@ internal sealed class SimulationProgress : IDisposable
         {
             _unfinished.Remove((round, device));
             if (result.State is { } state)
-                _states[state.Name] = _unsaved[state.Name] = state;
+            {
+                _unsaved[state.Name] = state;
+                _states[state.Name] = state;
+            }
             _current = _current with
             {
                 Statistics = _current.Statistics.Add(

@@ -258,7 +258,8 @@ internal sealed class ModelPreparation(
         var buffer = new byte[CopyBytes];
         for (var i = 0; i < source.Header.Entries.Count; i++)
         {
-            var (from, to) = (source.Header.Entries[i], target.Header.Entries[i]);
+            var from = source.Header.Entries[i];
+            var to = target.Header.Entries[i];
             for (long offset = 0; offset < from.End - from.Begin; offset += buffer.Length)
             {
                 var part = buffer.AsSpan(

@@ -77,7 +77,8 @@ public static class OnnxWeights
         var block = new byte[BlockBytes];
         for (var i = 0; i < parameters.Count; i++)
         {
-            var (parameter, place) = (parameters[i], places[i]);
+            var parameter = parameters[i];
+            var place = places[i];
             if (
                 source.Find(parameter.Name) is not { Type: SafetensorsType.F32 } entry
                 || !entry.Shape.SequenceEqual(parameter.Shape)

@@ -134,7 +134,8 @@ internal static class LeafTotals
         IReadOnlyList<LeafResult> leaves
     )
     {
-        var (updates, limit) = (leaves.Sum(static leaf => leaf.Updates), spec.Work.MaxExamples);
+        var updates = leaves.Sum(static leaf => leaf.Updates);
+        var limit = spec.Work.MaxExamples;
         const string Advice = "Raise work.max_examples to weight devices by all their examples.";
         if (spec.Privacy is null && ExactScalar.ToDouble(Sum(leaves, Capped)) is > 0 and var capped)
             yield return $"{capped:N0} of {updates:N0} devices have more than {limit:N0} examples, and were weighted as if they had that many. {Advice}";

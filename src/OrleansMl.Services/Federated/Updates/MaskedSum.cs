@@ -17,7 +17,8 @@ internal sealed class MaskedSum
 
     private MaskedSum(RoundForm form, FoldingService threads)
     {
-        (_form, _threads) = (form, threads);
+        _form = form;
+        _threads = threads;
         _sum = new RingSum(ElementsOf(form), form.Plan.Plan.Secure!.RingBits);
     }
 

@@ -46,7 +46,8 @@ internal sealed class RoundForms(IGrainFactory grains) : IDatabaseCache
 
     private RoundForm Keep(RoundBrief brief)
     {
-        var (job, round) = (brief.Plan.Job, brief.Plan.Round);
+        var job = brief.Plan.Job;
+        var round = brief.Plan.Round;
         if (_known.Count >= MaxEntries)
             _known.Clear();
         // Keep the previous round for late updates.

@@ -45,7 +45,8 @@ internal sealed partial class SecureLeaf
         int Closed
     )> ReadAsync()
     {
-        var (job, round) = (_form.Plan.Job, _form.Plan.Round);
+        var job = _form.Plan.Job;
+        var round = _form.Plan.Round;
         var stored = await _messages.ReadAsync(job, round, _leaf, CancellationToken.None);
         var known = stored
             .Messages.Select(static message =>

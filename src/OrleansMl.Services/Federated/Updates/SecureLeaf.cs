@@ -50,9 +50,15 @@ internal sealed partial class SecureLeaf : IDisposable
         ILogger logger
     )
     {
-        (_form, _leaf, _messages, _ledger) = (form, leaf, messages, ledger);
-        (_threads, _proofs, _polls) = (threads, proofs, polls);
-        (_time, _logger) = (time, logger);
+        _form = form;
+        _leaf = leaf;
+        _messages = messages;
+        _ledger = ledger;
+        _threads = threads;
+        _proofs = proofs;
+        _polls = polls;
+        _time = time;
+        _logger = logger;
         _group = SecureGroup.Of(
             form.Plan.Plan.Secure!,
             RoundLeaves.Key(form.Plan.Job, form.Plan.Round, leaf),

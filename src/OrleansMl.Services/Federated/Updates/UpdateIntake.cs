@@ -70,7 +70,8 @@ internal sealed class UpdateIntake(
                         UpdateRefusals.PlanOutdated,
                         $"The update is based on the weights of round {task.Round}, which are too old. The current round ({open.Plan.Round}) needs weights from round {open.Brief.Oldest} or later."
                     );
-                (form, buffered) = (open, true);
+                form = open;
+                buffered = true;
             }
         }
         if (form is null)

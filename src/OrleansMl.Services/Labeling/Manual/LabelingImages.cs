@@ -43,7 +43,8 @@ internal static class LabelingImages
         if (column.Kind is not ColumnKind.ImageFile)
             return (column, values);
 
-        var (hashes, length) = (values.Texts ?? [], Feature.Length());
+        var hashes = values.Texts ?? [];
+        var length = Feature.Length();
         var pixels = new byte[hashes.Length * length];
         for (var row = 0; row < hashes.Length; row++)
         {

@@ -137,10 +137,15 @@ internal sealed class NextRows(
         return [];
     }
 
-    private (Task<int[]> Ranking, bool IsNew) StartRanking(LabelingWorkspace workspace) =>
-        workspace.Conflicts is { IsFaulted: false } started
-            ? (started, false)
-            : (workspace.Conflicts = Task.Run(() => RankAsync(workspace)), true);
+    private (Task<int[]> Ranking, bool IsNew) StartRanking(LabelingWorkspace workspace)
+    {
+        if (workspace.Conflicts is { IsFaulted: false } started)
+            return (started, false);
+
+        var ranking = Task.Run(() => RankAsync(workspace));
+        workspace.Conflicts = ranking;
+        return (ranking, true);
+    }
 
     private async Task<int[]> RankAsync(LabelingWorkspace workspace)
     {

@@ -23,7 +23,8 @@ internal sealed class PositionReader(ILocalArtifacts artifacts, IDatasetShards s
     )
     {
         var batches = new List<DatasetBatch>();
-        var (start, next) = (0L, 0);
+        var start = 0L;
+        var next = 0;
         foreach (var shard in dataset.Shards)
         {
             var rows = new List<long>();

@@ -15,7 +15,8 @@ internal sealed class RecentItems<T>(int capacity)
                 item = create();
             if (_items.Count == capacity)
                 _items.RemoveAt(0);
-            return _items[name] = item;
+            _items[name] = item;
+            return item;
         }
     }
 

@@ -93,12 +93,14 @@ internal sealed class ReviewQueue(LabelingWorkspaces workspaces, WorkspaceRows r
             () => HeldOutPredictions.Of(sample.Features, examples, classes, cancellationToken),
             cancellationToken
         );
-        return workspace.HeldOut = examples
+        var heldOut = examples
             .Zip(probabilities)
             .ToDictionary(
                 row => sample.Entries[row.First.Row],
                 row => (row.First.Class, row.Second)
             );
+        workspace.HeldOut = heldOut;
+        return heldOut;
     }
 
     private static IEnumerable<(int Entry, string Reason)> Rank(

@@ -193,7 +193,9 @@ internal sealed partial class ServingGpus(
         // Forgetting costs each version only one more attempt.
         if (_versions.Count >= options.Value.SessionLimit)
             _versions.Clear();
-        return _versions[version] = new() { WorkspaceBytes = options.Value.DeviceWorkspaceBytes };
+        var created = new History() { WorkspaceBytes = options.Value.DeviceWorkspaceBytes };
+        _versions[version] = created;
+        return created;
     }
 
     private Exclusion Exclude(AcceleratorException error) =>

@@ -84,7 +84,8 @@ internal sealed class ServingInstruments : IDisposable
                 return _utilization;
             var busy = _threads.BusyTicks;
             _utilization = (busy - _seenBusy) / ((double)passed * _threads.Count);
-            (_seenAt, _seenBusy) = (now, busy);
+            _seenAt = now;
+            _seenBusy = busy;
             return _utilization;
         }
     }

@@ -149,7 +149,10 @@ internal sealed partial class VersionBatcher
                 ownBatch = batch;
         }
         if (ownBatch is null)
-            burst.Add(ownBatch = new BurstBatch(this));
+        {
+            ownBatch = new BurstBatch(this);
+            burst.Add(ownBatch);
+        }
 
         ownBatch.Calls.Add(call);
         return WaitForResultAsync(call, cancellationToken);

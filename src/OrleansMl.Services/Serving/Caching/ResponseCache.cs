@@ -31,7 +31,8 @@ public sealed class ResponseCache : IDisposable, IDatabaseCache
     )
     {
         ArgumentNullException.ThrowIfNull(options);
-        (_counters, _time) = (counters, time);
+        _counters = counters;
+        _time = time;
         _store = new PredictionCacheStore(options.Value.MaxBytes);
         _instruments = new CacheInstruments(
             () => Read(store => store.Bytes),

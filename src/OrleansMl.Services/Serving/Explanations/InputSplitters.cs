@@ -38,7 +38,8 @@ public sealed class InputSplitters(IModelSource source, ILocalArtifacts artifact
         var splitter = await OffPoolAsync(() => InputSplitter.Read(onnx), cancellationToken);
         if (_cached.Count >= MaxCached)
             _cached.Clear();
-        return _cached[version] = splitter;
+        _cached[version] = splitter;
+        return splitter;
     }
 
     /// <summary>Runs decoding or tokenization on a thread of its own (invariant 4).</summary>

@@ -79,7 +79,8 @@ public sealed class ModelExplainer(
         var results = new (AttributionResult Result, int Target)[rows];
         for (var r = 0; r < rows; r++)
         {
-            var (row, maps) = (cut[r], rowMaps[r]);
+            var row = cut[r];
+            var maps = rowMaps[r];
             ReadOnlyMemory<byte>[] other =
             [
                 .. row.Select(
@@ -160,7 +161,8 @@ public sealed class ModelExplainer(
             );
 
         var cut = inputs.Select(RowPerturbation.Rows).ToArray();
-        var (rows, maps) = (new InferenceTensor[count][], new PlayerMap[count][]);
+        var rows = new InferenceTensor[count][];
+        var maps = new PlayerMap[count][];
         for (var r = 0; r < count; r++)
         {
             rows[r] =

@@ -39,13 +39,15 @@ public sealed class TreeExplainer(IModelSource source, ILocalArtifacts artifacts
         var file = SafetensorsFile.Read(lease.Path);
         if (_known.Count >= MaxCached)
             _known.Clear();
-        return _known[version] = new ExplainedTrees(
+        var explained = new ExplainedTrees(
             plan,
             plan.Heads.ToDictionary(
                 head => head.Name,
                 head => HeadTrees.Read(file.Get, ParameterNames.Head(head.Name))
             )
         );
+        _known[version] = explained;
+        return explained;
     }
 
     /// <inheritdoc/>

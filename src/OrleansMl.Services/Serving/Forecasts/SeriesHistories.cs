@@ -408,7 +408,7 @@ public sealed class SeriesHistories(
             entry.Latest = candidate;
             entry.Rows = latest.Rows;
             Evict(except: entry);
-            return entry.History = Task.Run(
+            var loading = Task.Run(
                 async () =>
                 {
                     var chosen = await chooser.ChooseAsync(candidate, CancellationToken.None);
@@ -417,6 +417,8 @@ public sealed class SeriesHistories(
                 },
                 CancellationToken.None
             );
+            entry.History = loading;
+return loading;
         }
     }
 

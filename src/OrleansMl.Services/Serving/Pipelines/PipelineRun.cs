@@ -228,7 +228,8 @@ internal sealed class PipelineRun(
                     new ConditionRows(count, slot => Value(Planned(node, slot), node.Rows))
                 );
         var yes = holds.Count(hold => hold);
-        var (on, off) = (new int[yes], new int[count - yes]);
+        var on = new int[yes];
+        var off = new int[count - yes];
         for (int i = 0, a = 0, b = 0; i < count; i++)
         {
             if (holds[i])
@@ -363,7 +364,8 @@ internal sealed class PipelineRun(
             var other = _decided[set.Decisions[i]]!;
             met = Intersect(met, other);
         }
-        return _rowSets[set.Index] = met;
+        _rowSets[set.Index] = met;
+        return met;
     }
 
     private static int[] Intersect(int[] a, int[] b)

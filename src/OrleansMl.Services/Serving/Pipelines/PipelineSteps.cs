@@ -74,7 +74,9 @@ internal sealed class PipelineSteps(
         var former = misfit is null ? null : await FindFormerAsync(step, model, cancellationToken);
         if (_choices.Count >= MaxCached)
             _choices.Clear();
-        return _choices[key] = new(new(model.Name, current), former ?? current, misfit);
+        var choice = new VersionChoice(new(model.Name, current), former ?? current, misfit);
+        _choices[key] = choice;
+        return choice;
     }
 
     /// <summary>Lists the current choice of each step whose model and alias exist.</summary>

@@ -87,7 +87,8 @@ public sealed class PredictionMetrics(IMeterFactory meters, TimeProvider time)
         {
             if (_tags.Count >= MaxCached)
                 _tags.Clear();
-            _tags[version] = tags = [.. Outcomes.Select(name => Tags(version, name))];
+            tags = [.. Outcomes.Select(name => Tags(version, name))];
+            _tags[version] = tags;
         }
         _duration.Record(time.GetElapsedTime(started, ended).TotalSeconds, tags[(int)outcome]);
     }

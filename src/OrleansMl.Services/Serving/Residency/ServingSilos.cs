@@ -76,7 +76,8 @@ internal sealed partial class ServingSilos(
             }
             _seen = snapshot;
             _seenWithoutGpus = _whole && up.TrueForAll(silo => silo.Gpus is null) ? snapshot : null;
-            return _silos = up;
+            _silos = up;
+            return up;
         }
     }
 

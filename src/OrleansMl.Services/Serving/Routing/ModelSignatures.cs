@@ -131,7 +131,8 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
                 || signature.Inputs.Any(input => input.Kind is ColumnKind.ImageFile)
             )
                 _prepared[version] = true;
-            return _signatures[version] = signature;
+            _signatures[version] = signature;
+            return signature;
         }
     }
 }

@@ -20,7 +20,10 @@ public sealed class TrafficPlan
         _aliases = policy.Aliases;
         _chooser = Chooser(model, routing);
         if (policy.Shadow is { } shadow && Find(model, shadow.Version) is { } version)
-            (Shadow, ShadowShare) = (version, shadow.Share);
+        {
+            Shadow = version;
+            ShadowShare = shadow.Share;
+        }
     }
 
     public long Experiment { get; }

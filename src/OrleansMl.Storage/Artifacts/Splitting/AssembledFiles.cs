@@ -18,10 +18,13 @@ internal sealed class AssembledFiles(IArtifactStore parts, LocalArtifactStore lo
         lock (_lock)
         {
             if (!_entries.TryGetValue(layout.Id, out entry))
-                _entries[layout.Id] = entry = new(
+            {
+                entry = new(
                     layout.Id,
                     Task.Run(() => AssembleAsync(layout), CancellationToken.None)
                 );
+                _entries[layout.Id] = entry;
+            }
             entry.Readers++;
         }
 

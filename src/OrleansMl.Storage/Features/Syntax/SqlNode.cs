@@ -8,7 +8,9 @@ internal sealed class SqlNode
 
     public SqlNode(SqlNodeKind kind, string text, params IReadOnlyList<SqlNode> operands)
     {
-        (Kind, Text, Operands) = (kind, text, operands);
+        Kind = kind;
+        Text = text;
+        Operands = operands;
         Depth = 1 + operands.Select(operand => operand.Depth).DefaultIfEmpty().Max();
         RequireDepth(Depth);
     }

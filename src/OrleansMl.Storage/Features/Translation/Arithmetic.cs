@@ -41,7 +41,8 @@ internal static class Arithmetic
         if (widest is SqlType.Integer && name is not ("/" or "^" or "**"))
             return TypedSql.Call(SqlType.Integer, left, right, OnIntegers(name));
 
-        var (first, second) = (Casts.To(left, SqlType.Double), Casts.To(right, SqlType.Double));
+        var first = Casts.To(left, SqlType.Double);
+        var second = Casts.To(right, SqlType.Double);
         var operation = OnDoubles(name);
         if (widest is not SqlType.Decimal || name is not ("+" or "-" or "*" or "%"))
             return TypedSql.Call(SqlType.Double, first, second, operation);

@@ -88,7 +88,10 @@ internal static class Conversions
         var scale = type is SqlType.Decimal ? typed.Max(value => value.Scale) : 0;
         var isNumber = type is SqlType.Boolean or SqlType.Integer or SqlType.Decimal;
         if (isNumber && values.Any(IsUntypedNumber))
-            (type, scale) = (SqlType.Double, 0);
+        {
+            type = SqlType.Double;
+            scale = 0;
+        }
         if (type is SqlType.Boolean && values.Any(value => value.Has(SqlTraits.IntegerText)))
             type = SqlType.Integer;
 

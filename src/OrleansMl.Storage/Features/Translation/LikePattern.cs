@@ -15,7 +15,10 @@ internal static class LikePattern
         int[] characters = [.. text.EnumerateRunes().Select(rune => rune.Value)];
 
         // After a mismatch it is enough to let the latest % take one more character.
-        var (item, position, lastRun, runEnd) = (0, 0, -1, 0);
+        var item = 0;
+        var position = 0;
+        var lastRun = -1;
+        var runEnd = 0;
         for (var steps = 0; position < characters.Length; steps++)
         {
             if (steps > TextSearch.MaxSteps)
@@ -23,11 +26,20 @@ internal static class LikePattern
 
             var expected = item < items.Count ? items[item] : int.MinValue;
             if (expected is AnyRun)
-                (lastRun, runEnd) = (item++, position);
+            {
+                lastRun = item++;
+                runEnd = position;
+            }
             else if (expected is AnyOne || expected == characters[position])
-                (item, position) = (item + 1, position + 1);
+            {
+                item = item + 1;
+                position = position + 1;
+            }
             else if (lastRun >= 0)
-                (item, position) = (lastRun + 1, ++runEnd);
+            {
+                item = lastRun + 1;
+                position = ++runEnd;
+            }
             else
                 return false;
         }

@@ -58,7 +58,9 @@ internal static partial class SqlValueText
     public static (long Local, long Offset) ParseTimestamp(string text)
     {
         var match = TimestampPattern().Match(text);
-        var (year, month, day) = (Part("year"), Part("month"), Part("day"));
+        var year = Part("year");
+        var month = Part("month");
+        var day = Part("day");
         var fraction = int.Parse(match.Groups["fraction"].Value.PadRight(6, '0')[..6], Invariant);
         var seconds = (Part("hour") * 3600L) + (Part("minute") * 60) + Part("second");
         var time = (seconds * SqlCalendar.Second) + fraction;

@@ -107,7 +107,10 @@ internal sealed class RollbackDetector(PostgreSqlDatabase database, TimeProvider
         }
         // Not awaited, because a heartbeat that waits for the lost server must not delay the record of its loss.
         else if (Outdated is null && seen is not null && _beating.IsCompleted)
-            (_beating = BeatAsync(seen.Beat, cancellationToken)).Ignore();
+        {
+            _beating = BeatAsync(seen.Beat, cancellationToken);
+            _beating.Ignore();
+        }
 
         return unrecovered;
     }

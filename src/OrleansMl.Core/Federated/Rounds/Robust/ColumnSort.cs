@@ -58,7 +58,9 @@ internal static class ColumnSort
             top *= 2;
         for (var p = rows < 2 ? 0 : top; p > 0; p /= 2)
         {
-            var (q, remainder, distance) = (top, 0, p);
+            var q = top;
+            var remainder = 0;
+            var distance = p;
             while (true)
             {
                 // The algorithm's condition (i & p) == r holds for runs of p rows, 2p apart.
@@ -66,7 +68,9 @@ internal static class ColumnSort
                     Exchange(ref first, run, Math.Min(run + p, rows - distance), distance);
                 if (q == p)
                     break;
-                (distance, q, remainder) = (q - p, q / 2, p);
+                distance = q - p;
+                q = q / 2;
+                remainder = p;
             }
         }
     }

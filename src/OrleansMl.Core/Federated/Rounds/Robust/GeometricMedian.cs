@@ -119,7 +119,10 @@ public sealed class GeometricMedian : IRobustRule
         var weights = new double[distances.Length];
         var sum = 0.0;
         for (var i = 0; i < weights.Length; i++)
-            sum += weights[i] = scale / Math.Max(distances[i], Smoothing * scale);
+        {
+            weights[i] = scale / Math.Max(distances[i], Smoothing * scale);
+            sum += weights[i];
+        }
         for (var i = 0; i < weights.Length; i++)
             weights[i] /= sum;
         return weights;

@@ -54,7 +54,8 @@ internal sealed class GramStripe
     )
     {
         var stripe = new GramStripe(updates.Count, scratch);
-        var (values, window) = (scratch.Values, scratch.Window);
+        var values = scratch.Values;
+        var window = scratch.Window;
         for (; begin < end; begin += window)
         {
             cancellationToken.ThrowIfCancellationRequested();

@@ -24,7 +24,9 @@ public sealed class Krum : IRobustRule
     private Krum(string name, int byzantine, int keep)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(byzantine);
-        (_name, _byzantine, _keep) = (name, byzantine, keep);
+        _name = name;
+        _byzantine = byzantine;
+        _keep = keep;
     }
 
     /// <summary>Creates Multi-Krum, which averages the best updates.</summary>

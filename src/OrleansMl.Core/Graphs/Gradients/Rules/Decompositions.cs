@@ -27,7 +27,8 @@ internal static class Decompositions
 
     private static Symbol Attention(ForwardNode op)
     {
-        var (heads, keyHeads) = (HeadsOf(op, 0, "q_num_heads"), HeadsOf(op, 1, "kv_num_heads"));
+        var heads = HeadsOf(op, 0, "q_num_heads");
+        var keyHeads = HeadsOf(op, 1, "kv_num_heads");
         var size = op.SampleShape()[^1] / (op.Rank() == 3 ? heads : 1);
         var scores = (ToHeads(op, 0, heads) * op.Float("scale", 1 / Math.Sqrt(size))).MatMul(
             Repeated(1).SwapAxes(4, 2, 3)
@@ -63,17 +64,16 @@ internal static class Decompositions
     private static Symbol RotaryEmbedding(ForwardNode op)
     {
         var heads = HeadsOf(op, 0, "num_heads");
-        var (x, size) = (
-            ToHeads(op, 0, heads),
-            op.SampleShape()[^1] / (op.Rank() == 3 ? heads : 1)
-        );
+        var x = ToHeads(op, 0, heads);
+        var size = op.SampleShape()[^1] / (op.Rank() == 3 ? heads : 1);
         var rotated = op.Node.Integer("rotary_embedding_dim") is > 0 and var given ? given : size;
 
         // The two members of a pair are neighbors, or half of the rotated width apart.
         var axis = op.Flag("interleaved") ? 4 : 3;
         long[] shape = axis == 4 ? [0, 0, 0, -1, 2] : [0, 0, 0, 2, -1];
         var pair = x.Slice(0, rotated, axis: 3).Reshape(shape).Split(axis, 2);
-        var (cos, sin) = (Angles(1), Angles(2));
+        var cos = Angles(1);
+        var sin = Angles(2);
         var y = Symbol
             .Concat(axis, (pair[0] * cos) - (pair[1] * sin), (pair[0] * sin) + (pair[1] * cos))
             .Reshape(0, 0, 0, -1);
@@ -96,7 +96,8 @@ internal static class Decompositions
 
     private static Symbol LocalResponse(ForwardNode op)
     {
-        var (x, size) = (op[0], op.Node.Integer("size"));
+        var x = op[0];
+        var size = op.Node.Integer("size");
         var means = (x * x)
             .Reshape(0, 0, -1)
             .Unsqueeze(1)
@@ -118,7 +119,9 @@ internal static class Decompositions
     private static Symbol SequenceAt(ForwardNode op)
     {
         var split = op with { Node = op.Forward.Path.Index.ProducerOf(op.Node.Input[0])! };
-        var (x, axis, position) = (split[0], split.Axis(0), op[1].Reshape(1));
+        var x = split[0];
+        var axis = split.Axis(0);
+        var position = op[1].Reshape(1);
         if (!split.Has(1))
             return x.Apply(
                 "Gather",

@@ -60,7 +60,8 @@ internal static class ElementwiseRules
 
     private static Symbol?[] Pow(ForwardNode op)
     {
-        var (x, exponent) = (op[0], op[1].Cast(op[0].Type));
+        var x = op[0];
+        var exponent = op[1].Cast(op[0].Type);
         var lowered = op.Forward.IsFilledWith(op[1].Name, 2)
             ? x
             : x.Apply("Pow", exponent.OneIfZero() - 1);

@@ -13,8 +13,11 @@ internal static class MatrixRules
 
     private static Symbol?[] Gemm(ForwardNode op)
     {
-        var (a, b, gradient) = (op[0], op[1], op.Gradient * op.Float("alpha", 1));
-        var (transposeA, transposeB) = (op.Flag("transA"), op.Flag("transB"));
+        var a = op[0];
+        var b = op[1];
+        var gradient = op.Gradient * op.Float("alpha", 1);
+        var transposeA = op.Flag("transA");
+        var transposeB = op.Flag("transB");
         return
         [
             transposeA
@@ -29,7 +32,9 @@ internal static class MatrixRules
 
     private static Symbol[] MatMul(ForwardNode op)
     {
-        var (a, b, gradient) = (op[0], op[1], op.Gradient);
+        var a = op[0];
+        var b = op[1];
+        var gradient = op.Gradient;
         switch (op.Rank(0), op.Rank(1))
         {
             case (_, 1):

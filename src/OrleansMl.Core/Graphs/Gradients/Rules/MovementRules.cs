@@ -115,7 +115,8 @@ internal static class MovementRules
 
     private static Symbol[] Gather(ForwardNode op)
     {
-        var (axis, shape) = (op.Axis(0), op.Shape());
+        var axis = op.Axis(0);
+        var shape = op.Shape();
         var gradient = op.Gradient;
         if (op.Node.PaddingIndex() is { } padding)
             gradient *= (

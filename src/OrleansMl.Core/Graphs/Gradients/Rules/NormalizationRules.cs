@@ -27,18 +27,13 @@ internal static class NormalizationRules
 
     private static Symbol[] Batch(ForwardNode op)
     {
-        var (x, gradient, rank) = (op[0], op.Gradient, op.Rank());
-        var (mean, variance) = (
-            x with
-            {
-                Name = op.Node.Input[3],
-            },
-            x with
-            {
-                Name = op.Node.Input[4],
-            }
-        );
-        var (zeros, ones) = (x.Filled(op.Shape(1), 0), x.Filled(op.Shape(1), 1));
+        var x = op[0];
+        var gradient = op.Gradient;
+        var rank = op.Rank();
+        var mean = x with { Name = op.Node.Input[3] };
+        var variance = x with { Name = op.Node.Input[4] };
+        var zeros = x.Filled(op.Shape(1), 0);
+        var ones = x.Filled(op.Shape(1), 1);
         var biasGradient = SumPerChannel(gradient, rank);
         var scaleGradient = SumPerChannel(gradient * Normalize(ones, zeros), rank);
 

@@ -20,7 +20,8 @@ internal sealed class RecurrentDirection
 
     public RecurrentDirection(ForwardNode op, int index, string[] defaultActivations)
     {
-        (_op, _index) = (op, index);
+        _op = op;
+        _index = index;
         _activations = op.Node.Find("activations") is { Strings.Count: > 0 } given
             ?
             [
@@ -140,7 +141,8 @@ internal sealed class RecurrentDirection
     )
     {
         var nodes = _op.Forward.Graph.Node;
-        var (first, name) = (nodes.Count, $"{_op.Node.Output[0]}/scan{nodes.Count}");
+        var first = nodes.Count;
+        var name = $"{_op.Node.Output[0]}/scan{nodes.Count}";
         Symbol[] inputs =
         [
             .. initial

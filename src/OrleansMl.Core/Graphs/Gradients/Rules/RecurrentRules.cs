@@ -58,8 +58,10 @@ internal static class RecurrentRules
     private static Symbol?[] Lstm(RecurrentDirection pass)
     {
         var sums = (pass.FromInput + pass.FromHidden).Split(2, 4);
-        var (input, output) = (pass.Activate(0, sums[0]), pass.Activate(0, sums[1]));
-        var (forget, candidate) = (pass.Activate(0, sums[2]), pass.Activate(1, sums[3]));
+        var input = pass.Activate(0, sums[0]);
+        var output = pass.Activate(0, sums[1]);
+        var forget = pass.Activate(0, sums[2]);
+        var candidate = pass.Activate(1, sums[3]);
         var (_, cells) = pass.Scan(
             [pass.InitialState(1)],
             [forget.Value, input.Value * candidate.Value],
@@ -91,7 +93,9 @@ internal static class RecurrentRules
             backward: true,
             (carried, step) =>
             {
-                var (cellSlope, gateSlopes, kept) = (step[2], step[3], step[4]);
+                var cellSlope = step[2];
+                var gateSlopes = step[3];
+                var kept = step[4];
                 var hidden = carried[0] + step[0];
                 var cell = carried[1] + step[1] + (hidden * cellSlope);
                 var gate = Symbol.Concat(1, cell, hidden, cell, cell) * gateSlopes;
@@ -103,11 +107,9 @@ internal static class RecurrentRules
 
     private static Symbol?[] Gru(RecurrentDirection pass, bool resetsAfter)
     {
-        var (fromInput, fromHidden, weights) = (
-            pass.FromInput.Split(2, 3),
-            pass.FromHidden.Split(2, 3),
-            pass.Recurrent.Split(0, 3)
-        );
+        var fromInput = pass.FromInput.Split(2, 3);
+        var fromHidden = pass.FromHidden.Split(2, 3);
+        var weights = pass.Recurrent.Split(0, 3);
         var update = pass.Activate(0, fromInput[0] + fromHidden[0]);
         var reset = pass.Activate(0, fromInput[1] + fromHidden[1]);
         var gated = resetsAfter ? fromHidden[2] : pass.Previous;
@@ -133,13 +135,11 @@ internal static class RecurrentRules
             backward: true,
             (carried, step) =>
             {
-                var (updateSlope, resetSlope, candidateSlope, kept, passed) = (
-                    step[1],
-                    step[2],
-                    step[3],
-                    step[4],
-                    step[5]
-                );
+                var updateSlope = step[1];
+                var resetSlope = step[2];
+                var candidateSlope = step[3];
+                var kept = step[4];
+                var passed = step[5];
                 var hidden = carried[0] + step[0];
                 var ofCandidate = hidden * candidateSlope;
                 var ofProduct = resetsAfter ? ofCandidate : ofCandidate.MatMul(weights[2]);

@@ -70,7 +70,8 @@ internal static class ReductionRules
 
     private static Symbol[] Product(ForwardNode op)
     {
-        var (isZero, factors) = (op[0].Mask("Equal", 0), op[0].OneIfZero());
+        var isZero = op[0].Mask("Equal", 0);
+        var factors = op[0].OneIfZero();
         var hasNoOtherZero = SumAlongAxes(op, isZero).Mask("Equal", isZero);
         return [KeepAxes(op, op.Gradient * op.ApplyTo(factors)) / factors * hasNoOtherZero];
     }

@@ -25,8 +25,10 @@ internal sealed class SlidingWindow
 
     public SlidingWindow(ForwardNode op, long[] kernel, Symbol image, Symbol map)
     {
-        (Rank, _groups) = (kernel.Length, op.Node.Integer("group", 1));
-        (_strides, _dilations) = (List("strides", Rank, 1), List("dilations", Rank, 1));
+        Rank = kernel.Length;
+        _groups = op.Node.Integer("group", 1);
+        _strides = List("strides", Rank, 1);
+        _dilations = List("dilations", Rank, 1);
         _extents = [.. kernel.Zip(_dilations, (size, dilation) => ((size - 1) * dilation) + 1)];
         _mapSize = map.Shape().Slice(2);
 

@@ -48,7 +48,8 @@ internal static class SpatialRules
 
         // ONNX Runtime pools many times more slowly if it must return the indices. So each maximum is repeated over its window,
         // and a second pooling finds the first element that equals it.
-        var (x, kernel) = (op[0], op.Node.Find("kernel_shape")!.Ints);
+        var x = op[0];
+        var kernel = op.Node.Find("kernel_shape")!.Ints;
         var scales = x.Vector([1, 1, .. kernel]).Cast(DataType.Float);
         var maxima = op.Output.Apply(
             "Resize",
@@ -106,7 +107,8 @@ internal static class SpatialRules
     /// <summary>Every mode is linear along each axis, so resizing an identity matrix yields that axis's interpolation weights.</summary>
     private static Symbol[] Resize(ForwardNode op)
     {
-        var (gradient, rank) = (op.Gradient, op.Rank());
+        var gradient = op.Gradient;
+        var rank = op.Rank();
         var hasScales = op.Has(2) && op.SampleShape(2) is not [0];
         var axes = op.Node.Find("axes")?.Ints.ToArray() ?? ForwardNode.Axes(0, rank);
         foreach (var (i, axis) in axes.Select(axis => (int)(axis + rank) % rank).Index())

@@ -101,7 +101,8 @@ internal static class UnaryRules
 
     private static Symbol TanhGeluSlope(Symbol x)
     {
-        var (square, scaled) = (x * x, x * Math.Sqrt(2 / Math.PI));
+        var square = x * x;
+        var scaled = x * Math.Sqrt(2 / Math.PI);
         var curve = (scaled * ((square * GeluCubicCoefficient) + 1)).Apply("Tanh");
         return (
                 curve

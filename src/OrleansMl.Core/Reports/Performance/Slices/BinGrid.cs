@@ -17,7 +17,8 @@ internal sealed class BinGrid
         _counts = new int[(first.Count + 1) * _width];
         _sums = new double[_counts.Length];
 
-        var (down, across) = (first.Bins, second?.Bins);
+        var down = first.Bins;
+        var across = second?.Bins;
         foreach (var row in rows)
         {
             var cell = ((down[row] + 1) * _width) + (across is null ? 0 : across[row]) + 1;
@@ -38,7 +39,8 @@ internal sealed class BinGrid
     /// <summary>Returns the number of rows in both ranges and the sum of their scores.</summary>
     public (int Count, double Sum) Sum(BinRange first, BinRange second)
     {
-        var (top, bottom) = (first.From * _width, first.To * _width);
+        var top = first.From * _width;
+        var bottom = first.To * _width;
         return (
             _counts[bottom + second.To]
                 - _counts[bottom + second.From]

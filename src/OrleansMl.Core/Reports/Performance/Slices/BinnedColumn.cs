@@ -59,7 +59,8 @@ internal sealed class BinnedColumn
 
     private BinnedColumn(DatasetColumn column, double[] values, IReadOnlyList<double> quantiles)
     {
-        (_column, IsOrdered) = (column, true);
+        _column = column;
+        IsOrdered = true;
         _edges = FindEdges(values, quantiles);
         ValueBins = _edges.Length + 1;
         Bins = Array.ConvertAll(values, value => (byte)BinOf(value));

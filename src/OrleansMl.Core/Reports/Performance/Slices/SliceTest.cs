@@ -74,10 +74,8 @@ internal sealed class SliceTest
             return independent;
 
         int[] rest = [.. _rows.Except(slice)];
-        var (inside, outside) = (
-            slice.Average(row => Scores[row]),
-            rest.Average(row => Scores[row])
-        );
+        var inside = slice.Average(row => Scores[row]);
+        var outside = rest.Average(row => Scores[row]);
         double[] influence =
         [
             .. slice.Select(row => (Scores[row] - inside) / slice.Length),
@@ -107,7 +105,8 @@ internal sealed class SliceTest
 
     private static double[] Rank(double[] errors, int[] rows)
     {
-        var (sorted, order) = (Array.ConvertAll(rows, row => errors[row]), rows.ToArray());
+        var sorted = Array.ConvertAll(rows, row => errors[row]);
+        var order = rows.ToArray();
         Array.Sort(sorted, order);
 
         var ranks = new double[errors.Length];
@@ -126,13 +125,15 @@ internal sealed class SliceTest
 
     private double HypergeometricEvidence(int count, int wrong)
     {
-        var (all, allWrong) = (_rows.Length, (int)_total);
+        var all = _rows.Length;
+        var allWrong = (int)_total;
         var first =
             LogChoose(allWrong, wrong)
             + LogChoose(all - allWrong, count - wrong)
             - LogChoose(all, count);
 
-        var (tail, term) = (1.0, 1.0);
+        var tail = 1.0;
+        var term = 1.0;
         for (var k = wrong; k < Math.Min(count, allWrong) && term > 1e-9 * tail; k++)
         {
             term *=

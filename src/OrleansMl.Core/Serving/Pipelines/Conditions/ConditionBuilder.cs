@@ -77,7 +77,8 @@ internal sealed class ConditionBuilder(Func<string, int, ConditionOperand> resol
 
     private ConditionNode Compare(Expression part)
     {
-        var (left, right) = (Build(part.Parts[0]), Build(part.Parts[1]));
+        var left = Build(part.Parts[0]);
+        var right = Build(part.Parts[1]);
         return ConditionNodes.Compare(left, part.Text, right)
             ?? throw new ExpressionException(
                 part.At,

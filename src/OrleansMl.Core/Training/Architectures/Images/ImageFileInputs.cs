@@ -20,10 +20,8 @@ internal static class ImageFileInputs
     /// <summary>Returns the size to which an input's files are resized. Omitted settings come from the start version's input, if there is one.</summary>
     public static ImageResize ResizeOf(InputFeatureConfig input, InputPlan? then = null)
     {
-        var (given, earlier) = (
-            input.Preprocessing as ImagePreprocessing,
-            then?.Transform as ImageTransform
-        );
+        var given = input.Preprocessing as ImagePreprocessing;
+        var earlier = then?.Transform as ImageTransform;
         return new ImageResize(
             given?.Height ?? given?.Width ?? earlier?.Height ?? DefaultSide,
             given?.Width ?? given?.Height ?? earlier?.Width ?? DefaultSide

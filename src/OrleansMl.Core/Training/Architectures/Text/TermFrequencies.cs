@@ -21,7 +21,9 @@ public static class TermFrequencies
 
     private static TextTransform FitBuckets(TextTransform text, IEnumerable<string?> texts)
     {
-        var (rows, frequencies, counts) = (0, new int[text.Width], new float[text.Width]);
+        var rows = 0;
+        var frequencies = new int[text.Width];
+        var counts = new float[text.Width];
         foreach (var each in texts)
         {
             rows++;

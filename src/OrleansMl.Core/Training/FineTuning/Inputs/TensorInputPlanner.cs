@@ -21,7 +21,8 @@ internal static class TensorInputPlanner
         GraphInputRange? range
     )
     {
-        var (shape, largest) = (column.Column.Shape, TensorColumns.LargestShape(column.Splits));
+        var shape = column.Column.Shape;
+        var largest = TensorColumns.LargestShape(column.Splits);
         var isRagged = shape.Contains(TensorColumns.Variable);
         List<long> row = [.. tensor.Shape.Skip(1)];
         if (

@@ -23,7 +23,9 @@ internal static class TimeBlocks
         var sorted = Array.ConvertAll(rows, row => times[row]);
         Array.Sort(sorted, rows);
 
-        var (blocks, start, count) = (new List<int[]>(), 0, CountFor(rows.Length));
+        var blocks = new List<int[]>();
+        var start = 0;
+        var count = CountFor(rows.Length);
         for (var end = 1; end <= rows.Length; end++)
         {
             var isFull = (long)(end - start) * (count - blocks.Count) >= rows.Length - start;

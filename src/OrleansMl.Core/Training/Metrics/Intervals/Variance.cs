@@ -49,7 +49,8 @@ internal readonly record struct Variance(double Value, double Degrees)
         if (sum <= 0)
             return this;
 
-        var (own, others) = (Value / sum, other.Value / sum);
+        var own = Value / sum;
+        var others = other.Value / sum;
         return new Variance(sum, 1 / ((own * own / Degrees) + (others * others / other.Degrees)));
     }
 

@@ -59,20 +59,17 @@ public sealed record TextEmbedding(string Tensor, int Dimensions, int MaxTokens)
 
     internal override Symbol WriteStatistics(ObjectiveGraph graph)
     {
-        var (tokens, labels) = (graph.Tokens!, graph.Labels);
+        var tokens = graph.Tokens!;
+        var labels = graph.Labels;
         var isToken = labels.Compare("GreaterOrEqual", labels.Constant(0));
-        var (ids, mask) = (
-            isToken.Choose(labels, labels.Constant(tokens.PadId!.Value)),
-            isToken.Cast(DataType.Int64)
-        );
+        var ids = isToken.Choose(labels, labels.Constant(tokens.PadId!.Value));
+        var mask = isToken.Cast(DataType.Int64);
         List<(string, Symbol)> inputs = [(tokens.Values.Name, ids), (tokens.Mask!.Name, mask)];
         if (tokens.TypeIds is { } types)
             inputs.Add((types.Name, mask * 0));
 
-        var (anchors, positives) = (
-            Normalize(graph.Floats(Tensor)),
-            Normalize(graph.Repeat(Tensor, inputs))
-        );
+        var anchors = Normalize(graph.Floats(Tensor));
+        var positives = Normalize(graph.Repeat(Tensor, inputs));
         var logits = anchors.MatMul(positives.Transpose(1, 0)) * Scale;
 
         return Symbol.Concat(
@@ -105,10 +102,8 @@ public sealed record TextEmbedding(string Tensor, int Dimensions, int MaxTokens)
         for (var i = 0; i < factors.Length; i++)
             factors[i] = random.NextBelow(KeyModulus);
 
-        var (positions, modulus) = (
-            mask.Apply("CumSum", mask.Constant(1)),
-            ids.Constant(KeyModulus)
-        );
+        var positions = mask.Apply("CumSum", mask.Constant(1));
+        var modulus = ids.Constant(KeyModulus);
         var terms =
             ids.Vector(factors).Reshape(-1, KeyParts).Apply("Gather", positions, Integer("axis", 0))
             * ((ids + 1) * mask).Unsqueeze(2);

@@ -54,7 +54,8 @@ public sealed record TokenClassification(string Tensor, SpanOutput Spans, int Ma
 
     internal override Symbol WriteStatistics(ObjectiveGraph graph)
     {
-        var (logits, labels) = (graph.Floats(Spans.Tensor), graph.Labels);
+        var logits = graph.Floats(Spans.Tensor);
+        var labels = graph.Labels;
         var predicted = logits.Apply("ArgMax", Integer("axis", 2), Integer("keepdims", 0)) with
         {
             Type = DataType.Int64,

@@ -29,7 +29,8 @@ internal static class TokenClassificationPlanner
                 $"{request.Start.Version} is not a text encoder with a tokenizer and an attention mask. Deploy it with tokenizer=, or import its Hugging Face folder."
             );
 
-        var (name, input) = (request.Output.Name, request.Inputs[0].Tensor.Name);
+        var name = request.Output.Name;
+        var input = request.Inputs[0].Tensor.Name;
         if (name == input)
             return request.Reject(
                 "name",

@@ -38,7 +38,8 @@ public sealed class Backtest
         Action pulse
     )
     {
-        (_plan, Origins) = (plan, origins);
+        _plan = plan;
+        Origins = origins;
         Points = new Point[origins.Sum(origin => origin.Steps().Count())];
         Forecasts = [.. ForecastMethods.All.Select(_ => Array.Empty<double>())];
 
@@ -142,8 +143,10 @@ public sealed class Backtest
     /// <param name="seeksMean">Whether to minimize squared errors. Absolute errors would reward a forecast of 0 for intermittent demand.</param>
     private double[] ChooseWeights(List<int> methods, int[] points, bool seeksMean)
     {
-        var (weights, sums) = (new double[Forecasts.Length], new double[Points.Length]);
-        var (best, bestLoss) = (weights, double.PositiveInfinity);
+        var weights = new double[Forecasts.Length];
+        var sums = new double[Points.Length];
+        var best = weights;
+        var bestLoss = double.PositiveInfinity;
         var alone = methods.ToDictionary(method => method, method => LossOf(Forecasts[method], 1));
         for (var round = 1; round <= WeightRounds; round++)
         {
@@ -153,7 +156,10 @@ public sealed class Backtest
                 sums[point] += Forecasts[next][point];
 
             if (round == 1 || loss < bestLoss)
-                (best, bestLoss) = ([.. weights.Select(count => count / round)], loss);
+            {
+                best = [.. weights.Select(count => count / round)];
+                bestLoss = loss;
+            }
         }
         if (alone.Values.Min() is not (> 0 and < double.PositiveInfinity))
             return best;
@@ -213,7 +219,8 @@ public sealed class Backtest
             point => Points[point].Step,
             point => (Points[point].Actual - Combine(blend, point)) / Points[point].Spread
         );
-        var (lower, upper) = (new double[_plan.Horizon], new double[_plan.Horizon]);
+        var lower = new double[_plan.Horizon];
+        var upper = new double[_plan.Horizon];
         var reach = Math.Min(
             _plan.Horizon,
             (int)((long)MinErrors * _plan.Horizon / Math.Max(1, points.Length) / 2)
@@ -232,10 +239,8 @@ public sealed class Backtest
 
             // The ranks of split conformal prediction, which widen the interval when errors are few.
             var outside = Math.Max(0, (int)((errors.Length + 1) * (1 - _plan.Interval) / 2) - 1);
-            (lower[step - 1], upper[step - 1]) = (
-                Math.Min(0, errors[outside]),
-                Math.Max(0, errors[^(outside + 1)])
-            );
+            lower[step - 1] = Math.Min(0, errors[outside]);
+            upper[step - 1] = Math.Max(0, errors[^(outside + 1)]);
         }
         return blend with { Lower = lower, Upper = upper };
     }

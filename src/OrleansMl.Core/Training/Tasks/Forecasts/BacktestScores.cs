@@ -23,7 +23,8 @@ public sealed class BacktestScores
         Func<int, Combination> combinationOf
     )
     {
-        (_backtest, _points) = (backtest, backtest.Points);
+        _backtest = backtest;
+        _points = backtest.Points;
         _scales = new(table.Grid, table);
         _forecasts = new double[_points.Length];
         _intervals = new (double, double)[_points.Length];

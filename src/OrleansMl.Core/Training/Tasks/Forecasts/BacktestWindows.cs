@@ -24,7 +24,8 @@ public sealed class BacktestWindows
     /// <exception cref="InvalidInputException">No series is long enough for a backtest.</exception>
     public BacktestWindows(ForecastPlan plan, IReadOnlyList<(TimeSeries Series, int Length)> series)
     {
-        (_plan, _series) = (plan, series);
+        _plan = plan;
+        _series = series;
         var median = OrderStatistics.Median([.. series.Select(each => (double)each.Length)]);
         var affordable =
             Math.Min(MaxFraction * median, (double)MaxPoints / series.Count) / plan.Horizon;

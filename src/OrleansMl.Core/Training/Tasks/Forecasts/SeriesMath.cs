@@ -21,12 +21,16 @@ internal static class SeriesMath
     /// <summary>Returns the mean absolute difference between values that are <paramref name="lag"/> steps apart.</summary>
     public static double MeanChange(ReadOnlySpan<double> values, int lag)
     {
-        var (sum, count) = (0.0, 0);
+        var sum = 0.0;
+        var count = 0;
         for (var i = lag; i < values.Length; i++)
         {
             var change = Math.Abs(values[i] - values[i - lag]);
             if (!double.IsNaN(change))
-                (sum, count) = (sum + change, count + 1);
+            {
+                sum = sum + change;
+                count = count + 1;
+            }
         }
         return sum / count;
     }
@@ -64,11 +68,15 @@ internal static class SeriesMath
 
     private static double MeanOf(ReadOnlySpan<double> values, double center, bool isDistance)
     {
-        var (sum, count) = (0.0, 0);
+        var sum = 0.0;
+        var count = 0;
         foreach (var value in values)
         {
             if (!double.IsNaN(value))
-                (sum, count) = (sum + (isDistance ? Math.Abs(value - center) : value), count + 1);
+            {
+                sum = sum + (isDistance ? Math.Abs(value - center) : value);
+                count = count + 1;
+            }
         }
         return sum / count;
     }

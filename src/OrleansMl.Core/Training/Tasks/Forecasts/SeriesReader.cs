@@ -257,13 +257,15 @@ public sealed class SeriesReader(ForecastPlan plan)
 
     private string? FindProblem(List<Observation> rows, TimeGrid grid, long last)
     {
-        var (previous, repeats) = ((long?)null, 0);
+        long? previous = null;
+        var repeats = 0;
         foreach (var (time, _, _, _) in rows)
         {
             if (grid.IndexOf(time) is not { } index)
                 return $"has a row at {grid.Format(time)}, but the other times are {grid.Describe()} apart, such as {grid.Format(grid.Anchor)}. Set 'step' (--step) to sum the rows per day, week or month.";
 
-            (repeats, previous) = (index == previous ? repeats + 1 : 0, index);
+            repeats = index == previous ? repeats + 1 : 0;
+            previous = index;
             if (
                 repeats > 0
                 && plan.Duplicates is DuplicateRule.Reject
@@ -331,11 +333,13 @@ public sealed class SeriesReader(ForecastPlan plan)
         _steps += values.Length;
         _gaps += values.Length;
 
-        var (previous, count) = (-1L, 0);
+        var previous = -1L;
+        var count = 0;
         foreach (var (time, value, place, _) in rows)
         {
             var step = grid.IndexOf(time)!.Value - first;
-            (count, previous) = (step == previous ? count + 1 : 1, step);
+            count = step == previous ? count + 1 : 1;
+            previous = step;
             values[step] = count == 1 ? value : Merge(values[step], value, count);
             _gaps -= count == 1 ? 1 : 0;
             if (places.Length > 0)

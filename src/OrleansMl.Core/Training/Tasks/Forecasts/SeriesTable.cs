@@ -111,7 +111,8 @@ public sealed record SeriesTable(
     private TimeSeries MeanOf(Func<double, long, double> term)
     {
         var first = Math.Max(Series.Values.Min(series => series.First), Last - MaxSteps);
-        var (sums, counts) = (new double[Last - first + 1], new int[Last - first + 1]);
+        var sums = new double[Last - first + 1];
+        var counts = new int[Last - first + 1];
         foreach (var series in Series.Values)
         {
             for (var index = Math.Max(first, series.First); index <= series.Last; index++)

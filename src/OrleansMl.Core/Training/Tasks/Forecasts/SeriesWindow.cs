@@ -40,7 +40,10 @@ public sealed class SeriesWindow
     /// <param name="origin">The grid index of the last of them.</param>
     public SeriesWindow(ForecastPlan plan, ReadOnlyMemory<double> history, long origin)
     {
-        (_plan, _history, _origin, _season) = (plan, history, origin, plan.Seasons[0]);
+        _plan = plan;
+        _history = history;
+        _origin = origin;
+        _season = plan.Seasons[0];
         var observed = history.Span[..(SeriesMath.LastObserved(history.Span) + 1)];
         var length = Math.Max(
             Math.Max(LongCycles * plan.Seasons[^1], SpreadCycles * _season),
@@ -94,10 +97,8 @@ public sealed class SeriesWindow
     /// <summary>Writes the features of a tree method for the value some steps after the origin.</summary>
     public void WriteFeatures(ForecastMethod method, int step, Span<float> features)
     {
-        var (anchor, scale) = (
-            AnchorOf(method, step),
-            ScaleOf(method) is > 0 and var unit ? unit : 1
-        );
+        var anchor = AnchorOf(method, step);
+        var scale = ScaleOf(method) is > 0 and var unit ? unit : 1;
         var ahead = CyclesAhead(step, _season) * _season;
         features[0] = step;
         WriteCalendar(_origin + step, features.Slice(1, CalendarFeatures));
@@ -139,7 +140,8 @@ public sealed class SeriesWindow
     /// <summary>Returns the unit of a forecast's error: the series' usual seasonal change, averaged with that in the forecast's phase.</summary>
     internal double Spread(int step)
     {
-        var (sum, count) = (0.0, 0);
+        var sum = 0.0;
+        var count = 0;
         for (var cycle = 0; cycle < SpreadCycles; cycle++)
         {
             if (
@@ -147,7 +149,10 @@ public sealed class SeriesWindow
                 is not double.NaN
                     and var change
             )
-                (sum, count) = (sum + change, count + 1);
+            {
+                sum = sum + change;
+                count = count + 1;
+            }
         }
         return count == 0 ? _change : (_change + (sum / count)) / 2;
     }
@@ -190,7 +195,8 @@ public sealed class SeriesWindow
             return;
         }
 
-        var (date, length) = (TimeGrid.DateOf(grid.TimeOf(index)), grid.Length());
+        var date = TimeGrid.DateOf(grid.TimeOf(index));
+        var length = grid.Length();
         features[0] = (float)date.TimeOfDay.TotalHours;
         features[1] = length < TimeGrid.Week ? (int)date.DayOfWeek : 0;
 

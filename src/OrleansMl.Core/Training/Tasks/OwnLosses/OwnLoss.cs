@@ -14,7 +14,8 @@ public sealed record OwnLoss(string Tensor) : Objective(Tensor)
     /// <summary>Finds the output that a feature names, or the graph's only one. Returns null when errors were reported.</summary>
     internal static PlannedObjective? Plan(ObjectiveRequest request)
     {
-        var (graph, name) = (request.Graph, request.Output.Name);
+        var graph = request.Graph;
+        var name = request.Output.Name;
         var outputs = graph.Signature.Outputs;
         var floats = outputs
             .Where(output => graph.Source.FloatOutputs.Contains(output.Name))

@@ -73,10 +73,8 @@ internal sealed class RankingTask : TableTask
         )
             return null;
 
-        var (min, max) = (
-            column.Splits.Min(split => split.Minimum),
-            column.Splits.Max(split => split.Maximum)
-        );
+        var min = column.Splits.Min(split => split.Minimum);
+        var max = column.Splits.Max(split => split.Maximum);
         if (min < 0 || max > MaxRelevance)
             return column.Reject<HeadPlan>(
                 "column",

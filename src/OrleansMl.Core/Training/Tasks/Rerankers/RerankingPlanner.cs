@@ -63,7 +63,8 @@ internal static class RerankingPlanner
     /// <summary>Returns null when errors were reported.</summary>
     public static PlannedObjective? Plan(TrainingConfig config, ObjectiveRequest request)
     {
-        var (query, passage) = (config.Inputs[0], config.Inputs[1]);
+        var query = config.Inputs[0];
+        var passage = config.Inputs[1];
         if (
             FindPassage(config, request) is not { } second
             || !HasRelevance(request)
@@ -126,7 +127,8 @@ internal static class RerankingPlanner
     private static bool HasRelevance(ObjectiveRequest request)
     {
         const string Expected = "expected a relevance of true, false or 0 to 1";
-        var (name, kind) = (request.Output.Column, request.Columns.KindOf(request.Output.Column));
+        var name = request.Output.Column;
+        var kind = request.Columns.KindOf(request.Output.Column);
         if (kind is not (null or ColumnKind.Boolean or ColumnKind.Integer or ColumnKind.Number))
         {
             request.Reject(
@@ -142,10 +144,8 @@ internal static class RerankingPlanner
         )
             return false;
 
-        var (low, high) = (
-            column.Splits.Min(split => split.Minimum),
-            column.Splits.Max(split => split.Maximum)
-        );
+        var low = column.Splits.Min(split => split.Minimum);
+        var high = column.Splits.Max(split => split.Maximum);
         if (!(low < 0 || high > 1))
             return true;
 
@@ -177,11 +177,9 @@ internal static class RerankingPlanner
 
     private static Reranking? CreateObjective(TrainingConfig config, ObjectiveRequest request)
     {
-        var (signature, index, name) = (
-            request.Graph.Signature,
-            request.Graph.Source.Index,
-            request.Output.Name
-        );
+        var signature = request.Graph.Signature;
+        var index = request.Graph.Source.Index;
+        var name = request.Output.Name;
         var earlier = (request.Start.Plan.Graph?.Objective as Reranking)?.Name;
         if (
             name != earlier
@@ -226,7 +224,8 @@ internal static class RerankingPlanner
     private static IEnumerable<string> Describe(ObjectiveRequest request, Reranking objective)
     {
         var tokens = (TokenTransform)request.Features[0].Transform;
-        var (query, passage) = (tokens.Encoding!.Columns[0], tokens.Encoding.Columns[1]);
+        var query = tokens.Encoding!.Columns[0];
+        var passage = tokens.Encoding.Columns[1];
         yield return $"{(objective.Layer is null ? "The model's own layer" : "A new layer on the model's pooled states")} scores the passage in '{passage}' for the query in '{query}'. Pairs are truncated to {tokens.MaxTokens:N0} tokens, the longer text first.";
 
         if (request.Columns is { HasRows: true, Group: null })

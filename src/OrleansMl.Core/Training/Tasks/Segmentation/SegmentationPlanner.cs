@@ -30,7 +30,8 @@ internal static class SegmentationPlanner
                 $"{request.Start.Version} does not take image files and compute a map of the shape [batch, channels, height, width]. Import a segmentation model or a convolutional encoder with its preprocessing, or deploy it with image_processor= or preprocessing=."
             );
 
-        var (name, input) = (request.Output.Name, request.Inputs[0].Tensor.Name);
+        var name = request.Output.Name;
+        var input = request.Inputs[0].Tensor.Name;
         if (name == input || name == image.Name)
             return request.Reject(
                 "name",

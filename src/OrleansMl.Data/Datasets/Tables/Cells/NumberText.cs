@@ -236,7 +236,9 @@ internal static class NumberText
     private static NumberShape ShapeOf(ReadOnlySpan<char> core, char mark)
     {
         var at = 0;
-        var (digits, run, groups) = (0, 0, 0);
+        var digits = 0;
+        var run = 0;
+        var groups = 0;
         var part = '\0';
         var pairs = false;
         for (; at < core.Length; at++)

@@ -147,7 +147,8 @@ internal static class UnitText
         var at = cell.IndexOfAnyExcept(NumberLetters);
         if (at <= 0 || cell.Length - at > Longest)
         {
-            number = unit = default;
+            unit = default;
+            number = default;
             return false;
         }
         unit = cell[at..];

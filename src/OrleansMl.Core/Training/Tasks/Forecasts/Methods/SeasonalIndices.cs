@@ -20,7 +20,9 @@ internal sealed class SeasonalIndices
         for (var i = 0; i < values.Length; i++)
             sums[i + 1] = sums[i] + values[i];
 
-        var (half, counts, squares) = (period / 2, new int[period], 0.0);
+        var half = period / 2;
+        var counts = new int[period];
+        var squares = 0.0;
         for (
             var i = (int)Math.Max(half, values.Length - half - ((long)cycles * period));
             i < values.Length - half;

@@ -79,7 +79,8 @@ internal sealed class Smoothing
         var level = SeriesMath.Mean(
             values.AsSpan(0, Math.Min(values.Length, (int)Math.Ceiling(1 / rate)))
         );
-        var (trend, squares) = (0.0, 0.0);
+        var trend = 0.0;
+        var squares = 0.0;
         foreach (var value in values)
         {
             trend *= Damping;
@@ -94,7 +95,8 @@ internal sealed class Smoothing
     /// <summary>Returns the slope of the least-squares line.</summary>
     public static double Slope(double[] values)
     {
-        var (middle, length) = ((values.Length - 1) / 2.0, (double)values.Length);
+        var middle = (values.Length - 1) / 2.0;
+        var length = (double)values.Length;
         return length < 4
             ? 0
             : values.Select((value, i) => (value - values[0]) * (i - middle)).Sum()
