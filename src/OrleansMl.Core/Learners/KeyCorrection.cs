@@ -12,6 +12,8 @@ internal readonly record struct KeyCorrection(
     private const double MinProbability = 1e-7;
     private const double MinMean = 1e-12;
     private const double MaxLogarithm = 50;
+    private const int MaxDeviations = 6;
+    private const double UnscaledReach = 1e18;
 
     /// <summary>Converts a prediction to the scale on which corrections are added.</summary>
     public static double ToScore(double value, Link link)
@@ -38,7 +40,7 @@ internal readonly record struct KeyCorrection(
             return mean;
 
         // The floor lets a rare category's indicator through.
-        var reach = deviation > 0 ? Math.Max(6 * deviation, 1) : 1e18;
+        var reach = deviation > 0 ? Math.Max(MaxDeviations * deviation, 1) : UnscaledReach;
         return Math.Clamp(value, mean - reach, mean + reach);
     }
 

@@ -24,6 +24,8 @@ internal sealed class KeyRowReader
 
     // The squares of larger numbers would lose all other events in a key's sums.
     private const double MaxMagnitude = 1e18;
+    private const int MaxDaysAhead = 366;
+    private const double MaxUnixSeconds = 1e11;
 
     private readonly ConcurrentDictionary<byte[], Field> _fields = new(Utf8Names.Comparer);
     private readonly ConcurrentDictionary<byte[], Field>.AlternateLookup<
@@ -123,7 +125,7 @@ internal sealed class KeyRowReader
             throw new InvalidInputException($"The event has no value in the field '{missing}'.");
 
         // Such a time is a wrong unit or clock, and would make the next events of its key late.
-        if (row.Time - published > TimeSpan.FromDays(366))
+        if (row.Time - published > TimeSpan.FromDays(MaxDaysAhead))
             throw new InvalidInputException(
                 $"{_time}: expected a time at most a year ahead, got {row.Time:O}."
             );
@@ -333,7 +335,7 @@ internal sealed class KeyRowReader
         if (
             reader.TokenType == JsonTokenType.Number
             && reader.TryGetDouble(out var seconds)
-            && seconds is >= 0 and < 1e11
+            && seconds is >= 0 and < MaxUnixSeconds
         )
             return LooksLikeDate(seconds)
                 ? throw Mismatch(

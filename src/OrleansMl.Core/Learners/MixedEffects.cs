@@ -33,6 +33,17 @@ internal sealed partial class MixedEffects
 
     // A younger key's errors are correlated only because its offset is still shrunk.
     private const int MinSerialEvents = 3;
+    private const int MinWindow = 10;
+    private const int NoiseWindow = 20_000;
+    private const int PriorWindow = 5_000;
+    private const int MaxExponent = 600;
+    private const double MinRemainingVariance = 0.05;
+    private const double MinBinaryPrecision = 0.04;
+    private const double MinPrecision = 1e-6;
+    private const double MaxPrecision = 1e6;
+    private const double MinRelativeDeviation = 1e-6;
+    private const int SerialPenalty = 30;
+    private const double MinCurvature = 0.01;
 
     // An even grid over a standard normal variable. Its moments are exact to about 1e-8, which a well-known key needs.
     private static readonly (double Node, double Density)[] Nodes =
@@ -222,7 +233,8 @@ internal sealed partial class MixedEffects
         term == 0 ? InitialOffsetVariance : InitialSlopeVariance;
 
     // A window of an eighth of the history lets the fixed-point iteration converge early, and the estimate settle later.
-    private static double Window(double count, double limit) => Math.Min(10 + (count / 8.0), limit);
+    private static double Window(double count, double limit) =>
+        Math.Min(MinWindow + (count / 8.0), limit);
 
     /// <summary>
     /// Returns the precision and the gradient of the Gaussian observation that matches a binary one, by quadrature over the log-odds.
@@ -242,14 +254,15 @@ internal sealed partial class MixedEffects
         foreach (var (node, density) in Nodes)
         {
             var weight =
-                density / (1 + Math.Exp(Math.Min(-sign * (score + (deviation * node)), 600)));
+                density
+                / (1 + Math.Exp(Math.Min(-sign * (score + (deviation * node)), MaxExponent)));
             mass += weight;
             first += weight * node;
             second += weight * node * node;
         }
 
         var shift = first / mass;
-        var remaining = Math.Clamp((second / mass) - (shift * shift), 0.05, 1);
+        var remaining = Math.Clamp((second / mass) - (shift * shift), MinRemainingVariance, 1);
         return (((1 / remaining) - 1) / variance, shift / (remaining * deviation));
     }
 
@@ -312,15 +325,15 @@ internal sealed partial class MixedEffects
         Math.Clamp(
             (Evidence[term] + PriorWeight)
                 / (SquaredWeights[term] + (PriorWeight * InitialVariance(term))),
-            IsBinary ? 0.04 : 1e-6,
-            1e6
+            IsBinary ? MinBinaryPrecision : MinPrecision,
+            MaxPrecision
         );
 
     // A term is unused until its scale is known, and if it varies too little for the sums' precision.
     private double Deviation(int term) =>
         ScaleWeight(term) >= WarmUpEvents
         && Math.Sqrt(Variances[term]) is var deviation
-        && deviation > 1e-6 * Math.Abs(Means[term])
+        && deviation > MinRelativeDeviation * Math.Abs(Means[term])
             ? deviation
             : 0;
 
@@ -365,7 +378,7 @@ internal sealed partial class MixedEffects
         Noise +=
             influence
             * ((error * error / (1 + uncertainty)) - Noise)
-            / Math.Min(Weight + 1, Window(Weight, 20_000));
+            / Math.Min(Weight + 1, Window(Weight, NoiseWindow));
 
         // A young key's error is mostly its offset, which the correction absorbs at once.
         return error / (1 + uncertainty);
@@ -373,7 +386,7 @@ internal sealed partial class MixedEffects
 
     private void LearnSerial(Span<double> averages, double error, double influence)
     {
-        Serial.Learn(averages, influence, influence * error, penalty: 30 * Noise);
+        Serial.Learn(averages, influence, influence * error, penalty: SerialPenalty * Noise);
         SerialCorrelation.Remember(averages, error);
     }
 
@@ -386,7 +399,7 @@ internal sealed partial class MixedEffects
         double influence
     )
     {
-        var curvature = Math.Max(predicted * (1 - predicted), 0.01);
+        var curvature = Math.Max(predicted * (1 - predicted), MinCurvature);
         Serial.Learn(
             averages,
             influence * curvature,
@@ -402,7 +415,7 @@ internal sealed partial class MixedEffects
         ReadOnlySpan<double> deviations
     )
     {
-        var retention = 1 - (1 / Window(Samples, 5_000));
+        var retention = 1 - (1 / Window(Samples, PriorWindow));
         Samples++;
         Span<double> weights = stackalloc double[Terms];
         equations.Solve(weights);

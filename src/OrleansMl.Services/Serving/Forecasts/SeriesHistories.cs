@@ -418,7 +418,7 @@ public sealed class SeriesHistories(
                 CancellationToken.None
             );
             entry.History = loading;
-return loading;
+            return loading;
         }
     }
 
