@@ -9,6 +9,9 @@ namespace OrleansMl.Gateway.Events;
 /// <summary>Converts events to and from their HTTP representation.</summary>
 internal static class EventShapes
 {
+    // IDs in the order of time are appended to their index, instead of rewriting pages all over it.
+    public static string NewId() => Guid.CreateVersion7().ToString("N");
+
     public static EventMessage Message(EventRequest request, int index)
     {
         if (request is null)
@@ -19,8 +22,7 @@ internal static class EventShapes
             );
         return new EventMessage
         {
-            // IDs in the order of time are appended to their index, instead of rewriting pages all over it.
-            Id = request.Id ?? Guid.CreateVersion7().ToString("N"),
+            Id = request.Id ?? NewId(),
             Key = request.Key,
             Type = request.Type ?? "",
             IsJson = request.DataBase64 is null,

@@ -122,17 +122,20 @@ internal static class TopicEndpoints
         HttpContext context
     )
     {
-        var request = await RequestBodies.ReadJsonAsync<PublishRequest>(context);
-        if (request.Events is not { Count: > 0 and <= EventChecks.MaxBatch })
-            throw RequestException.Invalid(
-                $"events: expected 1 to {EventChecks.MaxBatch} events per request, got {request.Events?.Count ?? 0}."
-            );
-        var receipts = await log.PublishAsync(
-            topic,
-            [.. request.Events.Select(EventShapes.Message)],
-            context.RequestAborted
-        );
+        var events = await ReadEventsAsync(context);
+        var receipts = await log.PublishAsync(topic, events, context.RequestAborted);
         return new PublishAnswer { Receipts = receipts };
+    }
+
+    private static async ValueTask<IReadOnlyList<EventMessage>> ReadEventsAsync(HttpContext context)
+    {
+        RequestBodies.RequireJson(context.Request);
+        using var body = await RequestBodies.ReadAsync(
+            context,
+            context.Options.MaxBodyBytes,
+            nameof(GatewayOptions.MaxBodyBytes)
+        );
+        return PublishBody.Read(body.Span);
     }
 
     private static async Task<EventPage> ReadAsync(

@@ -22,7 +22,7 @@ internal sealed partial class EventIdTrimming(Database database, ILogger<EventId
             ("before", beforeTicks)
         );
 
-    /// <summary>Returns the position of a partition's oldest ID, which spares counting them; null if it has none.</summary>
+    /// <summary>Returns the position of an ID from a partition's oldest transaction, which spares counting them; null if it has none.</summary>
     public async Task<long?> FindFirstAsync(
         string topic,
         int partition,

@@ -9,12 +9,8 @@ namespace OrleansMl.Storage.Events;
 /// <summary>Writes placed events with one statement per table.</summary>
 internal static class EventInserts
 {
-    // ON CONFLICT searches the index twice. A large insert does without it, at the price of an error in PostgreSQL's log for a duplicate.
-    private const int LargeInsert = 250;
-
-    private const string InsertIds =
-        "INSERT INTO oml_event_id (topic, event_id, part, position, published_ticks) SELECT @topic, id, part, place, ticks FROM @rows";
-    private const string InsertNewIds = $"{InsertIds} WHERE true ON CONFLICT DO NOTHING";
+    // COPY takes more round trips, and leaves an error in PostgreSQL's log for a duplicate.
+    private const int MinCopied = 250;
 
     /// <returns>False if the topic has one of the IDs. The transaction must then be rolled back.</returns>
     public static async Task<bool> TryRunAsync(
@@ -28,36 +24,43 @@ internal static class EventInserts
         if (events.Count == 0)
             return true;
 
-        var isLarge = events.Count >= LargeInsert && connection is NpgsqlConnection;
+        // A partition's events are read together, so they share pages.
         IGrouping<int, LoggedEvent>[] partitions = [.. events.GroupBy(e => e.Partition)];
-        try
+        LoggedEvent[] byPartition = [.. partitions.SelectMany(partition => partition)];
+
+        // IDs are inserted in their order, to avoid deadlocks. Their times stay ascending, which is cheaper for the index by age, and
+        // differs from their events' times by milliseconds.
+        LoggedEvent[] byId = [.. events];
+        var ticks = Array.ConvertAll(byId, e => e.PublishedAt.UtcTicks);
+        Array.Sort(Array.ConvertAll(byId, e => e.Message.Id), byId, StringComparer.Ordinal);
+
+        var advance = Advance(topic, partitions);
+        if (events.Count < MinCopied || connection is not NpgsqlConnection server)
         {
-            var changed = await database.RunBatchAsync(
-                connection,
-                [
-                    AddIds(isLarge ? InsertIds : InsertNewIds, topic, [.. events]),
-                    // A partition's events are read together, so they share pages.
-                    AddEvents(topic, [.. partitions.SelectMany(partition => partition)]),
-                    Advance(topic, partitions),
-                ],
-                token
-            );
-            return changed[0] == events.Count;
+            SqlStatement[] all =
+            [
+                AddIds(topic, byId, ticks),
+                AddEvents(topic, byPartition),
+                advance,
+            ];
+            return (await database.RunBatchAsync(connection, all, token))[0] == events.Count;
         }
-        catch (PostgresException e)
-            when (e is { SqlState: PostgresErrorCodes.UniqueViolation, TableName: "oml_event_id" })
-        {
+
+        if (!await EventCopy.TryAddIdsAsync(server, topic, byId, ticks, token))
             return false;
-        }
+        await EventCopy.AddEventsAsync(server, topic, byPartition, token);
+        await database.RunBatchAsync(connection, [advance], token);
+        return true;
     }
 
-    private static SqlStatement AddIds(string sql, string topic, LoggedEvent[] events)
-    {
-        // Insert in ID order to avoid deadlocks.
-        var ids = Array.ConvertAll(events, e => e.Message.Id);
-        Array.Sort(ids, events, StringComparer.Ordinal);
-        return new(sql, ("topic", topic)) { Rows = [("id", ids), .. Places(events)] };
-    }
+    private static SqlStatement AddIds(string topic, LoggedEvent[] events, long[] ticks) =>
+        new(
+            "INSERT INTO oml_event_id (topic, event_id, part, position, published_ticks) SELECT @topic, id, part, place, ticks FROM @rows WHERE true ON CONFLICT DO NOTHING",
+            ("topic", topic)
+        )
+        {
+            Rows = [.. Places(events), ("ticks", ticks)],
+        };
 
     private static SqlStatement AddEvents(string topic, LoggedEvent[] events) =>
         new(
@@ -71,7 +74,7 @@ internal static class EventInserts
             Rows =
             [
                 .. Places(events),
-                ("id", Array.ConvertAll(events, e => e.Message.Id)),
+                ("ticks", Array.ConvertAll(events, e => e.PublishedAt.UtcTicks)),
                 ("event_key", Array.ConvertAll(events, e => e.Message.Key)),
                 ("event_type", Array.ConvertAll(events, e => e.Message.Type)),
                 ("payload", Array.ConvertAll(events, e => AsArray(e.Message.Data))),
@@ -100,7 +103,7 @@ internal static class EventInserts
         [
             ("part", Array.ConvertAll(events, e => e.Partition)),
             ("place", Array.ConvertAll(events, e => e.Position)),
-            ("ticks", Array.ConvertAll(events, e => e.PublishedAt.UtcTicks)),
+            ("id", Array.ConvertAll(events, e => e.Message.Id)),
         ];
 
     private static byte[] AsArray(ReadOnlyMemory<byte> data) =>

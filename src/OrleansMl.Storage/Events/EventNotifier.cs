@@ -15,7 +15,7 @@ internal sealed partial class EventNotifier(
 )
 {
     // Each notification wakes every silo, so the commits of a busy one share them.
-    private static readonly TimeSpan Spacing = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan Spacing = TimeSpan.FromMilliseconds(25);
 
     private readonly Lock _lock = new();
     private readonly HashSet<string> _pending = [];

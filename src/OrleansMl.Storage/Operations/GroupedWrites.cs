@@ -21,8 +21,7 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
     // A group on a silently broken connection must not block later ones, whose connections may lead to a new primary.
     private const int StallSeconds = 2;
 
-    // Timers are too coarse for shorter waits.
-    private const int MinLingerMilliseconds = 2;
+    private const int CallersPerLingerMillisecond = 4;
     private const int MaxLingerMilliseconds = 10;
 
     private readonly Lock _lock = new();
@@ -94,14 +93,15 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
     }
 
     /// <summary>
-    /// Gives the callers of a slow transaction a moment to come back. They would otherwise just miss the next one, and so use only every
+    /// Gives the callers of a large group a moment to come back. They would otherwise just miss the next one, and so use only every
     /// second flush.
     /// </summary>
     private Task LingerAsync(Request[] group, TimeSpan duration)
     {
         var hasRoom = group.Sum(request => request.Size) < maxSize / 4;
-        var milliseconds = Math.Min(duration.TotalMilliseconds / 4, MaxLingerMilliseconds);
-        return group.Length > 1 && hasRoom && milliseconds >= MinLingerMilliseconds
+        var limit = Math.Min((int)duration.TotalMilliseconds, MaxLingerMilliseconds);
+        var milliseconds = Math.Min(group.Length / CallersPerLingerMillisecond, limit);
+        return hasRoom && milliseconds > 0
             ? Task.Delay(TimeSpan.FromMilliseconds(milliseconds), PauseClock)
             : Task.CompletedTask;
     }

@@ -35,6 +35,8 @@ internal sealed class EventCluster(BenchDatabase database, CancellationToken can
                     $"--name=silo-{_silos.Count + 1}",
                     $"--Security:ApiKeys=root:{digest}",
                     "--Storage:Artifacts:Kind=PostgreSql",
+                    // The default schema is already migrated, which an earlier release would reject.
+                    "--Storage:Database:Schema=events",
                     BenchSilo.NoAutomaticReports,
                     .. database.SiloArguments,
                     .. BenchCluster.Arguments,

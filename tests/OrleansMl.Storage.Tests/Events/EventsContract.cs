@@ -27,17 +27,19 @@ public abstract partial class EventsContract(DatabaseProvider provider, Postgres
             Data = Encoding.UTF8.GetBytes(data),
         };
 
-    [Fact]
-    public async Task An_event_reads_as_it_was_published_JSON_or_bytes()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(500)]
+    public async Task An_event_reads_as_it_was_published_JSON_or_bytes(int others)
     {
         await TopicAsync(partitions: 1);
         var json = Message("1", "k'ü☃", """{"a":[1,null,"☃"]}""");
         var bytes = Message("2") with { Data = new byte[] { 0, 255, 10 }, IsJson = false };
         var empty = Message("3") with { Data = default, IsJson = false, Type = "" };
 
-        await Log.PublishAsync("in", [json, bytes, empty], Token);
+        await Log.PublishAsync("in", [json, bytes, empty, .. Messages(4, others)], Token);
 
-        var (events, next) = await Log.ReadAsync("in", new([0]), 10, Token);
+        var (events, next) = await Log.ReadAsync("in", new([0]), 3, Token);
         Assert.Equal([0L, 1, 2], events.Select(e => e.Position));
         Assert.Equal(new TopicPosition([3]), next);
         Assert.Equal(["1", "2", "3"], events.Select(e => e.Message.Id));

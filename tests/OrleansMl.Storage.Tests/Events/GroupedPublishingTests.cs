@@ -21,6 +21,9 @@ public sealed class GroupedPublishingTests(PostgresServer postgres)
 
     private readonly FakeTimeProvider _time = new();
 
+    private static EventMessage[] LargeBatch =>
+        [.. Enumerable.Range(0, 500).Select(i => Message($"{i}"))];
+
     [Fact]
     public async Task Waiting_requests_share_a_commit_in_order_without_the_invalid_canceled_and_excess_ones()
     {
@@ -114,6 +117,7 @@ public sealed class GroupedPublishingTests(PostgresServer postgres)
 
         foreach (var call in calls)
             await Assert.ThrowsAsync<UnavailableException>(() => call);
+        await Assert.ThrowsAsync<UnavailableException>(() => PublishAsync(silo, LargeBatch));
         await PublishAsync(successor, Message("b"));
         Assert.Equal("b", await ListAsync());
     }
@@ -147,6 +151,7 @@ public sealed class GroupedPublishingTests(PostgresServer postgres)
                 (_, ids) => string.Concat(ids)
             )
         );
+        Assert.DoesNotContain(await PublishAsync(first, LargeBatch), receipt => receipt.Duplicate);
 
         async Task PublishInTurnAsync(int key)
         {
