@@ -8,6 +8,9 @@ namespace OrleansMl.Storage.Events;
 /// <summary>Assigns a group's partitions to its members, and guards their read positions with fencing tokens.</summary>
 internal sealed class PartitionCursors(Database database)
 {
+    // The most dead letters that a fetch returns for retry, in addition to its batch.
+    private const int MaxRetried = 50;
+
     public async Task<IReadOnlyList<PartitionLease>> RebalanceAsync(
         DbConnection connection,
         GroupId group,
@@ -82,8 +85,53 @@ internal sealed class PartitionCursors(Database database)
         return (position, tries);
     }
 
+    /// <summary>Reads the events at a cursor, and the dead letters to retry.</summary>
+    public async Task<PartitionBatch> FetchAsync(
+        DbConnection connection,
+        PartitionLease lease,
+        int max,
+        CancellationToken token
+    )
+    {
+        var cursor = await ReadAsync(connection, lease, locked: false, token);
+
+        // An event wakes the consumers of all partitions, so most fetches find nothing.
+        if (await IsIdleAsync(connection, lease, cursor.Position, token))
+            return new PartitionBatch(cursor.Position, cursor.Tries, [], []);
+
+        var retried = await connection.QueryAsync(
+            $"SELECT {EventRows.Columns} FROM oml_event_dead WHERE topic = @topic AND grp = @grp AND part = @part AND retrying = @yes ORDER BY position LIMIT @max",
+            EventRows.Read,
+            token,
+            [
+                .. GroupRows.Key(lease.Group),
+                ("part", lease.Partition),
+                ("yes", true),
+                ("max", Math.Min(max, MaxRetried)),
+            ]
+        );
+        var events = await EventRows.PageAsync(
+            connection,
+            lease.Group.Topic,
+            lease.Partition,
+            cursor.Position,
+            max,
+            token
+        );
+
+        // Erased events leave gaps, but consumers expect consecutive positions.
+        if (events.Count == 0 || events[0].Position > cursor.Position)
+            cursor = await SkipGapAsync(connection, lease, cursor, token);
+        return new PartitionBatch(
+            cursor.Position,
+            cursor.Tries,
+            [.. events.TakeWhile((logged, i) => logged.Position == cursor.Position + i)],
+            retried
+        );
+    }
+
     /// <summary>Returns whether a partition has neither events from a position on nor dead letters to retry.</summary>
-    public async Task<bool> IsIdleAsync(
+    private async Task<bool> IsIdleAsync(
         DbConnection connection,
         PartitionLease lease,
         long position,

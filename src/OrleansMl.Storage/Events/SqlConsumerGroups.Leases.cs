@@ -6,9 +6,6 @@ namespace OrleansMl.Storage.Events;
 // Group membership, partition leases and fetches.
 internal sealed partial class SqlConsumerGroups
 {
-    // The most dead letters that a fetch returns for retry, in addition to its batch.
-    private const int MaxRetried = 50;
-
     public Task<IReadOnlyList<PartitionLease>> AcquireAsync(
         GroupId group,
         string member,
@@ -155,44 +152,7 @@ internal sealed partial class SqlConsumerGroups
     ) =>
         database.ExecuteAsync(
             "fetch events",
-            async (connection, token) =>
-            {
-                var cursor = await _cursors.ReadAsync(connection, lease, locked: false, token);
-
-                // An event wakes the consumers of all partitions, so most fetches find nothing.
-                if (await _cursors.IsIdleAsync(connection, lease, cursor.Position, token))
-                    return new PartitionBatch(cursor.Position, cursor.Tries, [], []);
-
-                var retried = await connection.QueryAsync(
-                    $"SELECT {EventRows.Columns} FROM oml_event_dead WHERE topic = @topic AND grp = @grp AND part = @part AND retrying = @yes ORDER BY position LIMIT @max",
-                    EventRows.Read,
-                    token,
-                    [
-                        .. GroupRows.Key(lease.Group),
-                        ("part", lease.Partition),
-                        ("yes", true),
-                        ("max", Math.Min(max, MaxRetried)),
-                    ]
-                );
-                var events = await EventRows.PageAsync(
-                    connection,
-                    lease.Group.Topic,
-                    lease.Partition,
-                    cursor.Position,
-                    max,
-                    token
-                );
-
-                // Erased events leave gaps, but consumers expect consecutive positions.
-                if (events.Count == 0 || events[0].Position > cursor.Position)
-                    cursor = await _cursors.SkipGapAsync(connection, lease, cursor, token);
-                return new PartitionBatch(
-                    cursor.Position,
-                    cursor.Tries,
-                    [.. events.TakeWhile((logged, i) => logged.Position == cursor.Position + i)],
-                    retried
-                );
-            },
+            (connection, token) => _cursors.FetchAsync(connection, lease, max, token),
             cancellationToken
         );
 }
