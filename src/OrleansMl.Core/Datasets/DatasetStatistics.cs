@@ -203,6 +203,21 @@ public sealed class DatasetStatistics
             ? Moments.Of(WeightOf(column), mean, column.StandardDeviation ?? 0)
             : default;
 
+    private static void AddNumbers(
+        ReadOnlySpan<double> numbers,
+        byte[] splits,
+        ColumnAccumulator[] sums
+    )
+    {
+        for (var row = 0; row < numbers.Length; row++)
+        {
+            if (double.IsNaN(numbers[row]))
+                sums[splits[row]].AddMissing();
+            else
+                sums[splits[row]].AddNumber(numbers[row]);
+        }
+    }
+
     private void AddColumn(
         int index,
         DatasetColumn column,
@@ -213,6 +228,12 @@ public sealed class DatasetStatistics
     {
         var width = column.Shape.Aggregate(1, (a, b) => a * b);
         var sums = Array.ConvertAll(_splits, split => split[index]);
+        if (column.Kind is ColumnKind.Number && includes is null)
+        {
+            AddNumbers(values.Numbers.AsSpan(0, batch.Rows), batch.Splits, sums);
+            return;
+        }
+
         for (var row = 0; row < batch.Rows; row++)
         {
             if (includes is not null && !includes(row))

@@ -55,13 +55,16 @@ internal sealed class QuantileSketch(int capacity)
 
         _index ??= new SortedIndex(_values.AsSpan(0, _count));
         var next = _index.CountBelow(value);
-        if (_values[next] == value)
-            _equal[next]++;
-        else if (_hasDiscarded && (_below[next] + _slack[next] + 1) * capacity <= 4 * _total)
-            _below[next]++;
-        else
+        var isEqual = _values[next] == value;
+        var canDiscard =
+            _hasDiscarded && (_below[next] + _slack[next] + 1) * capacity <= 4 * _total;
+        if (!canDiscard && !isEqual)
             return false;
 
+        // In rounded data, a branch on equality would often mispredict.
+        var equal = Unsafe.BitCast<bool, byte>(isEqual);
+        _equal[next] += equal;
+        _below[next] += 1 - equal;
         _total++;
         return true;
     }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
 using OrleansMl.Contracts;
@@ -15,8 +16,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
 {
     private const int MaxShown = 40;
 
-    /// <summary>Fewer rows do not repay encoding the whole vocabulary.</summary>
-    private const int ManyRows = 64;
+    private const int MaxRepeatSlots = 512;
 
     // Vectors are stored as FP32, where 2^24 + 1 becomes 2^24.
     private const float FirstRoundedInteger = 1 << 24;
@@ -35,15 +35,6 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
         is { Kind: ColumnKind.Image, Shape.Count: >= 2 }
         ? ImageLayouts.Find(input.Signature, column.Shape)
         : null;
-
-    private readonly Lazy<Dictionary<string, byte[]>> _categories = new(() =>
-        input
-            .Signature.Values.Distinct()
-            .ToDictionary(
-                category => category,
-                category => TensorValues.OfBytes([Encoding.UTF8.GetBytes(category)])
-            )
-    );
 
     public DatasetColumn Column => column;
 
@@ -173,18 +164,19 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
     {
         var data = new ArrayBufferWriter<byte>(Math.Max(1, rows.Length * Math.Max(input.Size, 16)));
         var text = new ArrayBufferWriter<byte>();
-        var isCategory = column.Kind is ColumnKind.Text && input is { Size: 0, KnowsValues: true };
-        var categories = isCategory && rows.Length >= ManyRows ? _categories.Value : null;
+        // The readers intern categories, so a repeated string object can copy its earlier element.
+        var texts = column.Kind is ColumnKind.Text ? values.Texts : null;
+        var slots = texts is null ? 1 : 1 << int.Log2(Math.Min(rows.Length, MaxRepeatSlots));
+        var repeats = new (string? Text, int Start, int Length)[slots];
         foreach (var row in rows)
         {
-            if (
-                categories is not null
-                && values.Texts![row] is { } category
-                && categories.TryGetValue(category, out var element)
-            )
+            var cell = texts?[row];
+            ref var repeat = ref repeats[RuntimeHelpers.GetHashCode(cell) & (slots - 1)];
+            if (cell is not null && ReferenceEquals(cell, repeat.Text))
             {
-                element.CopyTo(data.GetSpan(element.Length));
-                data.Advance(element.Length);
+                data.WrittenSpan.Slice(repeat.Start, repeat.Length)
+                    .CopyTo(data.GetSpan(repeat.Length));
+                data.Advance(repeat.Length);
                 continue;
             }
 
@@ -211,6 +203,8 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
             }
             if (input.IsUnseen(target[..written]))
                 unseen.Add(new CellNote(row, column.Name, Show(values, row)));
+            else if (cell is not null)
+                repeat = (cell, data.WrittenCount, written);
             data.Advance(written);
         }
         return data.WrittenMemory;

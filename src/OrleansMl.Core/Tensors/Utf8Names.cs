@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.InteropServices;
 
 namespace OrleansMl.Core.Tensors;
 
@@ -20,29 +19,26 @@ internal sealed class Utf8Names
     public byte[] Create(ReadOnlySpan<byte> alternate) => alternate.ToArray();
 
     public bool Equals(ReadOnlySpan<byte> alternate, byte[] other) =>
-        alternate.SequenceEqual(other);
+        alternate.Length == other.Length
+        && (
+            other.Length <= ShortText.MaxLength
+                ? ShortText.Pack(alternate) == ShortText.Pack(other)
+                : alternate.SequenceEqual(other)
+        );
 
     // Seeded per process to prevent hash flooding.
-    public int GetHashCode(ReadOnlySpan<byte> alternate) =>
-        alternate.Length switch
-        {
-            < sizeof(uint) or > 2 * sizeof(ulong) => HashAll(alternate),
-            < sizeof(ulong) => Mix(
-                MemoryMarshal.Read<uint>(alternate),
-                MemoryMarshal.Read<uint>(alternate[^sizeof(uint)..])
-            ),
-            _ => Mix(
-                MemoryMarshal.Read<ulong>(alternate),
-                MemoryMarshal.Read<ulong>(alternate[^sizeof(ulong)..])
-            ),
-        };
+    public int GetHashCode(ReadOnlySpan<byte> alternate)
+    {
+        if (alternate.Length > ShortText.MaxLength)
+            return HashAll(alternate);
+
+        var (head, tail) = ShortText.Pack(alternate);
+        var high = Math.BigMul(head ^ HeadSeed, tail ^ TailSeed, out var low);
+        return (high ^ low).GetHashCode();
+    }
 
     private static ulong SeedOf(int index) =>
         ((ulong)(uint)HashCode.Combine(index) << 32) | (uint)HashCode.Combine(-index);
-
-    /// <summary>Hashes a short string with one multiplication, from two words that cover it.</summary>
-    private static int Mix(ulong head, ulong tail) =>
-        (Math.BigMul(head ^ HeadSeed, tail ^ TailSeed, out var low) ^ low).GetHashCode();
 
     private static int HashAll(ReadOnlySpan<byte> bytes)
     {

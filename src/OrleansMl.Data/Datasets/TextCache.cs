@@ -1,8 +1,7 @@
 using System.IO.Hashing;
 using System.Numerics;
-using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using System.Text;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -13,21 +12,18 @@ internal sealed class TextCache(int values)
     private const int MaxSlots = 4096;
     private const int MaxCachedLength = 256;
 
-    /// <summary>Up to this length, the first and last eight bytes identify a value.</summary>
-    private const int MaxShortLength = 2 * sizeof(ulong);
-
     private readonly Entry?[] _slots = new Entry?[
         BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(values, 1, MaxSlots))
     ];
 
     public string Get(ReadOnlySpan<byte> utf8)
     {
-        if (utf8.Length is 0 or > MaxCachedLength)
+        if (utf8.Length > MaxCachedLength)
             return Encoding.UTF8.GetString(utf8);
 
-        var (head, tail) = KeyOf(utf8);
+        var isShort = utf8.Length <= ShortText.MaxLength;
+        var (head, tail) = isShort ? ShortText.Pack(utf8) : (XxHash3.HashToUInt64(utf8), 0UL);
         var slot = BitOperations.Crc32C(BitOperations.Crc32C(0, head), tail) & (_slots.Length - 1);
-        var isShort = utf8.Length <= MaxShortLength;
         if (
             _slots[slot] is { } known
             && known.Head == head
@@ -41,23 +37,6 @@ internal sealed class TextCache(int values)
         _slots[slot] = new Entry(head, tail, utf8.Length, isShort ? null : utf8.ToArray(), text);
         return text;
     }
-
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static (ulong Head, ulong Tail) KeyOf(ReadOnlySpan<byte> utf8) =>
-        utf8.Length switch
-        {
-            > MaxShortLength => (XxHash3.HashToUInt64(utf8), 0UL),
-            >= sizeof(ulong) => (
-                MemoryMarshal.Read<ulong>(utf8),
-                MemoryMarshal.Read<ulong>(utf8[^sizeof(ulong)..])
-            ),
-            >= sizeof(uint) => (
-                MemoryMarshal.Read<uint>(utf8),
-                MemoryMarshal.Read<uint>(utf8[^sizeof(uint)..])
-            ),
-            >= sizeof(ushort) => (MemoryMarshal.Read<ushort>(utf8), utf8[^1]),
-            _ => (utf8[0], 0UL),
-        };
 
     private sealed record Entry(ulong Head, ulong Tail, int Length, byte[]? Utf8, string Text);
 }

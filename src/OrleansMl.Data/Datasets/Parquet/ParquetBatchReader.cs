@@ -290,6 +290,7 @@ internal sealed class ParquetBatchReader : IDisposable
     {
         var cells = _cells[column];
         var there = _columns[column].MaxDefinitionLevel;
+        var numbers = _buffer.Columns[column].Numbers;
         var got = new T[Math.Min(rows, ValuesPerRead)];
         for (var read = 0; read < rows; )
         {
@@ -297,10 +298,19 @@ internal sealed class ParquetBatchReader : IDisposable
             var levels = there == 0 ? default : _levels.AsSpan(0, wanted);
             var count = Advance(reader.ReadBatch(wanted, levels, default, got, out _));
             for (int i = 0, value = 0; i < count; i++)
-                if (levels.IsEmpty || levels[i] == there)
-                    store(cells, got[value++], read + i);
-                else
+            {
+                if (!levels.IsEmpty && levels[i] != there)
+                {
                     cells.StoreMissing(read + i);
+                    continue;
+                }
+
+                var cell = got[value++];
+                if (cell is double number && double.IsFinite(number) && numbers is not null)
+                    numbers[read + i] = number;
+                else
+                    store(cells, cell, read + i);
+            }
             read += count;
         }
     }
