@@ -58,7 +58,10 @@ internal sealed class ColumnAccumulator(
     public void AddInteger(long value)
     {
         if (Count++ == 0)
-            _origin = _first = value;
+        {
+            _first = value;
+            _origin = value;
+        }
         AddValue(value, Difference(value, _first));
         _minInteger = Math.Min(_minInteger, value);
         _maxInteger = Math.Max(_maxInteger, value);
@@ -133,10 +136,8 @@ internal sealed class ColumnAccumulator(
         foreach (var (i, value) in integers.Index())
         {
             AddMoments(value, value);
-            (_minInteger, _maxInteger) = (
-                Math.Min(_minInteger, value),
-                Math.Max(_maxInteger, value)
-            );
+            _minInteger = Math.Min(_minInteger, value);
+            _maxInteger = Math.Max(_maxInteger, value);
             if (i % step == Count % step)
                 _sketch?.Add(value);
         }

@@ -39,7 +39,8 @@ internal sealed class SolvedHead
     {
         _rows = rows;
         var layer = (LinearLayer)head.Layers[0];
-        (_width, _outputs) = (layer.Inputs, layer.Outputs);
+        _width = layer.Inputs;
+        _outputs = layer.Outputs;
         _present = target is TargetColumn.Category category
             ?
             [
@@ -131,7 +132,10 @@ internal sealed class SolvedHead
             if (read)
                 own = array[(output * width) + place] * (_paired ? 2 : 1);
             else if (_paired)
-                (array[place], array[width + place]) = (-own / 2, own / 2);
+            {
+                array[place] = -own / 2;
+                array[width + place] = own / 2;
+            }
             else
                 array[(output * width) + place] = own;
         }
@@ -176,7 +180,8 @@ internal sealed class SolvedHead
             var probabilities = labels[row];
             for (var k = 0; k < classes.Length; k++)
             {
-                var (own, other) = (probabilities[classes[k]], (k + 1) % classes.Length);
+                var own = probabilities[classes[k]];
+                var other = (k + 1) % classes.Length;
                 mixed[k] = (own * shares[k][k]) + ((1 - own) * shares[other][k]);
             }
             return mixed;

@@ -135,7 +135,10 @@ internal sealed class MemberSelection(
         if (members.Count == 0)
             members = [(finalists[0], 1)];
         if (max == _maxMembers)
-            (_candidates, _members) = (numbers, members);
+        {
+            _candidates = numbers;
+            _members = members;
+        }
         return members;
     }
 

@@ -16,8 +16,11 @@ internal sealed class SingleInputTree
     private readonly List<double> _cuts = [];
     private double? _totalError;
 
-    private SingleInputTree(double[] input, Outcome outcome) =>
-        (_input, _outcome) = (input, outcome);
+    private SingleInputTree(double[] input, Outcome outcome)
+    {
+        _input = input;
+        _outcome = outcome;
+    }
 
     /// <summary>Returns the cuts in ascending order.</summary>
     /// <param name="input">Each row's input.</param>
@@ -36,7 +39,8 @@ internal sealed class SingleInputTree
         if (depth == 0 || rows.Length < 2)
             return;
 
-        var (left, right) = (new Side(_outcome), new Side(_outcome));
+        var left = new Side(_outcome);
+        var right = new Side(_outcome);
         var squares = 0.0;
         foreach (var row in rows)
         {
@@ -49,12 +53,10 @@ internal sealed class SingleInputTree
         if (error <= MinGain * _totalError)
             return;
 
-        var (cut, bestGain) = (
-            0,
-            Math.Max(
-                MinGain * _totalError.Value,
-                MinGainInRows * error / Math.Max(rows.Length, 2 * MinGainInRows)
-            )
+        var cut = 0;
+        var bestGain = Math.Max(
+            MinGain * _totalError.Value,
+            MinGainInRows * error / Math.Max(rows.Length, 2 * MinGainInRows)
         );
         for (var i = 1; i < rows.Length; i++)
         {
@@ -62,7 +64,10 @@ internal sealed class SingleInputTree
             right.Add(rows[i - 1], -1);
             var gain = left.Explained + right.Explained - explained;
             if (gain > bestGain && _input[rows[i - 1]] < _input[rows[i]])
-                (cut, bestGain) = (i, gain);
+            {
+                cut = i;
+                bestGain = gain;
+            }
         }
         if (cut == 0)
             return;

@@ -140,7 +140,8 @@ internal sealed class ParquetBatchReader : IDisposable
 
     private void OpenLists(RowGroupReader group)
     {
-        (_lists, _rowBytes) = (new ParquetLists?[_columns.Count], 1);
+        _lists = new ParquetLists?[_columns.Count];
+        _rowBytes = 1;
         foreach (var (i, column) in _columns.Index())
         {
             if (column.Column.Kind is not ColumnKind.Tensor)
@@ -355,7 +356,8 @@ internal sealed class ParquetBatchReader : IDisposable
             for (var i = 0; i < there; i++)
             {
                 var value = convert(values[i]);
-                var stored = vectors[read + i] = (float)value;
+                vectors[read + i] = (float)value;
+                var stored = vectors[read + i];
                 if (!float.IsFinite(stored))
                     throw CreateError(
                         column,

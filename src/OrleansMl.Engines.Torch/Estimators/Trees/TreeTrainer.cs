@@ -102,7 +102,8 @@ internal sealed class TreeTrainer(
         binned.SetTargets(target);
         if (head.Loss is LossKind.LambdaRank)
             binned.SetQueries(QueryRows.SizesOf(rows));
-        var (before, isNew) = (state.Heads.LastOrDefault(), !state.IsUnderWay);
+        var before = state.Heads.LastOrDefault();
+        var isNew = !state.IsUnderWay;
         var started = start?.GetValueOrDefault(head.Name);
         if (isNew || before is null)
         {
@@ -155,7 +156,10 @@ internal sealed class TreeTrainer(
 
         // New trees must improve on the existing ones.
         if (isNew && first > 0)
-            (state.Best, state.BestIterations) = (judged?.Invoke(0), first);
+        {
+            state.Best = judged?.Invoke(0);
+            state.BestIterations = first;
+        }
         var stop = validationRows is null ? null : plan.Model.Trees!.EarlyStoppingRounds;
         var count = first;
         var max = plan.RoundsByOutput?[index] ?? plan.Model.Trees!.NumIterations;
@@ -167,12 +171,16 @@ internal sealed class TreeTrainer(
                 booster.Change(drawn);
             if (!(soft?.Boost(booster) ?? booster.TrainOneIteration()))
                 break;
-            (count, Done) = (count + 1, Done + 1);
+            count++;
+            Done++;
             if (
                 judged?.Invoke(count - first) is { } loss
                 && (state.Best is not { } best || loss < best)
             )
-                (state.Best, state.BestIterations) = (loss, count);
+            {
+                state.Best = loss;
+                state.BestIterations = count;
+            }
             if (
                 next(
                     () => Keep(booster, earlier, before, count - first),
@@ -200,7 +208,9 @@ internal sealed class TreeTrainer(
             state.Heads[^1] = new HeadTrees(before.Begin, booster.Write(kept));
         else
             _iterations[index] = Math.Max(1, kept);
-        (state.IsUnderWay, state.Best, state.BestIterations) = (false, null, 0);
+        state.IsUnderWay = false;
+        state.Best = null;
+        state.BestIterations = 0;
         if (means.Count == 0)
             return booster;
 
