@@ -6,7 +6,7 @@ namespace OrleansMl.Benchmarks.Typed;
 internal static class TypedBench
 {
     private const string Unit = "CPU µs";
-    private const int MaxWarmUps = 4;
+    private const int MaxWarmUps = 3;
     private const double MaxCompilingFraction = 0.05;
 
     // The baseline's rounds have fewer calls, so that both sides' take a similar time.
@@ -43,7 +43,7 @@ internal static class TypedBench
                 await CompareWithBaselineAsync(
                     $"outcome, {TypedApp.Callers} callers",
                     TypedWork.Outcomes,
-                    calls: 2_000,
+                    calls: 1_024,
                     limit: 1
                 ),
             ]
@@ -99,7 +99,7 @@ internal static class TypedBench
         var row = await CompareAsync(
             $"prediction, {trees} trees of {leaves} leaves, against FastTree",
             () => app.MeasureAsync(TypedWork.Untracked, count, cancellationToken),
-            () => Task.FromResult(peer.Measure(count)),
+            () => Task.FromResult(peer.Measure(Math.Min(count, TypedApp.Rows.Length))),
             limit: 1.5,
             options
         );
