@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Engines.Onnx.Evaluator;
 
-/// <summary>Runs trees and linear models with their preprocessing, in place of ONNX Runtime (ADR 0048). Thread-safe.</summary>
+/// <summary>Runs trees and linear models with their preprocessing, in place of ONNX Runtime (ADR 0049). Thread-safe.</summary>
 internal sealed class GraphEvaluator(
     RowProgram program,
     InputReader[] readers,

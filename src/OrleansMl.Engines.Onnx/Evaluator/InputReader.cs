@@ -24,26 +24,44 @@ internal sealed class InputReader(TensorSignature signature, ColumnTensor column
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int CountRows(InferenceTensor tensor)
     {
-        long rows = tensor.Shape switch
-        {
-            long[] array => array is [var count, var width] && width == _width ? count : 0,
-            [var count, var width] when width == _width => count,
-            _ => 0,
-        };
+        // Testing the exact type is cheaper than a cast or three interface calls.
+        var rows =
+            tensor.Shape.GetType() == typeof(long[])
+                ? RowsOfArray(Unsafe.As<long[]>(tensor.Shape))
+                : RowsOfList(tensor.Shape);
         var fits =
             tensor.Datatype == _datatype
             && (ulong)rows <= (ulong)tensor.Data.Length
             && (_strings is not null || tensor.Data.Length == rows * _width * _elementBytes);
         return fits ? (int)rows : 0;
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        long RowsOfArray(long[] shape) =>
+            shape is [var count, var width] && width == _width ? count : 0;
+
+        long RowsOfList(IReadOnlyList<long> shape) =>
+            shape is [var count, var width] && width == _width ? count : 0;
     }
 
     /// <summary>Fills a block from the start of the data. Returns the number of bytes read, or −1 if they are malformed.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Read(ReadOnlySpan<byte> data, Span<double> block, int slots)
     {
         if (_strings is not null)
             return ReadStrings(data, block, slots);
+        if (_type is not DataType.Float || _width > 1)
+            return ReadNumbers(data, block, slots);
 
+        var values = MemoryMarshal.Cast<byte, float>(data);
+        var rows = 0;
+        for (var slot = _slot; slot < block.Length; slot += slots)
+            block[slot] = values[rows++];
+        return rows * sizeof(float);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private int ReadNumbers(ReadOnlySpan<byte> data, Span<double> block, int slots)
+    {
         var read = 0;
         for (var start = _slot; start < block.Length; start += slots)
         {

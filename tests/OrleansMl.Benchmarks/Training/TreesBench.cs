@@ -1,12 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Net.Http.Json;
 using System.Text;
-using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Benchmarks.Operations;
 using OrleansMl.Client;
 using OrleansMl.Client.Datasets;
-using OrleansMl.Client.Models;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
@@ -14,14 +11,12 @@ using OrleansMl.Engines.Torch.Estimators.Trees;
 
 namespace OrleansMl.Benchmarks.Training;
 
-/// <summary>Compares boosted-tree training with the native library, and a large model's latency with ONNX Runtime and a small model.</summary>
+/// <summary>Compares boosted trees with LightGBM's C API. Its parts are <c>prediction</c> and <c>training</c>.</summary>
 internal static class TreesBench
 {
     private const int Rows = 500_000;
     private const int Width = 28;
     private const int Trees = 100;
-    private const int ManyTrees = 500;
-    private const int Calls = 3_000;
 
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
@@ -35,12 +30,27 @@ internal static class TreesBench
         using var client = new OrleansMlClient(
             new OrleansMlClientOptions { Endpoints = [silo.Url] }
         );
-        var (rows, trees) = (options.Scaled(Rows), options.Scaled(Trees, min: 2));
-        var (features, labels) = Make(rows);
-        var file = Path.Combine(silo.Folder, "rows.csv");
-        Write(file, features, labels);
-        await client.Datasets.ImportAsync(
-            "rows",
+        List<BenchRow> results = [];
+        if (options.Only is not "training")
+            results.AddRange(
+                await TreePredictionPart.RunAsync(client, silo.Folder, options, cancellationToken)
+            );
+        if (options.Only is not "prediction")
+            results.Add(
+                await CompareTrainingAsync(client, silo.Folder, options, cancellationToken)
+            );
+        return new BenchReport(BenchReport.DescribeMachine(), results);
+    }
+
+    /// <summary>Imports a file without validation rows, so that no training stops early.</summary>
+    public static Task ImportAsync(
+        OrleansMlClient client,
+        string dataset,
+        string file,
+        CancellationToken cancellationToken
+    ) =>
+        client.Datasets.ImportAsync(
+            dataset,
             [file],
             new DatasetImportOptions
             {
@@ -48,39 +58,37 @@ internal static class TreesBench
             },
             cancellationToken: cancellationToken
         );
-        var (ours, library) = (new List<double>(), new List<double>());
+
+    private static async Task<BenchRow> CompareTrainingAsync(
+        OrleansMlClient client,
+        string folder,
+        BenchOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        var rows = options.Scaled(Rows);
+        var trees = options.Scaled(Trees, min: 2);
+        var (features, labels) = Make(rows);
+        var file = Path.Combine(folder, "rows.csv");
+        Write(file, features, labels);
+        await ImportAsync(client, "rows", file, cancellationToken);
+
+        List<double> ours = [];
+        List<double> library = [];
         for (var round = 0; round < options.Rounds; round++)
         {
             library.Add(LearnAlone(features, labels, trees));
-            var (_, seconds) = await TrainAsync(
-                client,
-                $"trees-{round}",
-                trees,
-                round,
-                cancellationToken
+            ours.Add(
+                await TrainAsync(client, "rows", $"trees-{round}", trees, round, cancellationToken)
             );
-            ours.Add(seconds);
         }
-        var calls = await CallAsync(silo, client, options, cancellationToken);
-        return new BenchReport(
-            BenchReport.DescribeMachine(),
-            [
-                BenchRow.Against(
-                    $"Learning {trees} trees from {rows:N0} rows of {Width} numbers, beside LightGBM's C functions",
-                    "s",
-                    ours,
-                    library,
-                    largerIsBetter: false,
-                    limit: 1.1
-                ),
-                BenchRow.Against(
-                    $"A call of a model of {options.Scaled(ManyTrees)} trees, beside ONNX Runtime alone and a linear model's call together",
-                    "µs",
-                    calls.Trees,
-                    [.. calls.Alone.Zip(calls.Linear, (alone, linear) => alone + linear)],
-                    largerIsBetter: false
-                ),
-            ]
+        return BenchRow.Against(
+            $"Training {trees} trees on {rows:N0} rows of {Width} numbers, against LightGBM's C API",
+            "s",
+            ours,
+            library,
+            largerIsBetter: false,
+            limit: 1.1
         );
     }
 
@@ -121,27 +129,26 @@ internal static class TreesBench
         return seconds;
     }
 
-    /// <summary>Trains; gives the run, and the seconds up to its last tree: the library alone doesn't evaluate.</summary>
-    private static async Task<(TrainingRunSnapshot Run, double Seconds)> TrainAsync(
+    /// <summary>Trains, and returns the seconds up to the last tree, because the library alone does not evaluate.</summary>
+    public static async Task<double> TrainAsync(
         OrleansMlClient client,
+        string dataset,
         string model,
         int trees,
         int seed,
         CancellationToken cancellationToken
     )
     {
-        var kind =
-            trees > 0
-                ? $"model_type: trees\ntrees: {{ num_iterations: {trees} }}\ntrainer: {{ seed: {seed} }}"
-                : "";
         var id = new TrainingRunId($"run-{model}");
         await client.Runs.SubmitAsync(
-            $"""
-            model: {model}
-            dataset: rows
+            $$"""
+            model: {{model}}
+            dataset: {{dataset}}
             input_features: all
-            output_features: [{"{"} name: label, type: binary {"}"}]
-            {kind}
+            output_features: [{ name: label, type: binary }]
+            model_type: trees
+            trees: { num_iterations: {{trees}} }
+            trainer: { seed: {{seed}} }
             """,
             id,
             cancellationToken
@@ -155,102 +162,8 @@ internal static class TreesBench
                 seconds = Math.Max(seconds, point.ElapsedSeconds);
         }
         return run is { Phase: TrainingRunPhase.Succeeded }
-            ? (run, seconds)
+            ? seconds
             : throw new InvalidOperationException($"Run '{id}' ended {run?.Phase}: {run?.Error}");
-    }
-
-    private static async Task<(
-        List<double> Trees,
-        List<double> Linear,
-        List<double> Alone
-    )> CallAsync(
-        BenchSilo silo,
-        OrleansMlClient client,
-        BenchOptions options,
-        CancellationToken cancellationToken
-    )
-    {
-        var (large, _) = await TrainAsync(
-            client,
-            "many-trees",
-            options.Scaled(ManyTrees),
-            0,
-            cancellationToken
-        );
-        await TrainAsync(client, "linear", 0, 0, cancellationToken);
-        var path = Path.Combine(silo.Folder, "large.onnx");
-        await client.Models.DownloadAsync(
-            "many-trees",
-            $"{large.Version!.Value.Version}",
-            ModelFile.Onnx,
-            path,
-            cancellationToken
-        );
-        var calls = options.Scaled(Calls);
-        using var settings = new SessionOptions { IntraOpNumThreads = 1, InterOpNumThreads = 1 };
-        using var session = new InferenceSession(path, settings);
-        using var http = new HttpClient { BaseAddress = silo.Url };
-        var (trees, linear, alone) = (new List<double>(), new List<double>(), new List<double>());
-        for (var round = 0; round < options.Rounds; round++)
-        {
-            alone.Add(RunAlone(session, calls));
-            trees.Add(await CallAsync(http, "many-trees", calls, cancellationToken));
-            linear.Add(await CallAsync(http, "linear", calls, cancellationToken));
-        }
-        return (trees, linear, alone);
-    }
-
-    private static double RunAlone(InferenceSession session, int calls)
-    {
-        var inputs = session.InputMetadata.ToDictionary(
-            input => input.Key,
-            _ => OrtValue.CreateTensorValueFromMemory([0.25f], [1, 1])
-        );
-        using var run = new RunOptions();
-        var times = new double[calls];
-        for (var i = 0; i < calls; i++)
-        {
-            var began = Stopwatch.GetTimestamp();
-            using var outputs = session.Run(run, inputs, session.OutputNames);
-            times[i] = Stopwatch.GetElapsedTime(began).TotalMicroseconds;
-        }
-        foreach (var input in inputs.Values)
-            input.Dispose();
-        return BenchRow.Median(times);
-    }
-
-    private static async Task<double> CallAsync(
-        HttpClient http,
-        string model,
-        int calls,
-        CancellationToken cancellationToken
-    )
-    {
-        var inputs = Enumerable
-            .Range(0, Width)
-            .Select(i => new
-            {
-                name = $"f{i}",
-                datatype = "FP32",
-                shape = new[] { 1, 1 },
-                data = new[] { 0.25 },
-            });
-        var body = await JsonContent.Create(new { inputs }).ReadAsByteArrayAsync(cancellationToken);
-        var times = new double[calls];
-        for (var i = 0; i < calls; i++)
-        {
-            using var content = new ByteArrayContent(body);
-            content.Headers.ContentType = new("application/json");
-            var began = Stopwatch.GetTimestamp();
-            using var answer = await http.PostAsync(
-                new Uri($"v2/models/{model}/infer", UriKind.Relative),
-                content,
-                cancellationToken
-            );
-            times[i] = Stopwatch.GetElapsedTime(began).TotalMicroseconds;
-            answer.EnsureSuccessStatusCode();
-        }
-        return BenchRow.Median(times);
     }
 
     /// <summary>Generates features with three decimals, and labels that depend on some of them.</summary>

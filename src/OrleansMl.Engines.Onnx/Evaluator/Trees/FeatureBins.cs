@@ -1,6 +1,6 @@
-using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 using OrleansMl.Core.Explanations.Scores;
 
 namespace OrleansMl.Engines.Onnx.Evaluator.Trees;
@@ -13,8 +13,9 @@ internal sealed class FeatureBins
     // The inclusive upper bound of each bin.
     private readonly double[] _bounds;
 
-    // A search tree over the bounds, from its root. An entry is the largest of its Fanout children in the next level.
-    private readonly double[][] _levels;
+    // A search tree over the bounds, level by level. An entry is the largest of its child node's entries.
+    private readonly float[] _tree;
+    private readonly uint _lastLevel;
 
     public FeatureBins(IEnumerable<Split> splits)
     {
@@ -32,15 +33,26 @@ internal sealed class FeatureBins
         _bounds = [.. bounds];
         Array.Sort(_bounds);
 
-        List<double[]> levels = [Pad(_bounds)];
-        while (levels[0].Length > Fanout)
-            levels.Insert(0, Pad([.. levels[0].Chunk(Fanout).Select(children => children[^1])]));
-        _levels = [.. levels];
+        var span = 1;
+        while (span * Fanout < _bounds.Length)
+        {
+            span *= Fanout;
+            _lastLevel += (uint)span;
+        }
+
+        _tree = new float[_lastLevel + _bounds.Length + Fanout];
+        Array.Fill(_tree, float.PositiveInfinity);
+        for (var level = 0; span > 0; span /= Fanout)
+        {
+            for (var entry = 0; entry < _bounds.Length / span; entry++)
+                _tree[level + entry] = RoundDown(_bounds[((entry + 1) * span) - 1]);
+            level = (level + 1) * Fanout;
+        }
     }
 
     public int Count => _bounds.Length + 1;
 
-    public long Bytes => sizeof(double) * (_bounds.Length + _levels.Sum(level => level.LongLength));
+    public long Bytes => (sizeof(double) * _bounds.LongLength) + (sizeof(float) * _tree.LongLength);
 
     public int Find(double value)
     {
@@ -54,21 +66,28 @@ internal sealed class FeatureBins
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int FindWithVectors(double value)
     {
-        if (double.IsNaN(value))
-            return _bounds.Length;
+        // The exporters' features are floats, so in practice only NaN takes this path.
+        if ((float)value != value)
+            return Find(value);
 
-        var values = new Vector<double>(value);
-        nuint bin = 0;
-        foreach (var level in _levels)
+        var values = Vector256.Create((float)value);
+        ref var tree = ref MemoryMarshal.GetArrayDataReference(_tree);
+        var node = 0u;
+        while (true)
         {
-            bin *= Fanout;
-            ref var children = ref Unsafe.Add(ref MemoryMarshal.GetArrayDataReference(level), bin);
-            var smaller = Vector<long>.Zero;
-            for (var i = 0; i < Fanout; i += Vector<double>.Count)
-                smaller -= Vector.LessThan(Vector.LoadUnsafe(ref children, (nuint)i), values);
-            bin += (nuint)Vector.Sum(smaller);
+            var lower = Vector256.LessThan(Vector256.LoadUnsafe(ref tree, node), values);
+            var upper = Vector256.LessThan(
+                Vector256.LoadUnsafe(ref tree, node + (Fanout / 2)),
+                values
+            );
+            var entry =
+                node
+                + uint.PopCount(lower.ExtractMostSignificantBits())
+                + uint.PopCount(upper.ExtractMostSignificantBits());
+            if (node >= _lastLevel)
+                return (int)(entry - _lastLevel);
+            node = (entry + 1) * Fanout;
         }
-        return (int)bin;
     }
 
     /// <summary>Returns for each bin whether its values pass one of the feature's splits.</summary>
@@ -83,6 +102,7 @@ internal sealed class FeatureBins
         return passes;
     }
 
-    private static double[] Pad(double[] level) =>
-        [.. level, .. Enumerable.Repeat(double.PositiveInfinity, -level.Length & (Fanout - 1))];
+    /// <summary>A float exceeds the result exactly if it exceeds the bound. Rounding to the nearest float would move rows to other leaves.</summary>
+    private static float RoundDown(double bound) =>
+        (float)bound > bound ? MathF.BitDecrement((float)bound) : (float)bound;
 }
