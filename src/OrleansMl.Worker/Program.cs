@@ -43,8 +43,12 @@ await using var services = new ServiceCollection()
     .AddOrleansMlData()
     // The reference for imported graphs runs once per training, so its speed is of no interest.
     .AddOnnxEngine(options =>
-        (options.TimedCalls, options.LoadTimeout) = (1, TimeSpan.FromMinutes(10))
-    )
+    {
+        options.TimedCalls = 1;
+        options.LoadTimeout = TimeSpan.FromMinutes(10);
+        // A worker does not know the silo's setting, and scores only on GPUs.
+        options.UseVectorizedEvaluator = false;
+    })
     .BuildServiceProvider();
 
 return new WorkerHost(

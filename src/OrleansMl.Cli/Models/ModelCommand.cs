@@ -149,11 +149,10 @@ internal static class ModelCommand
         var json = JsonSerializer.SerializeToNode(version, ResponseJson.Options)!;
         json["trainability"] = JsonSerializer.SerializeToNode(trainability, ResponseJson.Options);
         var placed = await PlacementText.ReadAsync(session, version.Id.Name, version.Id.Version);
-        if (placed is [var statistics])
-            json["placements"] = JsonSerializer.SerializeToNode(
-                statistics.Placements,
-                ResponseJson.Options
-            );
+        if (placed is [{ Engines: { } engines }])
+            json["engines"] = JsonSerializer.SerializeToNode(engines, ResponseJson.Options);
+        if (placed is [{ Placements: { } placements }])
+            json["placements"] = JsonSerializer.SerializeToNode(placements, ResponseJson.Options);
         session.Result(
             json,
             () =>

@@ -3,10 +3,10 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Cli.Models;
 
-/// <summary>Shows where the versions of a model that requests a GPU run.</summary>
+/// <summary>Shows the engines and devices that run a model's loaded versions.</summary>
 internal static class PlacementText
 {
-    /// <summary>Returns the loaded versions that request a GPU, or only the given one.</summary>
+    /// <summary>Returns the statistics of a model's versions, or only of the given one.</summary>
     public static async Task<IReadOnlyList<VersionStatistics>> ReadAsync(
         CliSession session,
         string model,
@@ -15,12 +15,11 @@ internal static class PlacementText
     {
         try
         {
-            var all = await session.Client.Repository.StatisticsAsync(
+            return await session.Client.Repository.StatisticsAsync(
                 model,
                 version is null ? null : $"{version}",
                 session.Stopping
             );
-            return [.. all.Where(statistics => statistics.Placements is not null)];
         }
         catch (OrleansMlException)
         {
@@ -33,12 +32,17 @@ internal static class PlacementText
     {
         foreach (var version in versions)
         {
-            foreach (
-                var placement in version.Placements!.OrderBy(
-                    each => each.Silo,
-                    StringComparer.Ordinal
-                )
-            )
+            var engines = (version.Engines ?? []).OrderBy(
+                each => each.Silo,
+                StringComparer.Ordinal
+            );
+            foreach (var silos in engines.GroupBy(each => each.Describe(), each => each.Silo))
+                session.Line(
+                    $"{version.Version} engine on {string.Join(", ", silos)}: {silos.Key}"
+                );
+
+            var placements = version.Placements ?? [];
+            foreach (var placement in placements.OrderBy(each => each.Silo, StringComparer.Ordinal))
                 session.Line($"{version.Version} on {placement.Silo}: {placement.Describe()}");
         }
     }

@@ -133,6 +133,9 @@ public sealed class RepositoryClient : IRepositoryClient
             ComputeOutput = Duration(inference, "compute_output"),
             CacheHit = Duration(inference, "cache_hit"),
             CacheMiss = Duration(inference, "cache_miss"),
+            Engines = of.TryGetProperty("engines", out var engines)
+                ? engines.Deserialize<IReadOnlyList<ServingEngine>>(ResponseJson.Options)
+                : null,
             Placements = of.TryGetProperty("placements", out var placements)
                 ? placements.Deserialize<IReadOnlyList<ModelPlacement>>(ResponseJson.Options)
                 : null,

@@ -45,7 +45,7 @@ internal sealed partial class ModelLoader(
 
     /// <summary>Loads a version.</summary>
     /// <param name="check">Called with the memory estimate before the file is fetched. Rejects a model that can never fit.</param>
-    /// <param name="reserve">Called with the GPU, if any, and the memory estimate just before each attempt to load. Frees the capacity.</param>
+    /// <param name="reserve">Called with the GPU, if any, and the memory estimate just before each attempt to load, and again if the model needs more. Frees the capacity.</param>
     /// <param name="needsGpu">Whether to return null instead of loading the version on the CPU.</param>
     /// <exception cref="NotFoundException">No such version.</exception>
     /// <exception cref="UnavailableException">It was unloaded by an operator, or its file cannot be fetched.</exception>
@@ -108,7 +108,11 @@ internal sealed partial class ModelLoader(
             memory = MemoryOf((info?.Bytes ?? 0) + runtime.MeasureExpansion(file.Path));
             check(memory);
             reserve(null, memory);
-            return Open(runtime, file.Path, record, parts?.Files);
+            var onCpu = Open(runtime, file.Path, record, parts?.Files);
+            // The size of the evaluator's tables is known only once they exist.
+            if (onCpu.Session.Engine.Bytes is > 0 and var tables)
+                reserve(null, memory + tables);
+            return onCpu;
         }
     }
 

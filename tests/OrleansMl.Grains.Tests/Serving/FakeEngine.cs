@@ -12,6 +12,8 @@ internal sealed class FakeEngine : IInferenceEngine, ILocalArtifacts
 {
     public long? InlineVolume { get; set; } = 1;
 
+    public SessionEngine Engine { get; set; } = new(SessionEngine.OnnxRuntime);
+
     /// <summary>Loading fails while set.</summary>
     public Exception? LoadError { get; set; }
 
@@ -82,6 +84,8 @@ internal sealed class FakeEngine : IInferenceEngine, ILocalArtifacts
         public ModelSignature Signature => signature;
 
         public long? InlineVolume => engine.InlineVolume;
+
+        public SessionEngine Engine => engine.Engine;
 
         public IReadOnlyList<InferenceTensor> Run(
             IReadOnlyList<InferenceTensor> inputs,

@@ -229,6 +229,11 @@ internal static class RepositoryEndpoints
     private static JsonNode Describe(VersionStatistics of)
     {
         var json = JsonSerializer.SerializeToNode(DescribeCounts(of))!;
+        if (of.Engines is not null)
+            json["engines"] = JsonSerializer.SerializeToNode(
+                of.Engines,
+                Contracts.ContractsJson.Options
+            );
         if (of.Placements is not null)
             json["placements"] = JsonSerializer.SerializeToNode(
                 of.Placements,

@@ -81,18 +81,21 @@ internal sealed class ServingSiloService(
                     && (version is null || counted.Version.Version == version)
                 )
                 .Select(counted =>
-                    counted.Read() with
-                    {
-                        MemoryBytes =
-                            residents.GetValueOrDefault(counted.Version)?.MemoryBytes ?? 0,
-                        Placements = residents.GetValueOrDefault(counted.Version)?.Placement
-                            is { } placement
-                            ? new[] { placement }
-                            : null,
-                    }
+                    WithResidence(counted.Read(), residents.GetValueOrDefault(counted.Version))
                 ),
         ]);
     }
+
+    private static VersionStatistics WithResidence(
+        VersionStatistics statistics,
+        ModelResidence? residence
+    ) =>
+        statistics with
+        {
+            MemoryBytes = residence?.MemoryBytes ?? 0,
+            Placements = residence?.Placement is { } placement ? new[] { placement } : null,
+            Engines = residence?.Engine is { } engine ? new[] { engine } : null,
+        };
 
     private async Task<ModelResidence> LoadHereAsync(
         ModelVersionId version,

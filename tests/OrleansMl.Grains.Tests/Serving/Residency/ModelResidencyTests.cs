@@ -55,6 +55,25 @@ public sealed class ModelResidencyTests
     }
 
     [Fact]
+    public async Task Each_silo_reports_its_engine_and_counts_the_evaluators_memory()
+    {
+        await using var cluster = await StartAsync(
+            options => options.SessionOverheadBytes = 2 << 20,
+            "gateway",
+            "serve",
+            "serve"
+        );
+        cluster.Engine.Engine = new(SessionEngine.Vectorized, Bytes: 1 << 20);
+
+        await Service<IModelResidency>(cluster, "gateway").LoadAsync(First, GrainCluster.Cancel);
+
+        var counted = await Service<IServingStatistics>(cluster, "gateway")
+            .GetAsync(First, GrainCluster.Cancel);
+        Assert.Equal(["vectorized", "vectorized"], counted.Engines!.Select(engine => engine.Name));
+        Assert.Equal(6 << 20, counted.MemoryBytes);
+    }
+
+    [Fact]
     public async Task Without_a_serving_silo_a_call_is_rejected_at_once()
     {
         await using var cluster = await StartAsync("gateway", "train");
