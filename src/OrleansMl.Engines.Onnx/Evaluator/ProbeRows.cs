@@ -38,6 +38,8 @@ internal sealed class ProbeRows
             double? before = feature.Operation switch
             {
                 Operation.Select or Operation.ToSingle => value,
+                // An infinite scale turns off an exposure or a constant column, so any input will do.
+                Operation.Divide when double.IsInfinity(feature.Operands[1].Value) => null,
                 Operation.Divide => value * feature.Operands[1].Value,
                 Operation.Subtract => value + feature.Operands[1].Value,
                 Operation.IntegerToDouble => BitConverter.Int64BitsToDouble((long)value),

@@ -6,11 +6,13 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Engines.Onnx.Evaluator;
+using OrleansMl.Engines.Onnx.Models;
 using OrleansMl.Engines.Onnx.Serving;
 using OrleansMl.Engines.Torch.Export;
 using OrleansMl.Engines.Torch.Tests.Datasets;
@@ -64,7 +66,8 @@ public sealed class EvaluatorTests : IDisposable
         using var runtime = Load(model, useEvaluator: false);
         using var session = Load(model);
         Assert.Null(session.Engine.Fallback);
-        var outline = new Onnx.Scores.ModelGraph(model.ToByteArray()).Outline;
+        using var file = new MemoryStream(model.ToByteArray());
+        var outline = GraphOutline.Read(OnnxField.ModelOf(file));
         var scalar = new GraphCompiler(outline, usesVectors: false)
             .Compile(session.Signature, int.MaxValue)
             .Evaluator;
