@@ -86,7 +86,8 @@ internal sealed class QuantileSketch(int capacity)
     public IReadOnlyList<QuantilePoint> ToPoints(int max)
     {
         Flush();
-        var (certain, rank) = (0L, 0L);
+        var certain = 0L;
+        var rank = 0L;
         var points = new QuantilePoint[_count];
         for (var i = 0; i < _count; i++)
         {
@@ -154,7 +155,8 @@ internal sealed class QuantileSketch(int capacity)
         while (i >= 1)
         {
             var band = Band(_slack[i], bound);
-            var (first, numbers) = (i, _equal[i] + _below[i]);
+            var first = i;
+            var numbers = _equal[i] + _below[i];
             while (first > 1 && Band(_slack[first - 1], bound) < band)
             {
                 first--;
@@ -177,8 +179,10 @@ internal sealed class QuantileSketch(int capacity)
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Move(int from, int to)
     {
-        (_values[to], _equal[to]) = (_values[from], _equal[from]);
-        (_below[to], _slack[to]) = (_below[from], _slack[from]);
+        _values[to] = _values[from];
+        _equal[to] = _equal[from];
+        _below[to] = _below[from];
+        _slack[to] = _slack[from];
     }
 
     /// <summary>Computes the paper's band: values inserted under a similar bound share a band, and older values have higher bands.</summary>

@@ -172,7 +172,10 @@ internal sealed partial class GraphCompiler(GraphOutline graph, bool usesVectors
         Require(index < _node.Inputs.Count);
         var name = _node.Inputs[index];
         if (!_tensors.TryGetValue(name, out var tensor))
-            _tensors[name] = tensor = ReadConstant(Initializer(index));
+        {
+            tensor = ReadConstant(Initializer(index));
+            _tensors[name] = tensor;
+        }
         CountElements(tensor.Columns.Length);
         return tensor;
     }

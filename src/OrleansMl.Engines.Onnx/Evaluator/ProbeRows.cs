@@ -82,7 +82,10 @@ internal sealed class ProbeRows
     private void AddInput(Column input, double value)
     {
         if (!_values.TryGetValue(input, out var values))
-            _values[input] = values = [];
+        {
+            values = [];
+            _values[input] = values;
+        }
         if (values.Count < Rows)
             values.Add(value);
         else

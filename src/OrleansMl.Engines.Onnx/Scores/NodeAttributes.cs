@@ -48,6 +48,7 @@ internal sealed class NodeAttributes
         }
 
         var name = attribute[AttributeProto.NameFieldNumber].ReadText();
-        (_numbers[name], _strings[name]) = ([.. numbers], [.. strings]);
+        _numbers[name] = [.. numbers];
+        _strings[name] = [.. strings];
     }
 }

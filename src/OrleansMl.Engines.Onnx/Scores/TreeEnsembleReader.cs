@@ -67,7 +67,8 @@ internal sealed class TreeEnsembleReader
 
     private void ReadCurrent(NodeAttributes node)
     {
-        var (modes, thresholds) = (node.Integers("nodes_modes"), node.Numbers("nodes_splits"));
+        var modes = node.Integers("nodes_modes");
+        var thresholds = node.Numbers("nodes_splits");
         // The categories of all decisions follow each other, and NaN ends each set.
         var sets = node.Numbers("membership_values").AsSpan();
         for (var i = 0; i < _splits.Length; i++)
@@ -100,8 +101,10 @@ internal sealed class TreeEnsembleReader
 
     private void ReadLegacy(NodeAttributes node, string prefix)
     {
-        var (trees, ids) = (node.Integers("nodes_treeids"), node.Integers("nodes_nodeids"));
-        var (modes, thresholds) = (node.Strings("nodes_modes"), node.Numbers("nodes_values"));
+        var trees = node.Integers("nodes_treeids");
+        var ids = node.Integers("nodes_nodeids");
+        var modes = node.Strings("nodes_modes");
+        var thresholds = node.Numbers("nodes_values");
         Dictionary<(int Tree, int Id), int> positions = [];
         for (var i = 0; i < _splits.Length; i++)
         {
@@ -141,7 +144,10 @@ internal sealed class TreeEnsembleReader
             foreach (var (score, weight) in _weightsOf(~leaves[i]))
             {
                 if (!byScore.TryGetValue(score, out var weights))
-                    byScore[score] = weights = [];
+                {
+                    weights = [];
+                    byScore[score] = weights;
+                }
                 weights.Add((i, weight));
             }
         }

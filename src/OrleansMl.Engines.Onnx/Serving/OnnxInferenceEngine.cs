@@ -111,7 +111,8 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
             "optimization.disable_specified_optimizers",
             "ConstantFolding"
         );
-        (options.EnableCpuMemArena, options.EnableMemoryPattern) = (false, false);
+        options.EnableCpuMemArena = false;
+        options.EnableMemoryPattern = false;
     }
 
     private ModelSignature ReadSignatureHere(string path)

@@ -129,7 +129,10 @@ internal sealed partial class PredictionLog(
             for (var left = _queue.Count; left > 0 && _queue.TryDequeue(out var waiting); left--)
             {
                 if (!_taken.TryGetValue(waiting.Version.Name, out var same))
-                    _taken[waiting.Version.Name] = same = [];
+                {
+                    same = [];
+                    _taken[waiting.Version.Name] = same;
+                }
                 same.Add(waiting);
             }
 

@@ -85,9 +85,8 @@ internal sealed partial class ModelLoader(
                 TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach,
                 TaskScheduler.Default
             );
-            return model = session is null
-                ? null
-                : Create(version, serving, file, session, unbatched);
+            model = session is null ? null : Create(version, serving, file, session, unbatched);
+            return model;
         }
         finally
         {

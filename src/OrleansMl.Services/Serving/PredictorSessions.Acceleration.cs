@@ -48,7 +48,9 @@ internal sealed partial class PredictorSessions
         if (entry.Shared is { } shared)
             _reservedBytes -= _shared.Remove(shared);
         Add(entry.Gpu, -entry.Bytes);
-        (entry.Gpu, entry.Bytes, entry.Shared) = (gpu, bytes, null);
+        entry.Gpu = gpu;
+        entry.Bytes = bytes;
+        entry.Shared = null;
         Add(gpu, bytes);
 
         void Add(ServingGpu? accelerator, long change)
@@ -105,10 +107,10 @@ internal sealed partial class PredictorSessions
                 ? requested != model.Requested && requested != gpu.Kind
                 : _gpus.FindCandidates(model.Version, requested).Count > 0;
             if (!isMisplaced || model.Gpu is null)
-                (model.Requested, model.PolicyRevision) = (
-                    requested,
-                    Math.Max(serving.Revision, model.PolicyRevision)
-                );
+            {
+                model.Requested = requested;
+                model.PolicyRevision = Math.Max(serving.Revision, model.PolicyRevision);
+            }
 
             if (isMisplaced && _time.GetUtcNow() >= model.NextMoveAt)
                 model.Move = Task.Run(() => MoveAsync(model));
@@ -145,12 +147,11 @@ internal sealed partial class PredictorSessions
             {
                 if (_entries.TryGetValue(old.Version, out var replaced))
                     Charge(replaced, gpu: null, bytes: 0);
-                (entry.Model, entry.Load, moved.UsedAt) = (
-                    moved,
-                    Task.FromResult(moved),
-                    old.UsedAt
-                );
-                (_entries[old.Version], _warm[old.Version]) = (entry, moved);
+                entry.Model = moved;
+                entry.Load = Task.FromResult(moved);
+                moved.UsedAt = old.UsedAt;
+                _entries[old.Version] = entry;
+                _warm[old.Version] = moved;
                 ChargeSharedOnce(entry, moved);
                 unused = old;
             }

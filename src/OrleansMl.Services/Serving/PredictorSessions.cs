@@ -282,7 +282,10 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable, 
             {
                 var now = _time.GetUtcNow();
                 if (!_entries.TryGetValue(version, out var entry))
-                    _entries[version] = entry = new SessionEntry();
+                {
+                    entry = new SessionEntry();
+                    _entries[version] = entry;
+                }
                 if (entry.Model is { } loaded && loaded.TryEnter())
                     return loaded;
 

@@ -208,7 +208,8 @@ internal sealed class PredictionRows(
             cancellationToken,
             Key(id, 0)
         );
-        return _storedRequests[id] = first is not null;
+        _storedRequests[id] = first is not null;
+        return first is not null;
     }
 
     /// <summary>Returns the rows that can be scored, and frees the others for a valid outcome.</summary>

@@ -112,7 +112,10 @@ internal sealed class TreeCompiler(bool usesVectors)
         for (var node = 0; node < tree.Splits.Length; node++)
         {
             if (!byFeature.TryGetValue(tree.Features[node], out var splits))
-                byFeature[tree.Features[node]] = splits = [];
+            {
+                splits = [];
+                byFeature[tree.Features[node]] = splits;
+            }
             splits.Add(tree.Splits[node]);
         }
     }

@@ -33,7 +33,8 @@ internal sealed class TreeTraversal : ILeafFinder
                 var key = (Feature: tree.Features[node], Split: tree.Splits[node]);
                 if (!known.TryGetValue(key, out var test))
                 {
-                    known[key] = test = tests.Count;
+                    test = tests.Count;
+                    known[key] = test;
                     tests.AddRange(Pack(features[key.Feature].Test(key.Split)));
                 }
                 nodes.Add(
