@@ -146,7 +146,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         }
         try
         {
-            loaded.Fallback = TryAddEvaluator(loaded, path, outline);
+            loaded.Fallback = EvaluatorLoader.TryAttach(loaded, path, outline, _options, _logger);
             var call = WarmUp(loaded, outline.Facts);
             // The estimate is conservative, since batches cost less per row. The row count does not predict the cost of a photo or long text.
             loaded.InlineVolume =

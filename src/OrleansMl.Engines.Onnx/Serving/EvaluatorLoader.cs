@@ -6,26 +6,33 @@ using OrleansMl.Engines.Onnx.Models;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
-internal sealed partial class OnnxInferenceEngine
+/// <summary>Decides whether the vectorized evaluator serves a model.</summary>
+internal static partial class EvaluatorLoader
 {
     private const string OwnProducer = "OrleansMl";
 
     /// <summary>The largest file that the evaluator reads: about a million splits.</summary>
-    private const long MaxEvaluatorFileBytes = 32 << 20;
+    private const long MaxFileBytes = 32 << 20;
 
     /// <summary>While they are read, trees take up to this multiple of their file's size.</summary>
-    private const int EvaluatorLoadFactor = 16;
+    private const int LoadFactor = 16;
 
     /// <summary>Gives a session the evaluator if it agrees with ONNX Runtime. Otherwise returns the reason.</summary>
-    private string? TryAddEvaluator(OnnxInferenceSession session, string path, GraphOutline outline)
+    public static string? TryAttach(
+        OnnxInferenceSession session,
+        string path,
+        GraphOutline outline,
+        OnnxEngineOptions options,
+        ILogger logger
+    )
     {
-        if (!_options.UseVectorizedEvaluator)
+        if (!options.UseVectorizedEvaluator)
             return $"Onnx:{nameof(OnnxEngineOptions.UseVectorizedEvaluator)} is false.";
         if (outline.Producer != OwnProducer || session.Signature.RowByRow)
             return Unsupported("imported models");
         var maxBytes = Math.Min(
-            MaxEvaluatorFileBytes,
-            (_options.MaxMemoryBytes ?? long.MaxValue) / EvaluatorLoadFactor
+            MaxFileBytes,
+            (options.MaxMemoryBytes ?? long.MaxValue) / LoadFactor
         );
         if (outline.Model.Length > maxBytes)
             return Unsupported($"files of more than {maxBytes:N0} bytes");
@@ -38,7 +45,7 @@ internal sealed partial class OnnxInferenceEngine
                 GraphOutline.Read(OnnxField.ModelOf(file)),
                 Vector.IsHardwareAccelerated
             );
-            var (evaluator, probe) = compiler.Compile(session.Signature, _options.MaxOutputBytes);
+            var (evaluator, probe) = compiler.Compile(session.Signature, options.MaxOutputBytes);
             failure = EvaluatorCheck.FindDifference(evaluator, session, probe);
             if (failure is null)
             {
@@ -56,7 +63,7 @@ internal sealed partial class OnnxInferenceEngine
             failure = error.Message.TrimEnd('.');
         }
 
-        LogEvaluatorFailed(Path.GetFileName(path), failure);
+        LogFailed(logger, Path.GetFileName(path), failure);
         return $"The vectorized evaluator failed its check against ONNX Runtime: {failure}.";
 
         static string Unsupported(string feature) =>
@@ -67,5 +74,5 @@ internal sealed partial class OnnxInferenceEngine
         Level = LogLevel.Warning,
         Message = "ONNX Runtime serves {Model}, because the vectorized evaluator failed its check: {Failure}"
     )]
-    private partial void LogEvaluatorFailed(string model, string failure);
+    private static partial void LogFailed(ILogger logger, string model, string failure);
 }
