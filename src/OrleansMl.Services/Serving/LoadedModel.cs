@@ -62,6 +62,14 @@ internal sealed class LoadedModel(
         set => Volatile.Write(ref _policyAt, value);
     }
 
+    public ServingEngine DescribeEngine(string silo) =>
+        new()
+        {
+            Silo = silo,
+            Name = Session.Engine.Name,
+            Fallback = Session.Engine.Fallback,
+        };
+
     /// <summary>Keeps the model loaded until <see cref="Exit"/>. Returns false if it was already released.</summary>
     public bool TryEnter()
     {

@@ -161,16 +161,6 @@ internal sealed partial class PredictorSessions
         unused?.Release();
     }
 
-    private ServingEngine? DescribeEngine(LoadedModel? model) =>
-        model?.Session.Engine is { } engine
-            ? new()
-            {
-                Silo = _silo,
-                Name = engine.Name,
-                Fallback = engine.Fallback,
-            }
-            : null;
-
     private ModelPlacement? DescribePlacement(LoadedModel? model)
     {
         if (model?.Session is GpuSession session)

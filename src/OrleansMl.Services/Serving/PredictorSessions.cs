@@ -464,7 +464,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable, 
             MaxBatchSize = entry.Model?.Batcher.Rules.MaxRows ?? 1,
             Unbatched = entry.Model?.Unbatched ?? "",
             Placement = DescribePlacement(entry.Model),
-            Engine = DescribeEngine(entry.Model),
+            Engine = entry.Model?.DescribeEngine(_silo),
             Waiting = entry.Model?.Batcher.Waiting ?? 0,
             UsedAt = entry.Model is { UsedAt: > 0 and var used }
                 ? _time.GetUtcNow() - _time.GetElapsedTime(used)
