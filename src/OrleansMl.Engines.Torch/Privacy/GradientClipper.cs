@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Engines.Torch.Datasets;
@@ -7,6 +8,11 @@ using TorchSharp;
 namespace OrleansMl.Engines.Torch.Privacy;
 
 /// <summary>Clips the gradients of a configured network's examples with one forward and one backward pass per batch.</summary>
+[SuppressMessage(
+    "Design",
+    "CA1001",
+    Justification = "The network only borrows the parameters of the trained model."
+)]
 internal sealed class GradientClipper : IGradientClipper
 {
     private readonly List<(

@@ -139,30 +139,30 @@ internal sealed partial class WorkGrain(
 
     protected override WorkSnapshot Snapshot()
     {
-        var state = State;
+        var current = State;
         var stateMachine = State.Course;
         return new WorkSnapshot
         {
             Id = Id,
-            Spec = state.Spec!,
+            Spec = current.Spec!,
             Phase = stateMachine.Phase,
             Revision = Revision,
             Attempt = stateMachine.Attempt,
             Attempts = stateMachine.Attempts,
-            Progress = Progress ?? state.Progress,
+            Progress = Progress ?? current.Progress,
             Subject = Description.Subject,
-            Result = state.Result,
+            Result = current.Result,
             Rejection = Description.Rejection,
-            Files = state.Files,
+            Files = current.Files,
             Error = stateMachine.Error,
             ErrorCode = stateMachine.ErrorCode,
             CancelRequested = stateMachine.CancelRequested,
             SubmittedAt = stateMachine.SubmittedAt,
             StartedAt = stateMachine.StartedAt,
             EndedAt = stateMachine.EndedAt,
-            ExpiresAt = state.ExpiresAt,
-            ReusedFromId = state.FoundIn,
-            Checkpoint = state.Result is null ? state.Checkpoint : null,
+            ExpiresAt = current.ExpiresAt,
+            ReusedFromId = current.FoundIn,
+            Checkpoint = current.Result is null ? current.Checkpoint : null,
         };
     }
 
