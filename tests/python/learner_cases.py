@@ -104,8 +104,11 @@ class Case:
         return np.sqrt(np.mean(errors**2))
 
     def sql(self, statement):
+        return self.execute(f"{statement} WHERE topic = ?", self.name)
+
+    def execute(self, statement, *parameters):
         with contextlib.closing(sqlite3.connect(self.silo.data / "oml.db", timeout=30)) as database, database:
-            return database.execute(f"{statement} WHERE topic = ?", [self.name]).fetchall()
+            return database.execute(statement, parameters).fetchall()
 
     def expire(self):
         """Does what retention does once a minute."""

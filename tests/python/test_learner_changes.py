@@ -155,6 +155,21 @@ def test_keys_in_the_format_of_the_previous_release_follow_without_events(case):
         assert case.error(LATER) < 0.55
 
 
+def test_a_pause_keeps_what_was_learned_while_checkpoints_fail(case):
+    case.start(events()).expire()
+    case.execute(f"""
+        CREATE TRIGGER failing BEFORE INSERT ON oml_learner_key WHEN new.topic = '{case.name}'
+        BEGIN SELECT raise(ABORT, 'failing'); END""")
+    case.learner.learn("new", {"x": 0, "y": 15})
+
+    case.silo.http("POST", f"{case.group}/pause", {})
+    eventually(lambda: case.status()["keys"] < 41)
+    case.execute("DROP TRIGGER failing")
+
+    eventually(lambda: case.status()["keys"] == 41)
+    assert case.predict("new").events == 1
+
+
 def test_a_mistyped_target_sets_the_keys_aside(case):
     case.start(events(1000)).expire().learn(events(1000, seed=1))
     (effect,) = case.silo.http("POST", f"{case.path}/check", case.definition(target="yy"))[1]["effects"]

@@ -39,6 +39,8 @@ internal sealed partial class KeyRange(
 
     public PartitionLease Lease => lease;
 
+    public bool IsPaused => group.Paused;
+
     public bool IsCurrentFor(RangeAddress address) =>
         !_hasEnded && group.CreatedAt == address.CreatedAt && group.Revision >= address.Revision;
 
@@ -49,14 +51,8 @@ internal sealed partial class KeyRange(
         var replaced = ranges.Add(this);
         try
         {
-            // Opening the keys would reject its last checkpoint, and a paused learner replays nothing.
             if (replaced is not null)
-                await TimedWait.ForAsync(
-                    replaced._exit.Task,
-                    ExitWait,
-                    services.Time,
-                    CancellationToken.None
-                );
+                await WaitForExitAsync(replaced);
             await RunWithRetriesAsync(cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -180,7 +176,7 @@ internal sealed partial class KeyRange(
                     services.Time,
                     cancellationToken
                 );
-                pause = TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, _options.MaxRetryDelay.Ticks));
+                pause = Lengthen(pause);
             }
             catch (Exception) when (cancellationToken.IsCancellationRequested)
             {
@@ -261,23 +257,65 @@ internal sealed partial class KeyRange(
         return _keys;
     }
 
+    private TimeSpan Lengthen(TimeSpan pause) =>
+        TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, _options.MaxRetryDelay.Ticks));
+
     private void End()
     {
         _hasEnded = true;
         _signals.Raise(Advanced);
     }
 
-    // Shortens the next owner's replay, and is rejected if that owner has already opened the keys.
+    // Opening the keys would reject the replaced range's last checkpoint, and a paused learner replays nothing.
+    // The wait is not cancelled, because the range that replaces this one relies on it too.
+    private async Task WaitForExitAsync(KeyRange replaced)
+    {
+        var exit = replaced._exit.Task;
+        while (
+            !await TimedWait.ForAsync(exit, ExitWait, services.Time, CancellationToken.None)
+            && ranges.IsPaused(lease)
+        )
+            _problem = $"Partition {lease.Partition} is still storing its keys.";
+        _problem = null;
+    }
+
+    // Only a shutdown limits the time. The checkpoint is rejected if the next owner has already opened the keys.
     private async Task CheckpointOnExitAsync()
     {
-        using var limit = new CancellationTokenSource(ExitWait, services.Time);
+        using var limit = new CancellationTokenSource(Timeout.InfiniteTimeSpan, services.Time);
+        await using var shutdown = services.Lifetime.ApplicationStopping.Register(() =>
+            limit.CancelAfter(ExitWait)
+        );
         try
         {
-            await (_keys?.CheckpointAsync(limit.Token) ?? Task.CompletedTask);
+            await CheckpointWithRetriesAsync(limit.Token);
         }
         catch (Exception error)
         {
             LogEnded(lease.Group, lease.Partition, error.Message);
+        }
+    }
+
+    // Only a paused learner needs retries. Any other replays the events.
+    private async Task CheckpointWithRetriesAsync(CancellationToken cancellationToken)
+    {
+        for (var pause = _options.RetryDelay; ; pause = Lengthen(pause))
+        {
+            try
+            {
+                await (_keys?.CheckpointAsync(cancellationToken) ?? Task.CompletedTask);
+                return;
+            }
+            catch (Exception error)
+                when (error is not StaleAttemptException
+                    && !cancellationToken.IsCancellationRequested
+                )
+            {
+                LogRetrying(error, lease.Group, lease.Partition, pause);
+                await Task.Delay(pause, services.Time, cancellationToken);
+                if (!ranges.IsPaused(lease))
+                    throw;
+            }
         }
     }
 

@@ -30,6 +30,10 @@ internal sealed class KeyRanges(RangeServices services, ILocalPredictor local) :
         return replaced;
     }
 
+    /// <summary>Whether the newest range of a lease's partition is paused.</summary>
+    public bool IsPaused(PartitionLease lease) =>
+        _ranges.GetValueOrDefault((lease.Group, lease.Partition)) is { IsPaused: true };
+
     public void Remove(KeyRange range)
     {
         _ranges.TryRemove(new((range.Lease.Group, range.Lease.Partition), range));

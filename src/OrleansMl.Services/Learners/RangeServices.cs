@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
@@ -31,6 +32,7 @@ internal sealed record RangeServices(
     IQualityStore Quality,
     IGrainFactory Grains,
     IOptions<EventConsumerOptions> Options,
+    IHostApplicationLifetime Lifetime,
     TimeProvider Time,
     ILogger<KeyRange> Logger
 )

@@ -24,9 +24,8 @@ internal sealed class KeysBench(
     private const int Callers = 8;
     private const int TrainingRows = 2_000;
     private const int EventsPerKey = 10;
-    private const int CheckpointPolls = 30;
-    private const int PauseAttempts = 3;
 
+    private static readonly TimeSpan PauseTimeout = TimeSpan.FromMinutes(5);
     private static readonly LearnerSpec Spec = new()
     {
         Model = Model,
@@ -249,30 +248,21 @@ internal sealed class KeysBench(
         return seconds;
     }
 
-    // Pausing a learner stores its keys, unless that takes too long. The replay then counts too.
+    // Pausing a learner stores its keys.
     private async Task LearnAllAsync(string topic, string model)
     {
+        await CatchUpAsync(topic, model);
         var group = client.Topics.Group(topic, "keys");
-        for (var attempt = 0; attempt < PauseAttempts; attempt++)
-        {
-            await CatchUpAsync(topic, model);
-            await group.PauseAsync(cancellationToken: cancellationToken);
-            for (var poll = 0; poll < CheckpointPolls; poll++)
-            {
-                await Task.Delay(
-                    TimeSpan.FromMilliseconds(200),
-                    TimeProvider.System,
-                    cancellationToken
-                );
-                if ((await group.GetAsync(cancellationToken)).Lag == 0)
-                    return;
-            }
-            await group.ResumeAsync(cancellationToken);
-        }
+        await group.PauseAsync(cancellationToken: cancellationToken);
 
-        throw new TimeoutException(
-            "The paused learner did not store its keys. The machine may be too busy."
-        );
+        var time = TimeProvider.System;
+        var paused = time.GetTimestamp();
+        while ((await group.GetAsync(cancellationToken)).Lag > 0)
+        {
+            if (time.GetElapsedTime(paused) > PauseTimeout)
+                throw new TimeoutException("The paused learner did not store its keys.");
+            await Task.Delay(TimeSpan.FromMilliseconds(200), time, cancellationToken);
+        }
     }
 
     private Task PredictForKeysAsync(string topic, int requests, int keys) =>
