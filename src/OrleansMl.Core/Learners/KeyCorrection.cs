@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace OrleansMl.Core.Learners;
 
 /// <summary>A key's correction at one moment: a linear function of standardized terms, added to the shared prediction on the scale of the <see cref="Link"/>.</summary>
@@ -34,6 +36,7 @@ internal readonly record struct KeyCorrection(
         };
 
     /// <summary>Imputes a missing term and limits an extreme one, so that one row cannot dominate a key.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static double Limit(double value, double mean, double deviation)
     {
         if (!double.IsFinite(value))

@@ -322,7 +322,7 @@ internal sealed class KeyState
         var at = (int)(Events % Capacity) * Width;
         Events++;
         if (at == _recent.Length)
-            Array.Resize(ref _recent, Math.Clamp(4 * at, 2 * Width, Capacity * Width));
+            Array.Resize(ref _recent, Math.Clamp(5 * at, 2 * Width, Capacity * Width));
         values.CopyTo(_recent.AsSpan(at));
     }
 }

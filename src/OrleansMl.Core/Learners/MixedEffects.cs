@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using OrleansMl.Core.Learners.Outliers;
 
 namespace OrleansMl.Core.Learners;
@@ -269,6 +270,7 @@ internal sealed partial class MixedEffects
     // An estimate from few events may be far too small.
     private static double Leeway(double weight) => 1 + (WarmUpEvents / weight);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private double ScaleWeight(int term) => ScaleWeights?[term] ?? Events;
 
     private double InputExcess(ReadOnlySpan<double> terms)
@@ -321,6 +323,7 @@ internal sealed partial class MixedEffects
             : precision;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private double PriorPrecision(int term) =>
         Math.Clamp(
             (Evidence[term] + PriorWeight)
@@ -330,6 +333,7 @@ internal sealed partial class MixedEffects
         );
 
     // A term is unused until its scale is known, and if it varies too little for the sums' precision.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private double Deviation(int term) =>
         ScaleWeight(term) >= WarmUpEvents
         && Math.Sqrt(Variances[term]) is var deviation
@@ -352,7 +356,7 @@ internal sealed partial class MixedEffects
         {
             deviations[j] = j == 0 ? 1 : Deviation(j);
             scales[j] = deviations[j] > 0 ? 1 / deviations[j] : 0;
-            precisions[j] = PriorPrecision(j, sums);
+            precisions[j] = j == 0 ? PriorPrecision(j, sums) : PriorPrecision(j);
         }
 
         KeySums.Standardize(sums, Means, scales, equations);

@@ -11,6 +11,10 @@ namespace OrleansMl.Services.Learners;
 /// <summary>A partition's next events, parsed and scored by the shared model. Preparing them changes nothing, so it can be repeated.</summary>
 internal sealed class EventBatch
 {
+    // Events are scored in chunks that share one buffer, and whose inputs stay out of the large object heap.
+    private const int ChunkBytes = 64_000;
+    private const int MinChunkRows = 32;
+
     // Exceeds any model's number of priority levels, so that online requests go first.
     private static readonly InferenceParameters LowestPriority = new() { Priority = 100 };
 
@@ -20,7 +24,9 @@ internal sealed class EventBatch
 
     private EventBatch(IReadOnlyList<LoggedEvent> events)
     {
-        _inputs = new(events.Sum(logged => logged.Message.Data.Length) + 1);
+        _inputs = new(
+            (int)Math.Min(events.Sum(logged => (long)logged.Message.Data.Length) + 1, ChunkBytes)
+        );
         _rows = new(events.Count);
         _scored = new(events.Count);
         Items = new(events.Count);
@@ -42,20 +48,14 @@ internal sealed class EventBatch
         CancellationToken cancellationToken
     )
     {
-        List<Item> items = [];
-        foreach (var chunk in rows.Chunk(EventChecks.MaxBatch))
-            items.AddRange(
-                (
-                    await PrepareAsync(
-                        chunk,
-                        binding,
-                        partitions: null,
-                        services,
-                        cancellationToken
-                    )
-                ).Items
-            );
-        return items;
+        var batch = await PrepareAsync(
+            [.. rows],
+            binding,
+            partitions: null,
+            services,
+            cancellationToken
+        );
+        return batch.Items;
     }
 
     public static async Task<EventBatch> PrepareAsync(
@@ -68,11 +68,35 @@ internal sealed class EventBatch
     {
         var batch = new EventBatch(events);
         foreach (var logged in events)
+        {
+            if (!batch.FitsChunk(logged))
+                await batch.ScoreChunkAsync(binding.Model, services, cancellationToken);
             batch.Add(logged, binding.Reader, partitions);
+        }
 
-        if (binding.Model is { } model && batch._rows.Count > 0)
-            await batch.ScoreAsync(0, batch._rows.Count, model, services, cancellationToken);
+        await batch.ScoreChunkAsync(binding.Model, services, cancellationToken);
         return batch;
+    }
+
+    private bool FitsChunk(LoggedEvent logged) =>
+        _rows.Count < MinChunkRows
+        || (
+            _rows.Count < EventChecks.MaxBatch
+            && _inputs.WrittenCount + logged.Message.Data.Length <= ChunkBytes
+        );
+
+    private async Task ScoreChunkAsync(
+        SharedModel? model,
+        RangeServices services,
+        CancellationToken cancellationToken
+    )
+    {
+        if (model is not null && _rows.Count > 0)
+            await ScoreAsync(0, _rows.Count, model, services, cancellationToken);
+
+        _inputs.ResetWrittenCount();
+        _rows.Clear();
+        _scored.Clear();
     }
 
     private void Add(LoggedEvent logged, KeyRowReader reader, int? partitions)

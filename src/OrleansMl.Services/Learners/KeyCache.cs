@@ -46,7 +46,7 @@ internal sealed class KeyCache(RangeSession session, IKeyStore store, bool isEmp
     {
         if (!_entries.TryGetValue(key, out var entry))
         {
-            entry = new(key) { UsedAt = Now };
+            entry = new(key) { UsedAt = Now, IsNew = _isComplete };
             _entries[key] = entry;
         }
 
@@ -82,6 +82,7 @@ internal sealed class KeyCache(RangeSession session, IKeyStore store, bool isEmp
             .. missing.Select(key => new Entry(key)
             {
                 State = stored.TryGetValue(key, out var bytes) ? KeyState.Read(bytes) : new(),
+                IsNew = bytes is null,
             }),
         ];
         lock (Gate)
@@ -120,11 +121,20 @@ internal sealed class KeyCache(RangeSession session, IKeyStore store, bool isEmp
         (StoredKey, byte[]) SerializeOne(Entry entry, MemoryStream buffer)
         {
             lock (Gate)
-                return changes == _changes
-                    ? (entry.Row, entry.State.ToBytes(buffer))
-                    : throw new InvalidOperationException(
+            {
+                if (changes != _changes)
+                    throw new InvalidOperationException(
                         "The keys have changed since their checkpoint began."
                     );
+
+                // Even an attempt that seems to fail may have stored the key.
+                var row = entry.Row with
+                {
+                    IsNew = entry.IsNew,
+                };
+                entry.IsNew = false;
+                return (row, entry.State.ToBytes(buffer));
+            }
         }
     }
 
@@ -168,6 +178,8 @@ internal sealed class KeyCache(RangeSession session, IKeyStore store, bool isEmp
         public long UsedAt { get; set; }
 
         public bool IsChanged { get; set; }
+
+        public bool IsNew { get; set; }
 
         public StoredKey Row => new(key, State.Events, State.Gain, State.ArrivalTicks);
     }

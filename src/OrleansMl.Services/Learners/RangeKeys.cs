@@ -17,7 +17,8 @@ internal sealed partial class RangeKeys
     private const long MaxUnstoredEvents = 250_000;
     private const int MaxUnstoredDead = 1_000;
     private const int MinPageSize = 32;
-    private const int PageBytes = 72_000;
+    private const int MaxPageSize = 2_000;
+    private const int PageBytes = 280_000;
     private static readonly TimeSpan DeadLetterDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan MonitoringDelay = TimeSpan.FromSeconds(5);
 
@@ -98,14 +99,14 @@ internal sealed partial class RangeKeys
             cancellationToken
         );
 
-        // Larger pages would fill the large object heap, or be cut off after the database has sent them.
+        // Larger pages would block reads for too long, or be cut off after the database has sent them.
         var bytes = page.Events.Sum(logged => logged.Message.Data.Length + 1);
         if (bytes > 0)
             _pageSize = (int)
                 Math.Clamp(
                     (long)PageBytes * page.Events.Count / bytes,
                     MinPageSize,
-                    EventChecks.MaxBatch
+                    Version is null ? EventChecks.MaxBatch : MaxPageSize
                 );
 
         var isRetry = page.Retried.Count > 0;

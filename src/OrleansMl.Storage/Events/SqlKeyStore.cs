@@ -12,7 +12,18 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
     : IKeyStore
 {
     private const string InRange = "topic = @topic AND grp = @grp AND part = @part";
+    private const string InsertKeys = """
+        INSERT INTO oml_learner_key (topic, grp, part, entity, events, gain, arrival_ticks, state)
+        SELECT @topic, @grp, @part, given.entity, given.events, given.gain, given.arrival, given.state FROM @rows
+        """;
+    private const string UpsertKeys = $"""
+        {InsertKeys} WHERE true
+        ON CONFLICT (topic, grp, part, entity) DO UPDATE SET events = excluded.events, gain = excluded.gain, arrival_ticks = excluded.arrival_ticks, state = excluded.state
+        """;
     private const int MaxRetried = 200;
+
+    // Sorting is cheaper here than in the database. Small pages have large events, so they may be cut off and need its order.
+    private const int MinUnorderedPage = 100;
 
     // Keeps a statement's arrays below PostgreSQL's work_mem, beyond which it copies them to a file.
     private const int KeysPerBatch = 200;
@@ -228,8 +239,6 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
     private static (string, object?)[] RangeOf(PartitionLease lease) =>
         [.. GroupRows.Key(lease.Group), ("part", lease.Partition)];
 
-    // Reading is a large part of a learner's CPU time, and grows with each column.
-    // With a LIMIT instead of the upper bound, outdated statistics could make each page sort the whole backlog.
     private static async Task<List<LoggedEvent>> ReadEventsAsync(
         DbConnection connection,
         PartitionLease lease,
@@ -239,8 +248,27 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
         CancellationToken token
     )
     {
+        return await TryAsync(isOrdered: max < MinUnorderedPage)
+            ?? (await TryAsync(isOrdered: true))!;
+
+        Task<List<LoggedEvent>?> TryAsync(bool isOrdered) =>
+            TryReadEventsAsync(connection, lease, from, max, withIds, isOrdered, token);
+    }
+
+    // Reading is a large part of a learner's CPU time, and grows with each column.
+    // With a LIMIT instead of the upper bound, outdated statistics could make each page sort the whole backlog.
+    private static async Task<List<LoggedEvent>?> TryReadEventsAsync(
+        DbConnection connection,
+        PartitionLease lease,
+        long from,
+        int max,
+        bool withIds,
+        bool isOrdered,
+        CancellationToken token
+    )
+    {
         await using var command = connection.CreateCommand(
-            $"SELECT position, published_ticks, payload, event_type{(withIds ? ", event_id" : "")} FROM oml_event WHERE topic = @topic AND part = @part AND position >= @position AND position < @beyond ORDER BY position",
+            $"SELECT position, published_ticks, payload, event_type{(withIds ? ", event_id" : "")} FROM oml_event WHERE topic = @topic AND part = @part AND position >= @position AND position < @beyond{(isOrdered ? " ORDER BY position" : "")}",
             ("topic", lease.Group.Topic),
             ("part", lease.Partition),
             ("position", from),
@@ -249,22 +277,27 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
         await using var row = await command.ExecuteReaderAsync(token);
 
         List<LoggedEvent> events = [];
-        for (
-            var bytes = 0;
-            bytes < EventRows.MaxReadBytes && await row.ReadAsync(token);
-            bytes += events[^1].Message.Data.Length
-        )
+        var bytes = 0;
+        while (bytes < EventRows.MaxReadBytes && await row.ReadAsync(token))
         {
+            // Reading the columns in their order spares the driver a search.
+            var position = row.GetInt64(0);
+            var published = EventRows.Time(row.GetInt64(1));
             var message = new EventMessage
             {
-                Id = withIds ? row.GetString(4) : "",
-                Type = row.GetString(3),
                 Data = (byte[])row.GetValue(2),
+                Type = row.GetString(3),
+                Id = withIds ? row.GetString(4) : "",
             };
-            events.Add(
-                new(lease.Partition, row.GetInt64(0), EventRows.Time(row.GetInt64(1)), message)
-            );
+            events.Add(new(lease.Partition, position, published, message));
+            bytes += message.Data.Length;
         }
+
+        // An unordered page that was cut off may have gaps.
+        if (!isOrdered && bytes >= EventRows.MaxReadBytes)
+            return null;
+
+        events.Sort((left, right) => left.Position.CompareTo(right.Position));
         return events;
     }
 
@@ -312,27 +345,28 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
             token
         );
 
-        var kept = Array.FindAll(keys, key => key.Row.Events > 0);
-        var upsert = new SqlStatement(
-            """
-            INSERT INTO oml_learner_key (topic, grp, part, entity, events, gain, arrival_ticks, state)
-            SELECT @topic, @grp, @part, given.entity, given.events, given.gain, given.arrival, given.state FROM @rows WHERE true
-            ON CONFLICT (topic, grp, part, entity) DO UPDATE SET events = excluded.events, gain = excluded.gain, arrival_ticks = excluded.arrival_ticks, state = excluded.state
-            """,
-            range
-        )
+        var writes = keys.Where(key => key.Row.Events > 0)
+            .GroupBy(key => key.Row.IsNew)
+            .Select(alike => WithKeys(alike.Key ? InsertKeys : UpsertKeys, range, [.. alike]));
+        await database.RunBatchAsync(connection, [.. writes], token);
+    }
+
+    private static SqlStatement WithKeys(
+        string sql,
+        (string, object?)[] range,
+        (StoredKey Row, byte[] State)[] keys
+    ) =>
+        new(sql, range)
         {
             Rows =
             [
-                ("entity", Array.ConvertAll(kept, key => key.Row.Key)),
-                ("events", Array.ConvertAll(kept, key => key.Row.Events)),
-                ("gain", Array.ConvertAll(kept, key => key.Row.Gain)),
-                ("arrival", Array.ConvertAll(kept, key => key.Row.ArrivalTicks)),
-                ("state", Array.ConvertAll(kept, key => key.State)),
+                ("entity", Array.ConvertAll(keys, key => key.Row.Key)),
+                ("events", Array.ConvertAll(keys, key => key.Row.Events)),
+                ("gain", Array.ConvertAll(keys, key => key.Row.Gain)),
+                ("arrival", Array.ConvertAll(keys, key => key.Row.ArrivalTicks)),
+                ("state", Array.ConvertAll(keys, key => key.State)),
             ],
         };
-        await database.RunBatchAsync(connection, [upsert], token);
-    }
 
     // The update locks the range's row, so an erasure either sees this transaction's keys or makes it fail.
     private static async Task MoveAsync(
