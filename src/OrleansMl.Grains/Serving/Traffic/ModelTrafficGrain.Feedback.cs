@@ -1,7 +1,5 @@
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Core.Monitoring.Quality;
 
 namespace OrleansMl.Grains.Serving.Traffic;
 
@@ -25,7 +23,13 @@ internal sealed partial class ModelTrafficGrain
     )
     {
         var current = await (_nextContext ??= ReadFeedbackContextAsync());
-        var storing = StoreAsync(outcomes, current, cancellationToken);
+        var storing = current.StoreAsync(
+            outcomes,
+            join,
+            feedback,
+            time.GetUtcNow(),
+            cancellationToken
+        );
         _storing.Add(storing);
         FeedbackResult result;
         try
@@ -69,39 +73,7 @@ internal sealed partial class ModelTrafficGrain
             );
 
         var model = await FindModelAsync(CancellationToken.None);
-        return new FeedbackContext(serving.Policy, policy, state, model.LatestVersion);
-    }
-
-    private async Task<FeedbackResult> StoreAsync(
-        IReadOnlyList<OutcomeReport> outcomes,
-        FeedbackContext current,
-        CancellationToken cancellationToken
-    )
-    {
-        var (entries, groundTruth, late) = FeedbackRules.Check(
-            outcomes,
-            current.Traffic,
-            current.State.Experiment,
-            current.LatestVersion,
-            time.GetUtcNow()
-        );
-        var quality = await join.JoinAsync(
-            Model,
-            current.Serving,
-            current.State.Canary,
-            groundTruth,
-            isRequired: outcomes.Any(outcome => outcome.Value is null),
-            cancellationToken
-        );
-        var counted =
-            entries.Count == 0 ? 0 : await feedback.RecordAsync(Model, entries, cancellationToken);
-        return new FeedbackResult
-        {
-            Counted = counted,
-            Repeated = entries.Count - counted,
-            Late = late,
-            Quality = quality,
-        };
+        return new FeedbackContext(Model, serving.Policy, policy, state, model.LatestVersion);
     }
 
     private async Task EvaluateOutcomesAsync()
@@ -123,11 +95,4 @@ internal sealed partial class ModelTrafficGrain
         await Task.Yield();
         return await EnterAsync();
     }
-
-    private sealed record FeedbackContext(
-        ServingPolicy Serving,
-        TrafficPolicy Traffic,
-        ModelTrafficState State,
-        int LatestVersion
-    );
 }

@@ -1,0 +1,51 @@
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Services.Monitoring;
+
+namespace OrleansMl.Grains.Serving.Traffic;
+
+/// <summary>A model's policy and experiment at one moment, with which outcomes are stored outside the grain's turns.</summary>
+internal sealed record FeedbackContext(
+    string Model,
+    ServingPolicy Serving,
+    TrafficPolicy Traffic,
+    ModelTrafficState State,
+    int LatestVersion
+)
+{
+    public async Task<FeedbackResult> StoreAsync(
+        IReadOnlyList<OutcomeReport> outcomes,
+        QualityJoin join,
+        IFeedbackStore feedback,
+        DateTimeOffset now,
+        CancellationToken cancellationToken
+    )
+    {
+        var (entries, groundTruth, late) = FeedbackRules.Check(
+            outcomes,
+            Traffic,
+            State.Experiment,
+            LatestVersion,
+            now
+        );
+        var quality = await join.JoinAsync(
+            Model,
+            Serving,
+            State.Canary,
+            groundTruth,
+            isRequired: outcomes.Any(outcome => outcome.Value is null),
+            cancellationToken
+        );
+        var counted =
+            entries.Count == 0 ? 0 : await feedback.RecordAsync(Model, entries, cancellationToken);
+        return new FeedbackResult
+        {
+            Counted = counted,
+            Repeated = entries.Count - counted,
+            Late = late,
+            Quality = quality,
+        };
+    }
+}
