@@ -77,6 +77,8 @@ internal static class ModelWatchCommands
                 );
             if (total.AnomalyRate is { } flagged)
                 session.Line($"Flagged as anomalies: {100 * flagged:0.##}% of the rows");
+            if (total.Outliers is { } outliers)
+                session.Line($"Outlier rows: {outliers}");
             OutOfDistribution(session, version);
             foreach (var problem in version.Problems)
                 session.Line(problem);

@@ -18,7 +18,9 @@ internal static class QuantilePoints
         var next = (points[0].Rank * parts / total) + 1;
         for (var i = 1; i < points.Count - 1 && kept.Count < parts; i++)
         {
-            if (points[i].Rank * parts < next * total)
+            // A value that spans two steps leaves room for its predecessor, whose rows would otherwise count as its own.
+            var precedesFrequent = (points[i + 1].Rank - points[i].Rank) * parts >= 2 * total;
+            if (points[i].Rank * parts < next * total && !precedesFrequent)
                 continue;
             kept.Add(points[i]);
             next = (points[i].Rank * parts / total) + 1;

@@ -110,6 +110,10 @@ public static class EventChecks
     /// <exception cref="InvalidInputException">The string is too short or too long.</exception>
     public static void Text(string? text, int min, string what)
     {
+        if (text?.Contains('\0', StringComparison.Ordinal) is true)
+            throw new InvalidInputException(
+                $"{what}: expected {min} to {EventMessage.MaxTextLength} characters without NUL, got a NUL character."
+            );
         if (!IsText(text, min))
             throw new InvalidInputException(
                 $"{what}: expected {min} to {EventMessage.MaxTextLength} characters without NUL, got {text?.Length ?? 0}."

@@ -44,6 +44,29 @@ public sealed class TiedValuesTests
         }
     }
 
+    [Fact]
+    public void A_reference_with_frequent_prices_does_not_drift_from_itself()
+    {
+        var random = new Random(1);
+        double[] prices =
+        [
+            .. Enumerable
+                .Range(0, 3_000)
+                .Select(_ =>
+                    random.NextDouble() < 0.7
+                        ? (5 * random.Next(1, 6)) - 0.01
+                        : 40 * random.NextDouble()
+                ),
+        ];
+        var profile = Profile(prices);
+
+        var counter = new FeatureCounter(profile);
+        foreach (var price in prices)
+            counter.Add((float)price);
+
+        Assert.InRange(WatchMeasures.Of(profile, counter.ToCounts())[WatchMeasure.Psi], 0, 0.005);
+    }
+
     private static FeatureProfile Profile(double[] ages)
     {
         DatasetColumn[] schema = [WatchWorld.People.Schema[0]];
