@@ -21,6 +21,7 @@ TIMEOUT_SECONDS = 240
 TASK_TIMEOUT_SECONDS = 900
 MAX_POLL_SECONDS = 0.5
 MAX_JOURNAL_CHARACTERS = 4000
+MAX_EVENTS_PER_REQUEST = 1_000
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
@@ -110,7 +111,9 @@ class Api:
         return int(manifest["id"].split("@")[1])
 
     def publish(self, topic: str, rows: list[Row]) -> None:
-        self.post(f"topics/{topic}/events", {"events": [{"id": new_id(), "data": row} for row in rows]})
+        events = [{"id": new_id(), "data": row} for row in rows]
+        for start in range(0, len(events), MAX_EVENTS_PER_REQUEST):
+            self.post(f"topics/{topic}/events", {"events": events[start : start + MAX_EVENTS_PER_REQUEST]})
 
     def finish(self, path: str) -> Any:
         """Waits until a run or a task has succeeded."""
