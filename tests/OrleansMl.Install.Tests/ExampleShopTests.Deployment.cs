@@ -6,6 +6,7 @@ public sealed partial class ExampleShopTests
 {
     private const string OldName = "DistanceKm";
     private const string NewName = "RouteKm";
+    private const string Ok = "200 ";
 
     private string RenamedFolder => Path.Combine(_folder, "renamed", "Shop");
 
@@ -15,11 +16,13 @@ public sealed partial class ExampleShopTests
         Packages.RequireMachines();
         var port = ShopSilo.FindFreePort();
         await Shell.CheckAsync("env", "scripts/postgres", "start", DatabaseFolder, $"{port}");
-        await CreateMembershipTablesAsync(port);
+        await CreateOrleansTablesAsync(port);
         await BuildBothReleasesAsync();
 
         using var first = await DeployAsync(AppFolder, port);
         using var second = await DeployAsync(AppFolder, port);
+        var openOrder = _delivered++;
+        await PlaceOrderAsync(first, openOrder, OldName, late: true);
 
         await OrderDuringAsync(first.StopAsync(), (second, OldName));
         var starting = DeployAsync(RenamedFolder, port);
@@ -37,6 +40,9 @@ public sealed partial class ExampleShopTests
         starting = DeployAsync(RenamedFolder, port);
         await OrderDuringAsync(starting, (newFirst, NewName));
         using var newSecond = await starting;
+
+        // This order has outlived both silos and its class.
+        await DeliverOrderAsync(newSecond, openOrder, late: true);
 
         // Online learning continues with the new class.
         var reached = (await OrderDuringAsync(Task.CompletedTask, (newSecond, NewName)))[0];
@@ -83,15 +89,21 @@ public sealed partial class ExampleShopTests
         }
     }
 
-    private static async Task CreateMembershipTablesAsync(int port)
+    private static async Task CreateOrleansTablesAsync(int port)
     {
         var folder = Path.Combine(
             SourceTree.Root,
             "src/OrleansMl.Storage/Operations/Sql/PostgreSql"
         );
-        var queries = (
-            await File.ReadAllTextAsync(Path.Combine(folder, "queries-clustering.sql"), Cancel)
-        )
+        var clustering = await File.ReadAllTextAsync(
+            Path.Combine(folder, "queries-clustering.sql"),
+            Cancel
+        );
+        var persistence = await File.ReadAllTextAsync(
+            Path.Combine(folder, "queries-persistence.sql"),
+            Cancel
+        );
+        var queries = (clustering + persistence)
             .Split("-- key: ", StringSplitOptions.RemoveEmptyEntries)
             .Select(query => query.Split('\n', 2))
             .Select(query => $"INSERT INTO OrleansQuery VALUES ('{query[0]}', $q${query[1]}$q$);");
@@ -133,15 +145,30 @@ public sealed partial class ExampleShopTests
 
     private async Task<int> OrderAsync(ShopSilo silo, string property, bool late)
     {
-        const string Ok = "200 ";
         var id = _delivered++;
+        var version = await PlaceOrderAsync(silo, id, property, late);
+        await DeliverOrderAsync(silo, id, late);
+        return version;
+    }
+
+    private static async Task DeliverOrderAsync(ShopSilo silo, int id, bool late)
+    {
+        var response = await silo.SendAsync($"POST /orders/{id}/delivery?late={late}");
+        Assert.True(response == Ok, response);
+    }
+
+    private static async Task<int> PlaceOrderAsync(
+        ShopSilo silo,
+        int id,
+        string property,
+        bool late
+    )
+    {
         var order =
             $$"""{"carrier":1,"zip":"01067","weightKg":2.5,"{{property}}":{{(late ? 790 : 20)}},"orderedAt":"2026-06-01T10:00:00Z"}""";
 
         var placed = await silo.SendAsync($"PUT /orders/{id}", json: order);
         Assert.True(placed.StartsWith(Ok, StringComparison.Ordinal), placed);
-        var delivered = await silo.SendAsync($"POST /orders/{id}/delivery?late={late}");
-        Assert.True(delivered == Ok, delivered);
 
         var prediction = JsonElement.Parse(placed[Ok.Length..]);
         Assert.Equal(late, prediction.GetProperty("value").GetBoolean());

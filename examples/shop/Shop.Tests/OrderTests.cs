@@ -17,6 +17,7 @@ public sealed class OrderTests
         builder.ConfigureSilo(
             (_, silo) =>
                 AddStreams(silo)
+                    .AddMemoryGrainStorage(Names.Orders)
                     .Services.AddFakePredictor(Names.Model, model)
                     .AddFakeTopic(Names.Deliveries, new FakeTopic<Order>())
         );
@@ -36,7 +37,9 @@ public sealed class OrderTests
     {
         var builder = new InProcessTestClusterBuilder(2).AddOrleansMl();
         builder.ConfigureSilo(
-            (_, silo) => silo.Services.AddPredictor(Names.Model, (Order order) => order.Late)
+            (_, silo) =>
+                silo.AddMemoryGrainStorage(Names.Orders)
+                    .Services.AddPredictor(Names.Model, (Order order) => order.Late)
         );
         await using var cluster = builder.Build();
         await cluster.DeployAsync(Cancel);

@@ -4,6 +4,7 @@ public static class Names
 {
     public const string Model = "late-orders";
     public const string Deliveries = "deliveries";
+    public const string Orders = "orders";
     public const string Streams = "shop";
     public const string Staff = "staff";
 }

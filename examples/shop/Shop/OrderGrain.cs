@@ -15,30 +15,29 @@ public interface IOrderGrain : IGrainWithIntegerKey
     Task<string> LocateAsync();
 }
 
-/// <summary>Keeps its order in memory, where a real shop would persist it. Local placement keeps it off silos that are not ready.</summary>
+/// <summary>
+/// Stores its order, because Orleans can deactivate a grain whenever any silo leaves. Local placement keeps it off silos that are not ready.
+/// </summary>
 [PreferLocalPlacement]
-public sealed class OrderGrain(IPredictor<Order, bool> lateOrders) : Grain, IOrderGrain
+public sealed class OrderGrain(
+    IPredictor<Order, bool> lateOrders,
+    [PersistentState("order", Names.Orders)] IPersistentState<OrderState> stored
+) : Grain, IOrderGrain
 {
-    private Order? _order;
-    private string? _predictionId;
-
     public async Task<Prediction<bool>> PlaceAsync(Order order)
     {
         var prediction = await lateOrders.PredictAsync(order);
-        (_order, _predictionId) = (
-            order with
-            {
-                Id = (int)this.GetPrimaryKeyLong(),
-            },
-            prediction.Id
-        );
+        stored.State.Order = order with { Id = (int)this.GetPrimaryKeyLong() };
+        stored.State.PredictionId = prediction.Id;
+        await stored.WriteStateAsync();
         return prediction;
     }
 
     public async Task DeliverAsync(bool late)
     {
-        var order = _order ?? throw new InvalidOperationException("The order was not placed.");
-        await lateOrders.ReportOutcomeAsync(_predictionId, actual: late);
+        var order =
+            stored.State.Order ?? throw new InvalidOperationException("The order was not placed.");
+        await lateOrders.ReportOutcomeAsync(stored.State.PredictionId, actual: late);
         await this.GetStreamProvider(Names.Streams)
             .GetStream<Order>(Names.Deliveries, "all")
             .OnNextAsync(order with { Late = late });

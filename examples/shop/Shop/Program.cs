@@ -3,6 +3,8 @@ using System.Security.Claims;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.EntityFrameworkCore;
+using Orleans.Serialization;
+using Orleans.Storage;
 using OrleansMl.Client.Typed;
 using OrleansMl.Hosting;
 using Shop;
@@ -15,20 +17,38 @@ builder.UseOrleans(silo =>
     var port = settings.GetValue("Silo:Port", 11_111);
     var gateway = settings.GetValue("Silo:Gateway", 30_000);
 
-    // Without a membership table, the cluster ends with its primary silo.
-    if (settings.GetConnectionString("orleans") is { } membership)
-        silo.ConfigureEndpoints(IPAddress.Loopback, port, gateway)
-            .UseAdoNetClustering(options =>
-            {
-                options.Invariant = "Npgsql";
-                options.ConnectionString = membership;
-            });
-    else
-        silo.UseLocalhostClustering(
-            port,
-            gateway,
-            new IPEndPoint(IPAddress.Loopback, settings.GetValue("Silo:Primary", 11_111))
+    if (settings.GetConnectionString("orleans") is { } database)
+    {
+        silo.ConfigureEndpoints(IPAddress.Loopback, port, gateway);
+        silo.UseAdoNetClustering(options =>
+        {
+            options.Invariant = "Npgsql";
+            options.ConnectionString = database;
+        });
+        silo.AddAdoNetGrainStorage(
+            Names.Orders,
+            storage =>
+                storage.Configure<Serializer>(
+                    (options, serializer) =>
+                    {
+                        options.Invariant = "Npgsql";
+                        options.ConnectionString = database;
+
+                        // The default, JSON, would lose the value of a renamed property.
+                        options.GrainStorageSerializer = new OrleansGrainStorageSerializer(
+                            serializer
+                        );
+                    }
+                )
         );
+    }
+    else
+    {
+        // This cluster ends with its primary silo, and any silo that stops loses orders.
+        var primary = new IPEndPoint(IPAddress.Loopback, settings.GetValue("Silo:Primary", 11_111));
+        silo.UseLocalhostClustering(port, gateway, primary);
+        silo.AddMemoryGrainStorage(Names.Orders);
+    }
 
     silo.AddMemoryStreams(Names.Streams).AddMemoryGrainStorage("PubSubStore");
     silo.AddOrleansMl(ml =>
