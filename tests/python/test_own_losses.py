@@ -15,6 +15,7 @@ import tokenizers
 import torch
 import transformers
 from federated_jobs import enrolment_token, submit
+from script_tasks import until
 from task_parity import ROWS, TOLERANCE, Task
 from test_devices import run_together
 from torch import nn
@@ -220,8 +221,8 @@ def test_python_and_node_devices_encode_prompts_and_completions_as_pytorch_does(
 
     device = Device(silo.url, job, tmp_path / "python", enrolment_token=token, threads=1)
     device.examples = first.assign(completion=None)
-    with pytest.raises(orleansml.InvalidInputError, match="column 'completion': expected a text, got None"):
-        run_together(device.run)
+    fault = "column 'completion': expected a text, got None"
+    until(lambda: fault in device.take_part().reason, "the device to decline")
     device.examples = first
     with pytest.warns(orleansml.DataWarning, match=f"limit of {MAX_TOKENS} tokens"):
         run_together(device.run)
