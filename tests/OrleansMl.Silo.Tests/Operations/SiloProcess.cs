@@ -69,6 +69,12 @@ internal sealed class SiloProcess : IDisposable
         );
     }
 
+    /// <summary>Runs a silo that is expected to reject its settings, on a free port.</summary>
+    public static Task<(int ExitCode, string Output)> RunInAsync(
+        string directory,
+        params string[] args
+    ) => RunAsync(Line(directory, args));
+
     /// <summary>Runs a silo that is expected to exit.</summary>
     public static async Task<(int ExitCode, string Output)> RunAsync(params string[] args)
     {

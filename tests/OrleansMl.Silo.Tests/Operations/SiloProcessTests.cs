@@ -28,12 +28,7 @@ public sealed partial class SiloProcessTests : IDisposable
                 "orleans_",
                 await _http.GetStringAsync(new Uri(silo.Url, "metrics"), Token)
             );
-            var (code, output) = await SiloProcess.RunAsync(
-                "--data",
-                _directory,
-                "--url",
-                "http://127.0.0.1:0"
-            );
+            var (code, output) = await SiloProcess.RunInAsync(_directory);
             Assert.Equal(2, code);
             Assert.Contains("Silo:DataDirectory", output);
             await silo.KillAsync();
@@ -57,14 +52,7 @@ public sealed partial class SiloProcessTests : IDisposable
         var port = ((IPEndPoint)other.LocalEndpoint).Port;
         var folder = Path.Combine(_directory, "refused");
 
-        var (code, output) = await SiloProcess.RunAsync(
-            "--data",
-            folder,
-            "--url",
-            "http://127.0.0.1:0",
-            "--Silo:SiloPort",
-            $"{port}"
-        );
+        var (code, output) = await SiloProcess.RunInAsync(folder, "--Silo:SiloPort", $"{port}");
 
         Assert.Equal(2, code);
         Assert.Contains($"127.0.0.1:{port} is in use", output);
@@ -136,7 +124,7 @@ public sealed partial class SiloProcessTests : IDisposable
         string expected
     )
     {
-        var (code, output) = await SiloProcess.RunAsync("--data", _directory, key, value);
+        var (code, output) = await SiloProcess.RunInAsync(_directory, key, value);
 
         Assert.Equal(2, code);
         Assert.Contains(expected, output);

@@ -143,7 +143,7 @@ public sealed class SiloTlsTests : IDisposable
         string expected
     )
     {
-        var (code, output) = await SiloProcess.RunAsync("--data", Data, key, value);
+        var (code, output) = await SiloProcess.RunInAsync(Data, key, value);
 
         Assert.Equal(2, code);
         Assert.Contains(expected, output, StringComparison.Ordinal);
@@ -152,8 +152,7 @@ public sealed class SiloTlsTests : IDisposable
     [Fact]
     public async Task A_missing_certificate_is_rejected_by_key_and_file()
     {
-        var (code, output) = await SiloProcess.RunAsync(
-            "--data",
+        var (code, output) = await SiloProcess.RunInAsync(
             Data,
             "--url",
             "https://127.0.0.1:0",

@@ -136,7 +136,7 @@ public sealed class CachedArtifactStoreTests : ArtifactStoreContract
     {
         var content = Content(5000);
         var info = await _remote.PutAsync(new MemoryStream(content), Token);
-        await DamageFileAsync(Path.Combine(Folder, "remote"), info.Id);
+        await ArtifactFiles.DamageAsync(Path.Combine(Folder, "remote"), info.Id);
 
         await Assert.ThrowsAsync<ArtifactCorruptException>(() =>
             Cached.AcquireAsync(info.Id, Token)
@@ -166,22 +166,12 @@ public sealed class CachedArtifactStoreTests : ArtifactStoreContract
     }
 
     protected override Task DamageAsync(ArtifactId id, byte[] content) =>
-        DamageFileAsync(CacheFolder, id);
+        ArtifactFiles.DamageAsync(CacheFolder, id);
 
     protected override Task AssertNothingLeftAsync()
     {
         Assert.Empty(Files());
         return Task.CompletedTask;
-    }
-
-    private static async Task DamageFileAsync(string root, ArtifactId id)
-    {
-        var path = Path.Combine(root, "objects", id.Hex[..2], id.Hex);
-        await using var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite);
-        file.Position = file.Length / 2;
-        var old = file.ReadByte();
-        file.Position = file.Length / 2;
-        file.WriteByte((byte)~old);
     }
 
     private static async Task<byte[]> ReadFromAsync(CachedArtifactStore store, ArtifactId id)

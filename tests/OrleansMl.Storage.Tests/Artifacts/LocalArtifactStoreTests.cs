@@ -106,7 +106,7 @@ public sealed class LocalArtifactStoreTests : ArtifactStoreContract
         for (var i = 0; i < 50; i++)
         {
             var content = BitConverter.GetBytes(i);
-            var path = PathOf(ArtifactId.Of(content));
+            var path = ArtifactFiles.PathOf(Folder, ArtifactId.Of(content));
             var reading = Task.Run(
                 () =>
                 {
@@ -138,8 +138,7 @@ public sealed class LocalArtifactStoreTests : ArtifactStoreContract
     public async Task A_file_cut_short_is_corrupt()
     {
         var info = await PutAsync(Content(5000));
-        var path = PathOf(info.Id);
-        await using (var file = new FileStream(path, FileMode.Open, FileAccess.Write))
+        await using (var file = ArtifactFiles.Open(Folder, info.Id))
             file.SetLength(4999);
 
         await Assert.ThrowsAsync<ArtifactCorruptException>(() => ReadAsync(info.Id));
@@ -173,12 +172,8 @@ public sealed class LocalArtifactStoreTests : ArtifactStoreContract
     protected override Task<IArtifactStore> CreateAsync() =>
         Task.FromResult<IArtifactStore>(Open(Folder));
 
-    protected override async Task DamageAsync(ArtifactId id, byte[] content)
-    {
-        await using var file = new FileStream(PathOf(id), FileMode.Open, FileAccess.Write);
-        file.Position = content.Length / 2;
-        file.WriteByte((byte)~content[content.Length / 2]);
-    }
+    protected override Task DamageAsync(ArtifactId id, byte[] content) =>
+        ArtifactFiles.DamageAsync(Folder, id);
 
     protected override Task AssertNothingLeftAsync()
     {
@@ -202,6 +197,4 @@ public sealed class LocalArtifactStoreTests : ArtifactStoreContract
 
     private LocalArtifactStore Open(string path) =>
         new(path, Time, NullLogger<LocalArtifactStore>.Instance);
-
-    private string PathOf(ArtifactId id) => Path.Combine(Objects, id.Hex[..2], id.Hex);
 }

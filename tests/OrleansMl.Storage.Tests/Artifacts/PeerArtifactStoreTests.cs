@@ -71,7 +71,7 @@ public sealed class PeerArtifactStoreTests : ArtifactStoreContract
         var content = Content(LargeBytes);
         var info = await _first.Store.PutAsync(new MemoryStream(content), Token);
         await _second.Store.PutAsync(new MemoryStream(content), Token);
-        await DamageFileAsync("first", info.Id);
+        await ArtifactFiles.DamageAsync(Path.Combine(Folder, "first"), info.Id);
 
         Assert.Equal(content, await ReadAsync(info.Id));
     }
@@ -189,22 +189,12 @@ public sealed class PeerArtifactStoreTests : ArtifactStoreContract
     }
 
     protected override Task DamageAsync(ArtifactId id, byte[] content) =>
-        DamageFileAsync("own", id);
+        ArtifactFiles.DamageAsync(Path.Combine(Folder, "own"), id);
 
     protected override Task AssertNothingLeftAsync()
     {
         Assert.Empty(Files());
         return Task.CompletedTask;
-    }
-
-    private async Task DamageFileAsync(string silo, ArtifactId id)
-    {
-        var path = Path.Combine(Folder, silo, "objects", id.Hex[..2], id.Hex);
-        await using var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite);
-        file.Position = file.Length / 2;
-        var old = file.ReadByte();
-        file.Position = file.Length / 2;
-        file.WriteByte((byte)~old);
     }
 
     private PeerArtifactStore Open(string name, PeerArtifactOptions options) =>
