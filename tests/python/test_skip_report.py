@@ -24,7 +24,7 @@ def report_skips(folder):
     [
         ("OrleansMl.Cluster.Tests", "NotRun", 0, "scripts/soak"),
         ("OrleansMl.Cluster.Tests", "Skip", 1, "No database."),
-        ("OrleansMl.Core.Tests", "NotRun", 1, "scripts/test --only OrleansMl.Core.Tests"),
+        ("OrleansMl.Core.Tests", "NotRun", 1, "repeat the command"),
     ],
 )
 def test_a_skip_is_accepted_only_with_a_listed_name_and_reason(tmp_path, project, result, code, advice):

@@ -35,7 +35,7 @@ public sealed class BackendNodeTests
     public void The_forward_pass_computes_the_expected_outputs(bool onStrictDevice)
     {
         var package = TestPython.FindPackages("onnx", "onnxscript");
-        Assert.SkipWhen(package is null, "Python lacks a current onnx: run scripts/python-env.");
+        Assert.SkipWhen(package is null, "Python lacks a current onnx package.");
 
         var device = onStrictDevice ? StrictAccelerator.Open() : CPU;
         List<string> failures = [];

@@ -32,7 +32,7 @@ public sealed class OperatorGradientTests : IDisposable
     public void Every_rule_agrees_on_the_node_tests_of_the_onnx_package()
     {
         var package = TestPython.FindPackages("onnx", "onnxscript");
-        Assert.SkipWhen(package is null, "Python lacks a current onnx: run scripts/python-env.");
+        Assert.SkipWhen(package is null, "Python lacks a current onnx package.");
 
         List<string> failures = [];
         List<string> passed = [];
