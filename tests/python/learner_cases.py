@@ -7,7 +7,7 @@ import uuid
 import numpy as np
 import onnx
 import pandas as pd
-from test_learners import eventually
+from waiting import eventually
 
 import orleansml
 

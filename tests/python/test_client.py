@@ -13,6 +13,7 @@ import numpy as np
 import pandas as pd
 import pytest
 from silos import ROOT
+from waiting import eventually
 
 import orleansml
 from orleansml import _instances, _predictions
@@ -199,6 +200,12 @@ def test_outcomes_are_joined_with_the_rows_of_a_dataframe_and_of_a_file(client, 
         arrays = client.predict(name, dict(parcels[:3].drop(columns="late")), ids=True)
         assert client.report_outcomes(name, arrays, label="prediction")["joined"] == 3
         assert frame["prediction"].nunique() == 2
+
+        # An outcome counts once its prediction is stored, which happens in the background.
+        def count_outcomes():
+            return [each["total"]["outcomes"] for each in silo.http("GET", f"{path}/watch")[1]["quality"]]
+
+        eventually(lambda: 2 * (len(rows) - 1) + 3 in count_outcomes())
         assert "Accuracy 1 (" in silo.oml("model", "watch", name).stdout
     finally:
         silo.http("PUT", f"{path}/serving", {"policy": {}})

@@ -10,7 +10,7 @@ import pytest
 onnx = pytest.importorskip("onnx")
 
 from test_converters import upload
-from test_learners import eventually
+from waiting import eventually
 
 import orleansml
 
@@ -83,6 +83,8 @@ def test_subscriptions_pipelines_and_learners_stay_on_the_last_version_that_fits
     assert outcomes(call(silo, "GET", f"models/{model}/versions/2/effects")) == dict.fromkeys(dependents, "follows")
     assert outcomes(register(silo, model, plus(20), target="y")) == dict.fromkeys(dependents, "follows")
     assert served() == (2, 21)
+    # An idle learner polls for its version, so it would skip one that is replaced at once.
+    eventually(lambda: learner.status()["version"] == 2)
     assert outcomes(register(silo, model, plus(30, "km"), target="y")) == {}
 
     promoted = change(silo, "model", "promote", f"{model}@3", "--if", "any")

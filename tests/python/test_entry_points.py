@@ -1,13 +1,13 @@
 """Python's forecasts and rankings under a traffic policy, and the monitoring of learners."""
 
 import re
-import time
 
 import numpy as np
 import pandas as pd
 import pytest
 from sklearn.linear_model import LinearRegression, LogisticRegression
 from sklearn.metrics import log_loss
+from waiting import eventually
 
 import orleansml
 
@@ -19,14 +19,6 @@ MONITORED = {"traffic": {}, "watch": {"quality": {}}}
 @pytest.fixture(scope="module")
 def client(silo):
     return orleansml.Client(silo.url, silo.key)
-
-
-def eventually(find):
-    deadline = time.monotonic() + 120
-    while not (found := find()):
-        assert time.monotonic() < deadline
-        time.sleep(0.2)
-    return found
 
 
 def set_policy(silo, model, policy):

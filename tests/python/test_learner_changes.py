@@ -8,7 +8,7 @@ import pandas as pd
 import pytest
 from learner_cases import SETTINGS, Case, events
 from silos import Silo
-from test_learners import eventually
+from waiting import eventually
 
 pytestmark = pytest.mark.filterwarnings("ignore::orleansml.DataWarning", "ignore::orleansml.TrainingWarning")
 

@@ -7,7 +7,8 @@ import subprocess
 import learner_cases
 import pytest
 from clusters import documented_configuration, start_machine
-from test_learners import events, eventually, train
+from test_learners import events, train
+from waiting import eventually
 
 import orleansml
 

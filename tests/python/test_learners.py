@@ -1,11 +1,11 @@
 """Learners: corrections and anomaly detectors per key."""
 
-import time
 import uuid
 
 import numpy as np
 import pandas as pd
 import pytest
+from waiting import eventually
 
 import orleansml
 
@@ -55,14 +55,6 @@ def shared(client):
 def create(client, model, **online):
     topic = f"shops-{uuid.uuid4().hex[:8]}"
     return client.save_learner(topic, "own", {"model": model, "online": {"per_key": "shop", **online}})
-
-
-def eventually(find):
-    deadline = time.monotonic() + 120
-    while not (found := find()):
-        assert time.monotonic() < deadline
-        time.sleep(0.2)
-    return found
 
 
 def oracle_errors(rows, shared):
