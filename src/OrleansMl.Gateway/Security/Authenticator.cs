@@ -122,7 +122,7 @@ internal sealed class Authenticator(
             throw RequestException.Unauthorized(
                 MlflowDialect.IsCall(context)
                     ? "An API key is required. Set the environment variable MLFLOW_TRACKING_TOKEN to the key."
-                    : $"An API key is required. Send it as '{HeaderNames.Authorization}: Bearer KEY' or '{KeyHeader}: KEY'."
+                    : $"An API key is required. Send it as '{HeaderNames.Authorization}: Bearer KEY' or '{KeyHeader}: KEY'. For oml and the Python client, set OML_API_KEY."
             );
         Loopback.Require(context);
         return Caller.Local;

@@ -244,7 +244,7 @@ public sealed class RunSubmission(
         availability?.Require();
         return
         [
-            "No silo in the cluster can train, so the run stays queued. Install the package orleansml-training on a silo that should train.",
+            "No silo in the cluster can train at the moment, so the run is queued. After a failover, that lasts a few seconds. If the run stays queued, install the package orleansml-training on a silo that should train.",
         ];
     }
 

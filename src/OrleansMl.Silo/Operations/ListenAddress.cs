@@ -21,7 +21,7 @@ internal static class ListenAddress
         catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
             throw new InvalidInputException(
-                $"{place} is in use by another program. Stop that program, or choose another address with {setting}. If the program is a silo, stop it with 'oml down'.",
+                $"{place} is in use by another program. Stop that program, or choose another address with {setting}. If the program is a silo, stop it with 'oml down --data DIR'.",
                 e
             );
         }

@@ -85,7 +85,7 @@ public static class BaselineNotes
             if (model.Heads.Any(head => head.SampleWeight is not null))
                 return "this metric ignores the sample weights, which the model was fitted to";
             if (!scores.LearnedTraining && IsFalling(losses))
-                return $"training ended after {Count(steps)} steps while the loss was still decreasing; increase the epochs or the learning rate, or omit both to have them chosen automatically";
+                return $"training ended after {Count(steps)} steps while the loss was still decreasing; increase the epochs or the learning rate";
             if (scores.LearnedTraining && inputs.FirstOrDefault(IsOwn) is { } own)
                 return $"'{own.Column}' is a category with a unique value in nearly every row, so it does not generalize to new rows";
             if (scores.LearnedTraining && judge.Examples < MinHeldOutRows)

@@ -82,7 +82,7 @@ internal static class StartRules
             reading.ReportKey(
                 "",
                 "rows",
-                $"{dataset.Id} has no new rows since {start.Version} was trained on {start.Dataset}; append rows to the dataset, or remove 'rows: new'."
+                $"dataset {dataset.Id} has no new rows since model {start.Version} was trained on dataset {start.Dataset}; append rows, or remove 'rows: new'."
             );
     }
 

@@ -23,7 +23,7 @@ public sealed class StartRulesTests
     [InlineData("start_from: fashion@1\nreplay: 5", "this setting keeps a model from forgetting")]
     [InlineData(
         "start_from: fashion@1\nrows: new",
-        "has no new rows since fashion@1 was trained on"
+        "has no new rows since model fashion@1 was trained on"
     )]
     [InlineData(
         "start_from: { model: fashion@1, rates: { trunc: 0 } }",
