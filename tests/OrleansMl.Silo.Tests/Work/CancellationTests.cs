@@ -113,8 +113,11 @@ public sealed class CancellationTests
                 await tasks.WaitAsync(run).WaitAsync(MaxWait, Time, Token);
         }
 
+        // A simulation that succeeded lets its running slots end by themselves, which the final wait checks.
+        var slotsMayRun = type is "simulate" or "simulate-slot" && phase is "Succeeded";
+
         // These tasks are short, so an orphan would soon end by itself. It must already have been told to stop.
-        foreach (var other in await ListUnfinishedAsync(tasks))
+        foreach (var other in slotsMayRun ? [] : await ListUnfinishedAsync(tasks))
         {
             var task = await tasks.SendAsync($"GET {other}");
             Assert.True(
