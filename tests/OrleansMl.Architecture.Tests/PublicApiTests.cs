@@ -6,15 +6,15 @@ namespace OrleansMl.Architecture.Tests;
 /// <summary>The analyzer holds each library to its PublicAPI.Shipped.txt. These tests keep a break from being accepted by editing the lists.</summary>
 public sealed class PublicApiTests
 {
-    /// <summary>The start of each list's SHA-256 at release 0.6.0. Only a release changes them.</summary>
+    /// <summary>The start of each list's SHA-256 at release 0.7.0. Only a release changes them.</summary>
     private static readonly Dictionary<string, string> Released = new()
     {
         ["OrleansMl.Aspire.Hosting"] = "4dcaf7f193c8e1b2",
-        ["OrleansMl.Client"] = "0ca517c26aa0365e",
-        ["OrleansMl.Contracts"] = "902c597b39c10766",
-        ["OrleansMl.Devices"] = "8468615e998fae8b",
+        ["OrleansMl.Client"] = "23634501a4cfb579",
+        ["OrleansMl.Contracts"] = "54fe76a62edf18ec",
+        ["OrleansMl.Devices"] = "0d937dc7f8a40daf",
         ["OrleansMl.Hosting"] = "93c7576fed7f6ad0",
-        ["OrleansMl.Testing"] = "c719d1bebfb6faaf",
+        ["OrleansMl.Testing"] = "cbfa22de31fda9cb",
         ["OrleansMl.Updates"] = "7b38e3b96765466b",
     };
 
