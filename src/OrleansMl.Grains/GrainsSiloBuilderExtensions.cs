@@ -113,7 +113,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<RunPromotions>();
         services.TryAddSingleton<OnlineContinuations>();
         services.TryAddSingleton<ScoringSubmission>();
-        services.TryAddSingleton<SiloSupport>();
+        
         services.TryAddSingleton<FederatedSubmission>();
         services.TryAddSingleton<Derivations>();
         services.TryAddSingleton<WorkResultCache>();

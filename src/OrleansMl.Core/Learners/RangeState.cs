@@ -75,8 +75,7 @@ internal sealed class RangeState
     /// <summary>Whether the version's positive class is the negative one of the keys.</summary>
     internal bool IsFlipped { get; set; }
 
-    /// <summary>False while silos of the previous release may run, whose erasures would miss the samples.</summary>
-    internal bool KeepsSamples { get; set; } = true;
+    
 
     public static RangeState Parse(string json)
     {
@@ -146,7 +145,7 @@ internal sealed class RangeState
         if (!recency.IsLate)
             key.AddSample(
                 new(
-                    KeepsSamples ? logged.Message.Data : default,
+                    logged.Message.Data,
                     logged.Position,
                     learned.Weight,
                     learned.Moment,

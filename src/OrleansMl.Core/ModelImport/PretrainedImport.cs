@@ -18,8 +18,7 @@ public sealed class PretrainedImport(
     Func<string, Stream> create
 )
 {
-    /// <summary>Whether silos of the previous release may have to load the file.</summary>
-    public bool IsUpgradeOpen { get; init; }
+    
 
     /// <summary>The caller's class names, which the file stores instead of those in <c>config.json</c>.</summary>
     public IReadOnlyList<string> Labels { get; init; } = [];
@@ -129,19 +128,7 @@ public sealed class PretrainedImport(
             var graph = new GraphWrapper(onnx);
             using var session = engine.Load(model.Path, model.Signature);
             var input = WrapInput(graph, files, session, notes);
-            if (
-                IsUpgradeOpen
-                && input.Preprocessing is TextInput text
-                && (text.Prompt is not null || text.Strip)
-            )
-                throw new InvalidInputException(
-                    "The model needs a prompt or stripped texts, which silos of the previous release cannot load. Finish the cluster's upgrade first, or set text.prompt_name to none and text.strip to false in a preprocessing file."
-                );
-
-            if (IsUpgradeOpen && input.Preprocessing is TextInput { Pair: not null })
-                throw new InvalidInputException(
-                    "Silos of the previous release cannot load a cross-encoder. Finish the cluster's upgrade first."
-                );
+            
 
             var results = TestRun(session, input);
             IReadOnlyList<string> labels = [];
@@ -195,10 +182,7 @@ public sealed class PretrainedImport(
             || TokenClassifierWrapping.FindLogits(files, results) is not { } logits
         )
             return null;
-        if (IsUpgradeOpen)
-            throw new InvalidInputException(
-                "Silos of the previous release cannot load a token classifier. Finish the cluster's upgrade first."
-            );
+        
         if (Labels.Count > 0)
             throw new InvalidInputException(
                 "A token classifier's tags are those of id2label in config.json. Omit the labels."
@@ -214,11 +198,7 @@ public sealed class PretrainedImport(
         IReadOnlyList<InferenceTensor> results,
         List<string> notes
     ) =>
-        IsUpgradeOpen
-            ? throw new InvalidInputException(
-                "Silos of the previous release cannot load a segmentation model. Finish the cluster's upgrade first."
-            )
-        : Labels.Count > 0
+         Labels.Count > 0
             ? throw new InvalidInputException(
                 "A segmentation model's classes are those of id2label in config.json, or those that a training lists. Omit the labels."
             )

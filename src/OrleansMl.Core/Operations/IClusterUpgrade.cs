@@ -9,9 +9,7 @@ public interface IClusterUpgrade
     /// <summary>Checks whether silos of the previous release may still run or return. Free once the upgrade is finished.</summary>
     Task<bool> IsOpenAsync(CancellationToken cancellationToken);
 
-    /// <summary>Checks whether silos of release 0.4.0 may still run or return, which is never so in an upgrade from 0.5.0.</summary>
-    Task<bool> IsOpenToRelease040Async(CancellationToken cancellationToken) =>
-        IsOpenAsync(cancellationToken);
+    
 
     /// <summary>Finishes the upgrade, after which silos of the previous release no longer start. Idempotent.</summary>
     /// <exception cref="Contracts.UnavailableException">The database did not respond in time.</exception>

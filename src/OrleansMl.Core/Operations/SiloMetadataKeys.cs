@@ -36,9 +36,9 @@ public static class SiloMetadataKeys
     /// <summary>Present if the silo runs scripts and notebooks.</summary>
     public const string RunsCode = "oml.code";
 
-    /// <summary>Present if the silo responds to link probes, which release 0.4.0 does not.</summary>
+    /// <summary>Present if the silo responds to link probes.</summary>
     public const string ProbesLinks = "oml.links";
 
-    /// <summary>Present if the silo knows DP-FTRL, statistics and evaluation on devices, which release 0.5.0 does not.</summary>
+    /// <summary>Always present. A silo of release 0.7.0 rejects some federated jobs if a peer lacks it.</summary>
     public const string MeasuresOnDevices = "oml.measurements";
 }

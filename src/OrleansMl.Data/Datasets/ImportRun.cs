@@ -301,13 +301,7 @@ internal sealed class ImportRun : IDisposable
             throw new InvalidInputException(
                 $"Dataset '{_request.Name}': expected at most {_options.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), got {columns.Length}."
             );
-        if (
-            _request.IsUpgradeOpen
-            && Array.Find(columns, c => c.Kind is ColumnKind.Tensor) is { } tensor
-        )
-            throw new InvalidInputException(
-                $"Dataset '{_request.Name}': column '{tensor.Name}' holds tensors, which the previous release cannot read. Finish the cluster's upgrade first, or remove the column."
-            );
+        
         if (columns.Any(c => c.Name == DatasetSplits.ColumnName))
             throw new InvalidInputException(
                 $"Dataset '{_request.Name}': the column name '{DatasetSplits.ColumnName}' is reserved. Rename the column."

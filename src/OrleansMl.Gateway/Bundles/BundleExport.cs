@@ -26,7 +26,6 @@ internal sealed class BundleExport(
     BundledFeatures features,
     IArtifactStore store,
     ILocalArtifacts artifacts,
-    IClusterUpgrade upgrade,
     IProjects projects,
     Spool spool,
     SpoolFolder folder,
@@ -72,7 +71,7 @@ internal sealed class BundleExport(
         spool.RequireSpace(bytes);
 
         using var parts = new BundleParts(artifacts);
-        if (!await upgrade.IsOpenToRelease040Async(Aborted))
+        
             manifest = await parts.SplitAsync(manifest, Aborted);
 
         var path = folder.NextFile();

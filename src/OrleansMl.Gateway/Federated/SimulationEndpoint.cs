@@ -25,8 +25,7 @@ internal sealed class SimulationEndpoint(
     FederatedSubmission submission,
     DeviceTokens tokens,
     IProjects projects,
-    IOptions<DeviceOptions> options,
-    IClusterUpgrade? upgrade = null
+    IOptions<DeviceOptions> options
 )
 {
     private const int MaxFleetLength = 100;
@@ -128,10 +127,7 @@ internal sealed class SimulationEndpoint(
             projects.OwnerOf(name),
             context
         );
-        if (upgrade is not null && await upgrade.IsOpenToRelease040Async(context.RequestAborted))
-            throw new ConflictException(
-                "Silos of the previous release cannot simulate devices. Finish the rolling upgrade, or run the simulation locally."
-            );
+        
 
         var dataset =
             await context

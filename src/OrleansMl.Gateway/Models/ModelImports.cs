@@ -21,7 +21,6 @@ internal sealed class ModelImports(
     IInferenceEngine engine,
     IArtifactStore artifacts,
     IGrainFactory grains,
-    IClusterUpgrade upgrade,
     TimeProvider time
 )
 {
@@ -36,13 +35,11 @@ internal sealed class ModelImports(
         CancellationToken cancellationToken
     )
     {
-        var isUpgradeOpen =
-            upload.Configuration is not null
-            && await upgrade.IsOpenToRelease040Async(cancellationToken);
+        
 
         // Parsing, optimizing and running a graph is CPU work of seconds: never on the pool (invariant 4).
         var (read, registration) = await Task.Factory.StartNew(
-            () => Try(model, upload, target, options, isUpgradeOpen),
+            () => Try(model, upload, target, options),
             cancellationToken,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default
@@ -83,7 +80,7 @@ internal sealed class ModelImports(
 
         ReadOnlyMemory<byte> Score()
         {
-            var (read, signature) = Read(upload, target, options, isUpgradeOpen: false);
+            var (read, signature) = Read(upload, target, options);
             using var session = engine.Load(read.Path, signature);
             var response = new InferenceResponse
             {
@@ -115,8 +112,7 @@ internal sealed class ModelImports(
                 var (read, signature) = Read(
                     upload,
                     step.Folder.NextFile(),
-                    options,
-                    isUpgradeOpen: false
+                    options
                 );
                 var inputs = InSample(() => CheckSample(model, signature, sample));
                 return step.Derive(read.Path, inputs, cancellationToken);
@@ -136,8 +132,7 @@ internal sealed class ModelImports(
     private (ForeignModel Model, ModelSignature Signature) Read(
         ModelUpload upload,
         string target,
-        ModelImportOptions options,
-        bool isUpgradeOpen
+        ModelImportOptions options
     )
     {
         var configuration = upload.Configuration is { } files
@@ -154,7 +149,7 @@ internal sealed class ModelImports(
         {
             var import = new PretrainedImport(engine, File.OpenRead, File.Create)
             {
-                IsUpgradeOpen = isUpgradeOpen,
+                
                 Labels = options.Labels,
             };
             (read, labels) = import.Wrap(read, configuration, options.Task, $"{target}.wrapped");
@@ -205,11 +200,10 @@ internal sealed class ModelImports(
         string model,
         ModelUpload upload,
         string target,
-        ModelImportOptions options,
-        bool isUpgradeOpen
+        ModelImportOptions options
     )
     {
-        var (read, signature) = Read(upload, target, options, isUpgradeOpen);
+        var (read, signature) = Read(upload, target, options);
         using var session = engine.Load(read.Path, signature);
         var sample = upload.Sample is { } json ? RunSample(model, session, json).Inputs : null;
         List<string> notes = [.. read.Notes];

@@ -86,9 +86,7 @@ internal sealed partial class OnlineRun(
     )
     {
         var start = await FollowAsync(
-            async () => await _follower.LocateAsync(wanted.Position, cancellationToken),
-            wanted.Position,
-            cancellationToken
+            async () => await _follower.LocateAsync(wanted.Position, cancellationToken), cancellationToken
         );
         if (start is null)
             return await IdleAsync(wanted.Position, cancellationToken);
@@ -98,9 +96,7 @@ internal sealed partial class OnlineRun(
             : await log.ResolveAsync(Assignment.Spec.Topic!, start, cancellationToken);
         var (events, next) = await WaitForEventsAsync(from, wanted.Most, cancellationToken);
         var admitted = await FollowAsync(
-            () => _follower.AdmitAsync(events, from, next, wanted.Obstacle, cancellationToken),
-            events,
-            cancellationToken
+            () => _follower.AdmitAsync(events, from, next, wanted.Obstacle, cancellationToken), cancellationToken
         );
         if (admitted is null || await ToRowsAsync(admitted, cancellationToken) is not { } rows)
             return await IdleAsync($"{from}", cancellationToken);
@@ -148,10 +144,9 @@ internal sealed partial class OnlineRun(
     }
 
     /// <summary>Calls the follower, and returns the default while a grain is unreachable.</summary>
-    /// <param name="unguarded">The result if the run's grain is on a silo of the previous release, which lacks these calls.</param>
     private async Task<T?> FollowAsync<T>(
         Func<Task<T?>> call,
-        T unguarded,
+        
         CancellationToken cancellationToken
     )
     {
@@ -164,8 +159,6 @@ internal sealed partial class OnlineRun(
             LogUnreachable(error, Assignment.Run, Assignment.Attempt);
             if (SiloFailures.IsSiloFailure(error))
                 return default;
-            if (await Services.Continuations!.Value.IsUpgradingAsync(cancellationToken))
-                return unguarded;
             throw;
         }
     }
@@ -221,7 +214,7 @@ internal sealed partial class OnlineRun(
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
-            // The pool may be moving, or on a silo of the previous release.
+            // The pool may be moving.
             LogUnasked(error, Assignment.Run);
         }
     }
@@ -234,7 +227,6 @@ internal sealed partial class OnlineRun(
             // The registry rejects the version after a promotion, but knows nothing of a canary.
             var isHeldBack = await FollowAsync(
                 async () => await _follower.ReviewAsync(_position!, cancellationToken) is null,
-                unguarded: false,
                 cancellationToken
             );
             if (!isHeldBack)

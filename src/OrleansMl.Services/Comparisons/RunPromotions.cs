@@ -21,8 +21,7 @@ internal sealed class RunPromotions(
     IModelSource source,
     RoutePush push,
     IProjects projects,
-    TimeProvider time,
-    IClusterUpgrade? upgrade = null
+    TimeProvider time
 )
 {
     private const int MaxAliasConflicts = 10;
@@ -124,7 +123,7 @@ internal sealed class RunPromotions(
         if (version.Promotion is { Promoted: true } promoted)
             return WentLive(model, version, promoted.Reason);
 
-        // A silo of the previous release does not hold versions back.
+        // Releases up to 0.6.0 did not hold versions back.
         if (version.RowClass is null)
             return ModelRoutes.NumberOf(model, "") == number
                 ? WentLive(model, version, "it was registered without a comparison")
@@ -154,13 +153,7 @@ internal sealed class RunPromotions(
         if (held != run.Promotion && !always)
             return new() { State = Rejected, Reason = held.Reason };
 
-        if (!always && await FindUnknownInputAsync(model, version, cancellationToken) is { } input)
-            return new()
-            {
-                State = Pending,
-                Reason =
-                    $"it needs the new input '{input}', which silos of the previous release cannot send. The same call after 'oml upgrade finish' decides the promotion",
-            };
+        
 
         var canary = (await source.GetTrafficAsync(model.Name, cancellationToken))?.Canary;
         if (canary is { Phase: not (CanaryPhase.Promoted or CanaryPhase.RolledBack) })
@@ -182,27 +175,7 @@ internal sealed class RunPromotions(
         return rejection;
     }
 
-    /// <summary>Finds a new input during an upgrade from a release whose predictors cannot stay on an earlier version; null if there is none.</summary>
-    private async Task<string?> FindUnknownInputAsync(
-        ModelSnapshot model,
-        ModelVersionSnapshot version,
-        CancellationToken cancellationToken
-    )
-    {
-        if (upgrade is null || !await upgrade.IsOpenAsync(cancellationToken))
-            return null;
-
-        var served = await grains
-            .GetGrain<IModelVersionGrain>($"{model.Name}@{ModelRoutes.NumberOf(model, "")}")
-            .GetAsync(cancellationToken);
-        return served is null
-            ? null
-            : version
-                .Signature.Inputs.Where(input => !input.Optional)
-                .Select(input => input.Name)
-                .Except(served.Signature.Inputs.Select(input => input.Name))
-                .FirstOrDefault();
-    }
+    
 
     private async Task<RunPromotion> PromoteAsync(
         TrainingRunSnapshot run,

@@ -13,8 +13,7 @@ public sealed class ImportProtection(
     IGrainFactory grains,
     IProjects projects,
     IArtifactStore store,
-    IArtifactReferences references,
-    IClusterUpgrade? upgrade = null
+    IArtifactReferences references
 )
 {
     /// <summary>Warns if an import starts to protect a column that earlier versions still contain.</summary>
@@ -98,21 +97,9 @@ public sealed class ImportProtection(
             ?? (
                 await grains.GetGrain<IDatasetGrain>(import.Dataset).GetAsync(cancellationToken)
             )?.Latest;
-        if (
-            earlier?.PersonalData?.FirstOrDefault(column =>
-                column.Action is PersonalDataAction.Pseudonymize
-            ) is
-            { } pseudonymized
-        )
-            return !pseudonymized.IsNormalized;
-
-        // A silo of the previous release would append other pseudonyms.
-        return await IsUpgradeOpenAsync(cancellationToken);
+        var pseudonymized = earlier?.PersonalData?.FirstOrDefault(column => column.Action is PersonalDataAction.Pseudonymize);
+        return pseudonymized is { IsNormalized: false };
     }
-
-    /// <summary>Returns whether a silo of the previous release may still read what an import writes.</summary>
-    internal async Task<bool> IsUpgradeOpenAsync(CancellationToken cancellationToken) =>
-        upgrade is not null && await upgrade.IsOpenToRelease040Async(cancellationToken);
 
     private async Task<PersonalDataPlan> ResolveAsync(
         ImportSpec import,

@@ -155,10 +155,7 @@ public sealed class ImportWork(
                     ],
                 };
             result = await _stages.ReadAsync(
-                ImportRequests.Create(import, files, parent, personalData, erased) with
-                {
-                    IsUpgradeOpen = await protection.IsUpgradeOpenAsync(stop),
-                },
+                ImportRequests.Create(import, files, parent, personalData, erased) ,
                 work,
                 stop
             );

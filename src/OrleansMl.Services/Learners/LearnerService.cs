@@ -45,10 +45,7 @@ internal sealed partial class LearnerService(
         if (existing?.Learner == spec)
             return [];
 
-        if (await services.Upgrade.IsOpenAsync(cancellationToken))
-            throw new ConflictException(
-                "Learners cannot be created or changed while silos of the previous release may run. Finish the rolling upgrade first: oml upgrade finish"
-            );
+        
         var binding = await LearnerBinding.CreateAsync(
             spec,
             version,

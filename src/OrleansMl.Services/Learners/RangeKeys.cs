@@ -147,10 +147,7 @@ internal sealed partial class RangeKeys
             cancellationToken
         );
         if (_versions is not null)
-        {
-            _state.KeepsSamples = !await _services.Upgrade.IsOpenAsync(cancellationToken);
-            await _versions.CarryAsync(batch, cancellationToken);
-        }
+        await _versions.CarryAsync(batch, cancellationToken);
 
         lock (_cache.Gate)
         {

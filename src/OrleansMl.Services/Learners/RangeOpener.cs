@@ -213,10 +213,10 @@ internal sealed class RangeOpener(
         var state = new RangeState { Fingerprint = "", Start = start };
         if (binding.Model is { } model)
         {
-            // The previous release would add the corrections of a log link.
+            
             var isLogByDefault =
                 await services.HasLogLinkAsync(model, cancellationToken)
-                && !await services.Upgrade.IsOpenAsync(cancellationToken);
+                ;
             var link = LearnerSettings.LinkOf(_spec);
             var isLog = link is null ? isLogByDefault : link is Link.Log;
 

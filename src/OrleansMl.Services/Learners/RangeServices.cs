@@ -21,7 +21,6 @@ internal sealed record RangeServices(
     IKeyStore Store,
     IEventLog Log,
     IConsumerGroups Groups,
-    IClusterUpgrade Upgrade,
     EventSignals Signals,
     ModelPredictor Models,
     ModelRoutes Routes,

@@ -22,11 +22,7 @@ internal sealed class VersionCheck(
         CancellationToken cancellationToken
     )
     {
-        if (await services.Upgrade.IsOpenAsync(cancellationToken))
-            return Stay(
-                version,
-                "Silos of the previous release cannot read keys that were carried over. Finish the upgrade: oml upgrade finish"
-            );
+        
 
         try
         {

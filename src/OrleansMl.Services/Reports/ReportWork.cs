@@ -18,7 +18,7 @@ internal sealed class ReportWork(
     IGrainFactory grains,
     ReportBuilder builder,
     ModelReports reports,
-    BulkCompute compute,
+    
     IArtifactStore store,
     IProjects projects,
     TimeProvider time
@@ -36,8 +36,7 @@ internal sealed class ReportWork(
             throw new InvalidInputException(
                 "compute: only the full report uses a compute slot. Set full: true, or remove the key."
             );
-        if (document.Compute is not null)
-            await compute.RequireUpgradedAsync(cancellationToken);
+        
 
         var subject = await ReportSubject.FindAsync(grains, document, cancellationToken);
         var datasets = new[] { subject.Dataset, subject.Training }.OfType<DatasetManifest>();

@@ -14,19 +14,10 @@ public sealed class BulkCompute(
     IGrainFactory grains,
     ILocalArtifacts artifacts,
     TimeProvider time,
-    IClusterUpgrade? upgrade = null,
     ISlotModelLoader? loader = null
 )
 {
-    /// <summary>Rejects the key <c>compute</c> while a silo that does not know it might get the task.</summary>
-    /// <exception cref="ConflictException">A rolling upgrade is not finished.</exception>
-    public async Task RequireUpgradedAsync(CancellationToken cancellationToken)
-    {
-        if (upgrade is not null && await upgrade.IsOpenToRelease040Async(cancellationToken))
-            throw new ConflictException(
-                "compute: silos of the previous release do not support this key here. Finish the rolling upgrade, or remove the key."
-            );
-    }
+    
 
     /// <summary>Returns the accelerator to request from the pool: no GPU if no version can use one, and null if none can run on a slot.</summary>
     /// <param name="requested">The value of <c>compute.accelerator</c>, if any.</param>
@@ -40,7 +31,7 @@ public sealed class BulkCompute(
         if (requested is null)
             return null;
 
-        await RequireUpgradedAsync(cancellationToken);
+        
         var versions = await FindAsync(models, cancellationToken);
         var onCpu = versions.Exists(version => version.Pipeline is null) ? Accelerators.Cpu : null;
         if (requested == Accelerators.Cpu)

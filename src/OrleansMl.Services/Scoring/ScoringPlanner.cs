@@ -14,8 +14,7 @@ namespace OrleansMl.Services.Scoring;
 public sealed class ScoringPlanner(
     IModelSource models,
     ModelSignatures signatures,
-    BulkCompute compute,
-    IClusterUpgrade? upgrade = null
+    BulkCompute compute
 )
 {
     public const int DefaultChunkRows = 8_192;
@@ -157,9 +156,6 @@ public sealed class ScoringPlanner(
             throw new InvalidInputException(
                 $"prediction_ids: the job has {rows} rows, but model '{model.Name}' keeps {quality.MaxPredictions} predictions. Raise watch.quality.maxPredictions, or lower watch.quality.sample."
             );
-        if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
-            throw new ConflictException(
-                "prediction_ids: silos of the previous release cannot write them. Finish the rolling upgrade first: oml upgrade finish"
-            );
+        
     }
 }

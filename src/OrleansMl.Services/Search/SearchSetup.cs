@@ -58,7 +58,7 @@ public sealed class SearchSetup(
         document = document.WithEncoders(pinned) with
         {
             UsesTextVocabulary =
-                upgrade is null || !await upgrade.IsOpenToRelease040Async(cancellationToken),
+                true,
             DefaultsRevision = await DefaultsRevisions.ChooseAsync(upgrade, cancellationToken),
         };
         var config = SearchSubject.ConfigOf(document, source);
@@ -155,10 +155,7 @@ public sealed class SearchSetup(
         var source = await FindDataAsync(SearchSubject.DatasetOf(document), cancellationToken);
         var pinned = await encoders.PinAsync(document.ListEncoders(), cancellationToken);
         var config = SearchSubject.ConfigOf(document.WithEncoders(pinned), source);
-        await starts.RequireSupportAsync(
-            config.Outputs.Select(output => output.Type),
-            cancellationToken
-        );
+        
         List<string> sources =
         [
             .. await resolver.FindTrainingSourcesAsync(config, cancellationToken),

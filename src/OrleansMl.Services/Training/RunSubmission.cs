@@ -382,10 +382,7 @@ public sealed class RunSubmission(
                     await DedicatedThread.RunAsync(() => Plan(from: null, files), cancellationToken)
                 );
 
-            await starts.RequireSupportAsync(
-                config.Outputs.Select(output => output.Type),
-                cancellationToken
-            );
+            
             return await starts.FindAsync(
                 version.Model,
                 from => Plan(from, files),

@@ -24,7 +24,7 @@ public sealed class SubmissionDefaults(
         config = config with
         {
             UsesTextVocabulary =
-                upgrade is null || !await upgrade.IsOpenToRelease040Async(cancellationToken),
+                true,
             DefaultsRevision = await DefaultsRevisions.ChooseAsync(upgrade, cancellationToken),
         };
         if (!config.ChoosesModelType || rows is null)

@@ -23,42 +23,14 @@ namespace OrleansMl.Services.Training;
 /// <param name="local">Model files on this machine.</param>
 /// <param name="store">Stores the rewritten file of a version that has no embedded plan.</param>
 /// <param name="resolver">Knows the source dataset of a version.</param>
-/// <param name="upgrade">Reports whether a silo of the previous release might get the work.</param>
 public sealed class TrainingStarts(
     IGrainFactory grains,
     ILocalArtifacts local,
     IArtifactStore store,
-    DataResolver resolver,
-    IClusterUpgrade? upgrade = null
+    DataResolver resolver
 )
 {
-    /// <summary>Rejects output types that a silo of the previous release could not train or evaluate, while such a silo may run.</summary>
-    /// <exception cref="ConflictException">An output needs a finished upgrade.</exception>
-    public async Task RequireSupportAsync(
-        IEnumerable<FeatureType> outputs,
-        CancellationToken cancellationToken
-    )
-    {
-        if (upgrade is null)
-            return;
-
-        var types = outputs.ToList();
-        if (
-            types.Exists(type => type is FeatureType.Vector || TaskRegistry.Find(type) is GraphTask)
-            && await upgrade.IsOpenToRelease040Async(cancellationToken)
-        )
-            throw new ConflictException(
-                "Silos of the previous release cannot train own losses, named tasks or vector targets. Finish the rolling upgrade first: oml upgrade finish"
-            );
-
-        if (
-            types.Select(TaskRegistry.Find).OfType<TableTask>().FirstOrDefault() is { } task
-            && await upgrade.IsOpenAsync(cancellationToken)
-        )
-            throw new ConflictException(
-                $"Silos of the previous release cannot train or serve 'type: {task.Key}'. Finish the rolling upgrade first: oml upgrade finish"
-            );
-    }
+    
 
     /// <summary>Resolves a reference such as <c>fashion@7</c>, <c>fashion@champion</c> or <c>fashion</c>.</summary>
     /// <param name="name">The reference.</param>

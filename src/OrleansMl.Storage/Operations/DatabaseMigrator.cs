@@ -20,13 +20,12 @@ internal sealed partial class DatabaseMigrator(
     private const int MigrationTimeoutSeconds = 600;
 
     /// <summary>The oldest release whose silos work next to this build's.</summary>
-    private const string PreviousRelease = "0.4.0";
+    private const string PreviousRelease = "0.7.0";
 
     /// <summary>A migration that came with <see cref="PreviousRelease"/>. Once its number is positive, no older silo can start.</summary>
-    private const int PreviousReleaseMigration = 66;
+    private const int PreviousReleaseMigration = 112;
 
-    /// <summary>The last migration of release 0.5.0.</summary>
-    private const int Release050Migration = 95;
+    
 
     private static readonly TimeSpan DefaultHeartbeatTimeout = TimeSpan.FromSeconds(15);
 
@@ -34,7 +33,7 @@ internal sealed partial class DatabaseMigrator(
         migrations ?? SqlResources.Migrations(database.SqlFolder);
 
     // Cached, because a finished upgrade is permanent.
-    private volatile int _finishedThrough;
+    private volatile bool _isFinished;
 
     /// <summary>The last migration that this build knows.</summary>
     private int Schema => _migrations[^1].Version;
@@ -45,21 +44,9 @@ internal sealed partial class DatabaseMigrator(
     public Task<int> MigrateAsync(TimeSpan heartbeatTimeout, CancellationToken cancellationToken) =>
         MigrateAsync(finish: false, heartbeatTimeout, cancellationToken);
 
-    public Task<bool> IsOpenAsync(CancellationToken cancellationToken) =>
-        IsUnfinishedAsync(Schema, cancellationToken);
-
-    public Task<bool> IsOpenToRelease040Async(CancellationToken cancellationToken) =>
-        IsUnfinishedAsync(Release050Migration, cancellationToken);
-
-    public Task FinishAsync(CancellationToken cancellationToken) =>
-        MigrateAsync(finish: true, DefaultHeartbeatTimeout, cancellationToken);
-
-    /// <inheritdoc/>
-    public void DropCached() => _finishedThrough = 0;
-
-    private async Task<bool> IsUnfinishedAsync(int through, CancellationToken cancellationToken)
+    public async Task<bool> IsOpenAsync(CancellationToken cancellationToken)
     {
-        if (_finishedThrough >= through)
+        if (_isFinished)
             return false;
 
         var recorded = await database.QueryAsync(
@@ -68,12 +55,20 @@ internal sealed partial class DatabaseMigrator(
             row => row.GetInt32(0),
             cancellationToken
         );
-        if (_migrations.Any(each => each.Version <= through && !recorded.Contains(each.Version)))
+        if (_migrations.Any(each => !recorded.Contains(each.Version)))
             return true;
 
-        _finishedThrough = through;
+        _isFinished = true;
         return false;
     }
+
+    public Task FinishAsync(CancellationToken cancellationToken) =>
+        MigrateAsync(finish: true, DefaultHeartbeatTimeout, cancellationToken);
+
+    /// <inheritdoc/>
+    public void DropCached() => _isFinished = false;
+
+    
 
     private Task<int> MigrateAsync(
         bool finish,

@@ -96,25 +96,7 @@ public sealed class SplitArtifactStoreTests(PostgresServer postgres, AzuriteServ
         Assert.Empty(Directory.GetFiles(folder, "*", SearchOption.AllDirectories));
     }
 
-    [Fact]
-    public async Task A_model_is_stored_whole_while_an_upgrade_is_open()
-    {
-        await using var db = await TestDatabase.CreateAsync(DatabaseProvider.PostgreSql, postgres);
-        await db.Get<Database>()
-            .RunAsync(
-                "reopen the upgrade",
-                "UPDATE oml_migration SET version = -version WHERE version >= 90",
-                Token
-            );
-        var store = db.Get<IArtifactStore>();
-
-        var whole = await store.PutModelAsync(new MemoryStream(Model(head: 1)), Token);
-        Assert.Equal(whole.Id, Assert.Single(await store.ListAsync(Token).ToListAsync(Token)).Id);
-
-        await db.Get<IClusterUpgrade>().FinishAsync(Token);
-        Assert.NotNull((await store.PutModelAsync(new MemoryStream(Model(head: 2)), Token)).Layout);
-        Assert.Equal(Model(head: 1), await ReadAsync(store, whole.Id, range: null));
-    }
+    
 
     [Fact]
     public async Task A_damaged_part_fails_the_read_until_a_model_with_that_part_is_stored_again()

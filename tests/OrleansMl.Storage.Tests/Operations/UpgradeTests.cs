@@ -12,8 +12,8 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
     /// <summary>The last migration of release 0.1.0.</summary>
     private const int Released = 35;
 
-    /// <summary>The last migration of release 0.4.0.</summary>
-    private const int PreviousRelease = 75;
+    /// <summary>The last migration of release 0.7.0.</summary>
+    private const int PreviousRelease = 112;
 
     private const string Join =
         "INSERT INTO OrleansMembershipVersionTable (DeploymentId) VALUES ('old'); INSERT INTO OrleansMembershipTable (DeploymentId, Address, Port, Generation, SiloName, HostName, Status, ProxyPort, StartTime, IAmAliveTime) VALUES ('old', '127.0.0.1', 1, 1, 'silo-1', 'here', 3, 0, '2026-01-01', '2026-01-01')";
@@ -60,7 +60,8 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
     [InlineData(40, null)]
     [InlineData(59, null)]
     [InlineData(40, 59)]
-    [InlineData(59, 75)]
+    [InlineData(105, null)]
+    [InlineData(105, 112)]
     public async Task Older_silos_and_unfinished_upgrades_need_a_full_stop(int finished, int? open)
     {
         await using var db = await TestDatabase.CreateAsync(
@@ -280,7 +281,7 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
     private static partial Regex Comment();
 
     [GeneratedRegex(
-        @"^(CREATE TABLE|CREATE INDEX|ALTER TABLE \S+ ALTER COLUMN \S+ SET STORAGE \w+$|ALTER TABLE \S+ ADD COLUMN (?!.*NOT NULL(?!.*DEFAULT)))",
+        @"^(CREATE TABLE|CREATE INDEX|ALTER TABLE \S+ ALTER COLUMN \S+ SET STORAGE \w+$|ALTER TABLE \S+ REPLICA IDENTITY FULL$|ALTER TABLE \S+ ADD COLUMN (?!.*NOT NULL(?!.*DEFAULT)))",
         RegexOptions.Singleline | RegexOptions.ExplicitCapture
     )]
     private static partial Regex Adding();

@@ -17,7 +17,7 @@ public static class DefaultsRevisions
     /// <summary>The revision of this release.</summary>
     public const int Current = AdjustedForecasts;
 
-    private const int OfPreviousRelease = 0;
+    private const int OfPreviousRelease = AdjustedForecasts;
 
     /// <summary>Returns the newest revision that every silo knows.</summary>
     public static async Task<int> ChooseAsync(

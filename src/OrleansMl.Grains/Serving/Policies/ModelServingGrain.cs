@@ -35,8 +35,7 @@ internal sealed partial class ModelServingGrain(
     TimeProvider time,
     IGrainContext context,
     ILogger<ModelServingGrain> logger,
-    QualityReader qualities,
-    IClusterUpgrade? upgrade = null
+    QualityReader qualities
 ) : Grain, IModelServingGrain, IPurgeableGrain, IMovableGrain
 {
     // Retries arrive soon after the original command, so a short history is enough.
@@ -270,17 +269,9 @@ internal sealed partial class ModelServingGrain(
         CancellationToken cancellationToken
     )
     {
-        var metrics = QualityPolicies.ListMetrics(next).ToList();
-        if (metrics.Count == 0 && next.Watch?.Quality is null)
+        if (!QualityPolicies.ListMetrics(next).Any() && next.Watch?.Quality is null)
             return [];
-        if (
-            metrics.Except(QualityPolicies.ListMetrics(current)).Any()
-            && upgrade is not null
-            && await upgrade.IsOpenAsync(cancellationToken)
-        )
-            throw new ConflictException(
-                $"{metrics[0].Key}: silos of the previous release would ignore it. Run 'oml upgrade finish' first."
-            );
+        
 
         var routed = next.Traffic is { } traffic ? TrafficPolicyChecks.Sharing(traffic, model) : [];
         var inUse = model

@@ -126,7 +126,7 @@ public sealed class SourceImport(
             ) with
             {
                 Rows = content.Rows,
-                IsUpgradeOpen = await protection.IsUpgradeOpenAsync(cancellationToken),
+                
                 AllowsEmpty = true,
             };
             if (request is not { Files: [], Rows: null })

@@ -45,10 +45,7 @@ internal sealed class PackageStarts(
                 ),
             cancellationToken
         );
-        await starts.RequireSupportAsync(
-            plan.Model.Heads.Select(head => head.Type),
-            cancellationToken
-        );
+        
         return (start, pinned, plan);
     }
 

@@ -21,7 +21,6 @@ namespace OrleansMl.Services.Federated.Submission;
 /// <param name="projects">Determines which resources a job may use.</param>
 /// <param name="storage">Enforces the storage quota.</param>
 /// <param name="strategies">Validates a host's strategy.</param>
-/// <param name="silos">Checks that every silo supports the job.</param>
 /// <param name="startCheck">Checks the model; without it, an unsuitable model fails when the job is prepared.</param>
 public sealed class FederatedSubmission(
     IGrainFactory grains,
@@ -29,8 +28,7 @@ public sealed class FederatedSubmission(
     IProjects projects,
     ProjectStorage storage,
     IStartCheck? startCheck = null,
-    CustomStrategies? strategies = null,
-    SiloSupport? silos = null
+    CustomStrategies? strategies = null
 )
 {
     /// <summary>Submits a job. Idempotent for the same name and definition, even if its aliases have moved.</summary>
@@ -123,7 +121,7 @@ public sealed class FederatedSubmission(
                 ? known!.Evaluation?.Dataset
                 : await DatasetAsync(document.Dataset, cancellationToken);
         var spec = document.Resolve(start, dataset, by, compared);
-        silos?.Require(spec);
+        
         if (strategies is not null)
             spec = spec with { Strategy = strategies.Resolve(spec.Strategy) };
         foreach (var model in ClusterNames.Of(spec.Model))

@@ -15,8 +15,7 @@ public sealed class OnlineContinuations(
     IGrainFactory grains,
     RunSubmission submission,
     TrainingStarts starts,
-    IProjects projects,
-    IClusterUpgrade? upgrade = null
+    IProjects projects
 )
 {
     /// <summary>Describes what a run does if a version gets an alias; null if the run is not affected.</summary>
@@ -51,9 +50,7 @@ public sealed class OnlineContinuations(
         return new(Continues: true, $"The run continues from {candidate}.{needs}");
     }
 
-    /// <summary>Returns whether a silo of the previous release might get the run.</summary>
-    internal async Task<bool> IsUpgradingAsync(CancellationToken cancellationToken) =>
-        upgrade is not null && await upgrade.IsOpenAsync(cancellationToken);
+    
 
     internal async Task<ContinuationPlan> PlanAsync(
         TrainingRunId run,
@@ -62,11 +59,7 @@ public sealed class OnlineContinuations(
         CancellationToken cancellationToken
     )
     {
-        if (await IsUpgradingAsync(cancellationToken))
-            return new(
-                Spec: null,
-                $"The run continues from {id} once the rolling upgrade is finished: oml upgrade finish"
-            );
+        
 
         var version = await grains
             .GetGrain<IModelVersionGrain>($"{id}")

@@ -14,8 +14,7 @@ namespace OrleansMl.Storage.Artifacts.Splitting;
 internal sealed class SplitArtifactStore(
     IArtifactStore inner,
     LocalArtifactStore local,
-    SqlArtifactLayouts layouts,
-    IClusterUpgrade upgrade
+    SqlArtifactLayouts layouts
 ) : IArtifactStore, ILocalArtifacts, IArtifactExpiry, IArtifactStoreHealth, IDisposable
 {
     private const int ConcurrentLookups = 16;
@@ -33,10 +32,7 @@ internal sealed class SplitArtifactStore(
 
     public async Task<ArtifactInfo> PutModelAsync(Stream file, CancellationToken cancellationToken)
     {
-        // Release 0.4.0 can neither read a split file nor keep its parts.
-        if (
-            !await upgrade.IsOpenToRelease040Async(cancellationToken)
-            && await ArtifactLayout.SplitAsync(file, PutPartAsync, cancellationToken) is { } layout
+        if ( await ArtifactLayout.SplitAsync(file, PutPartAsync, cancellationToken) is { } layout
         )
             return await layouts.PutAsync(layout, cancellationToken);
 

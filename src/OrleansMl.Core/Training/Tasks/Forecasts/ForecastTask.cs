@@ -251,7 +251,7 @@ internal sealed class ForecastTask : TableTask
             .. config.Inputs.Select(input => input.Name),
         ]).Of(keys);
 
-        // During an upgrade, the previous release must be able to serve the model, unless it names a method that only this one has.
+        // A run of an earlier revision keeps the original methods, unless it names a later one.
         var named = ForecastMethods
             .All.Where(method => output.Methods.Contains(ForecastMethods.KeyOf(method)))
             .ToList();
