@@ -1,5 +1,9 @@
+using System.Globalization;
 using OrleansMl.Cli;
 using OrleansMl.Cli.Code;
+
+// DOTNET_SYSTEM_GLOBALIZATION_INVARIANT can override the build's setting.
+CultureInfo.DefaultThreadCurrentCulture = CultureInfo.InvariantCulture;
 
 SerializerWarmUp.StartFor(args);
 using var console = new Utf8Console();

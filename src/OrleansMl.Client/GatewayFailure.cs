@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using OrleansMl.Contracts.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Client;
 
@@ -55,7 +56,9 @@ internal static class GatewayFailure
             : new OrleansMlException(
                 response.StatusCode,
                 OrleansMlErrorCodes.UnexpectedAnswer,
-                $"{call} returned {(int)response.StatusCode} {response.ReasonPhrase} with an unrecognized body. Check that {response.RequestMessage?.RequestUri?.GetLeftPart(UriPartial.Authority)} is the address of an OrleansMl gateway."
+                Invariant(
+                    $"{call} returned {(int)response.StatusCode} {response.ReasonPhrase} with an unrecognized body. Check that {response.RequestMessage?.RequestUri?.GetLeftPart(UriPartial.Authority)} is the address of an OrleansMl gateway."
+                )
             )
             {
                 Failure = FailureOf(response.StatusCode),
@@ -65,7 +68,7 @@ internal static class GatewayFailure
     /// <summary>Describes a response that may be retried: its status, and the gateway's reason if the body is already in memory.</summary>
     public static async Task<string> DescribeAsync(GatewayCall call, HttpResponseMessage response)
     {
-        var status = $"{(int)response.StatusCode} {response.ReasonPhrase}";
+        var status = Invariant($"{(int)response.StatusCode} {response.ReasonPhrase}");
         if (call.Streamed)
             return status;
 

@@ -1,3 +1,5 @@
+using static System.FormattableString;
+
 namespace OrleansMl.Client;
 
 /// <summary>
@@ -37,7 +39,10 @@ internal sealed class IdleTimeoutStream(Stream inner, TimeSpan limit, TimeProvid
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new IOException($"no data was received for {limit.TotalSeconds:0.#} s", e);
+            throw new IOException(
+                Invariant($"no data was received for {limit.TotalSeconds:0.#} s"),
+                e
+            );
         }
     }
 

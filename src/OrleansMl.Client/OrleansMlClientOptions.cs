@@ -5,6 +5,7 @@ using OrleansMl.Client.Endpoints;
 using OrleansMl.Client.Serving;
 using OrleansMl.Client.Serving.Resilience;
 using OrleansMl.Contracts;
+using static System.FormattableString;
 
 namespace OrleansMl.Client;
 
@@ -175,11 +176,13 @@ public sealed class OrleansMlClientOptions
             );
         if (MaxRetries is < 0 or > 1000)
             throw new InvalidInputException(
-                $"{nameof(MaxRetries)} must be 0 to 1000, got {MaxRetries}."
+                Invariant($"{nameof(MaxRetries)} must be 0 to 1000, got {MaxRetries}.")
             );
         if (MaxResponseBytes is < 1 or > int.MaxValue)
             throw new InvalidInputException(
-                $"{nameof(MaxResponseBytes)} must be 1 to {int.MaxValue}, got {MaxResponseBytes}."
+                Invariant(
+                    $"{nameof(MaxResponseBytes)} must be 1 to {int.MaxValue}, got {MaxResponseBytes}."
+                )
             );
     }
 

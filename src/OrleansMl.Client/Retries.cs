@@ -1,5 +1,6 @@
 using Polly;
 using Polly.Retry;
+using static System.FormattableString;
 
 namespace OrleansMl.Client;
 
@@ -11,7 +12,8 @@ internal sealed class Retries(OrleansMlClientOptions options)
     private readonly Lock _gate = new();
 
     /// <summary>Formats a number of attempts for a message.</summary>
-    public static string Count(int tries) => tries == 1 ? "1 attempt" : $"{tries} attempts";
+    public static string Count(int tries) =>
+        tries == 1 ? "1 attempt" : Invariant($"{tries} attempts");
 
     /// <summary>Returns the next random number for retry jitter, from 0 to 1.</summary>
     public double NextRandom()

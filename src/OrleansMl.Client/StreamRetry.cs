@@ -1,3 +1,5 @@
+using static System.FormattableString;
+
 namespace OrleansMl.Client;
 
 /// <summary>Counts consecutive event stream connections that broke without an event, and waits between them.</summary>
@@ -18,7 +20,9 @@ internal sealed class StreamRetry(GatewayTransport transport, string what)
             _firstBreak = options.TimeProvider.GetTimestamp();
         if (!transport.Retries.Allows(_broken, _firstBreak, isOutage: true))
             throw new OrleansMlException(
-                $"{what}: the stream was interrupted {_broken + 1} times in a row and delivered no new events. Last error: {failure}."
+                Invariant(
+                    $"{what}: the stream was interrupted {_broken + 1} times in a row and delivered no new events. Last error: {failure}."
+                )
             );
         var delay = transport.Backoff(_broken);
         _broken++;

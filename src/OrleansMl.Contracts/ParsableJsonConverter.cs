@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -35,7 +36,7 @@ public sealed class ParsableJsonConverter<T> : JsonConverter<T>
     ) => writer.WritePropertyName(value.ToString()!);
 
     private static T Parse(string? text) =>
-        T.TryParse(text, null, out var value)
+        T.TryParse(text, CultureInfo.InvariantCulture, out var value)
             ? value
             : throw new JsonException($"'{text}' is not a valid {typeof(T).Name}.");
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using static System.FormattableString;
 
 namespace OrleansMl.Contracts;
 
@@ -11,7 +12,7 @@ internal static class VersionText
         version >= 1
             ? version
             : throw new FormatException(
-                $"{what} version of '{name}' must be 1 or more, got {version}."
+                Invariant($"{what} version of '{name}' must be 1 or more, got {version}.")
             );
 
     public static bool TryParse(string? text, [NotNullWhen(true)] out string? name, out int version)

@@ -1,3 +1,5 @@
+using static System.FormattableString;
+
 namespace OrleansMl.Devices;
 
 /// <summary>An upright image of any size, as the value of an example's column. The device resizes it for the model.</summary>
@@ -15,7 +17,9 @@ public sealed class DecodedImage
         var (channels, remainder) = Math.DivRem(pixels.Length, (long)width * height);
         if (remainder != 0 || channels is not (1 or 3 or 4))
             throw new ArgumentException(
-                $"Expected 1, 3 or 4 bytes for each of {width} × {height} pixels, got {pixels.Length} bytes.",
+                Invariant(
+                    $"Expected 1, 3 or 4 bytes for each of {width} × {height} pixels, got {pixels.Length} bytes."
+                ),
                 nameof(pixels)
             );
 

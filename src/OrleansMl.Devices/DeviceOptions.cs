@@ -1,6 +1,7 @@
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Secure;
+using static System.FormattableString;
 
 namespace OrleansMl.Devices;
 
@@ -65,17 +66,19 @@ public sealed record DeviceOptions
 
     /// <summary>Returns a message about a setting that is out of range, or null.</summary>
     internal string? FindError() =>
-        Threads is < 1 or > 256 ? $"{nameof(Threads)} must be 1 to 256, got {Threads}."
-        : MemoryBytes < 1 ? $"{nameof(MemoryBytes)} must be positive, got {MemoryBytes}."
+        Threads is < 1 or > 256 ? Invariant($"{nameof(Threads)} must be 1 to 256, got {Threads}.")
+        : MemoryBytes < 1 ? Invariant($"{nameof(MemoryBytes)} must be positive, got {MemoryBytes}.")
         : LongPollTimeout?.TotalSeconds is < 0 or > 60
-            ? $"{nameof(LongPollTimeout)} must be 0 to 60 s, got {LongPollTimeout}."
+            ? Invariant($"{nameof(LongPollTimeout)} must be 0 to 60 s, got {LongPollTimeout}.")
         : null;
 
     /// <summary>Returns why these limits rule out a job's graph, or null if they do not.</summary>
     internal string? FindUnmetRequirement(DeviceGraph graph)
     {
         if (graph.MemoryBytes > MemoryBytes)
-            return $"The job needs {graph.MemoryBytes:N0} bytes of memory, but this device offers {MemoryBytes:N0}.";
+            return Invariant(
+                $"The job needs {graph.MemoryBytes:N0} bytes of memory, but this device offers {MemoryBytes:N0}."
+            );
 
         return
             Operators is not null && graph.Operators.Except(Operators).ToList() is [_, ..] missing

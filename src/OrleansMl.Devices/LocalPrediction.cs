@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.Globalization;
 using System.Text.Json.Nodes;
 
 namespace OrleansMl.Devices;
@@ -26,6 +27,6 @@ public sealed class LocalPrediction : ReadOnlyDictionary<string, object>
             bool flag => JsonValue.Create(flag),
             float number => float.IsFinite(number) ? JsonValue.Create(number) : null,
             double number => double.IsFinite(number) ? JsonValue.Create(number) : null,
-            _ => JsonValue.Create(((IConvertible)value).ToInt64(null)),
+            _ => JsonValue.Create(((IConvertible)value).ToInt64(CultureInfo.InvariantCulture)),
         };
 }

@@ -6,6 +6,7 @@ using OrleansMl.Devices.Graphs;
 using OrleansMl.Devices.Inputs;
 using OrleansMl.Devices.Models;
 using OrleansMl.Devices.Providers;
+using static System.FormattableString;
 
 namespace OrleansMl.Devices;
 
@@ -247,7 +248,7 @@ internal sealed class Participation(
         {
             var checkpoint = await TaskCheckpoint.OpenAsync(
                 folder,
-                $"{job}/{task.Round}/{weights!.Sha256}",
+                Invariant($"{job}/{task.Round}/{weights!.Sha256}"),
                 options.TimeProvider,
                 token
             );

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Microsoft.AspNetCore.Connections;
@@ -205,7 +206,7 @@ internal sealed partial class ErrorMiddleware(
             return;
         }
         if (errorResult.RetryAfterSeconds is { } seconds)
-            response.Headers.RetryAfter = seconds.ToString();
+            response.Headers.RetryAfter = seconds.ToString(CultureInfo.InvariantCulture);
         if (errorResult.Challenge is { } challenge)
             response.Headers.WWWAuthenticate = challenge;
         response.ContentType = "application/json; charset=utf-8";

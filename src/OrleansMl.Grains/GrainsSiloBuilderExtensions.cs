@@ -113,7 +113,6 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<RunPromotions>();
         services.TryAddSingleton<OnlineContinuations>();
         services.TryAddSingleton<ScoringSubmission>();
-        
         services.TryAddSingleton<FederatedSubmission>();
         services.TryAddSingleton<Derivations>();
         services.TryAddSingleton<WorkResultCache>();
@@ -301,7 +300,10 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<ShapExplainer>();
         services.AddSingleton<PayloadCommits>();
         services.AddSingleton<PayloadLog>();
+        services.AddSingleton<PendingPredictions>();
+        services.AddSingleton<PredictionLosses>();
         services.AddSingleton<PredictionLog>();
+        services.AddSingleton<OutcomeMatcher>();
         services.AddSingleton<QualityJoin>();
         services.AddSingleton<QualityReader>();
         services.AddSingleton<QualityGauges>();

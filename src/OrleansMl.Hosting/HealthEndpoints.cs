@@ -28,9 +28,12 @@ internal static class HealthEndpoints
             .AddCheck<SiloHealth>("silo", tags: [Ready])
             .AddCheck<LinkHealth>("links", tags: [Ready])
             .AddCheck<KeyRingHealth>("keys", tags: [Ready])
+            .AddCheck<WriteReadiness>(WriteReadiness.Name, tags: [Ready])
             .AddCheck<DatabaseCheck>("database")
+            .AddCheck<PredictionLogCheck>("predictions")
             .AddCheck<ArtifactStoreCheck>("artifacts")
             .AddCheck<SiloDisks>("disk");
+        services.AddSingleton<DatabaseCheck>();
         services.AddSingleton<SiloCondition>();
         services.AddSingleton<IHealthCheckPublisher>(provider =>
             provider.GetRequiredService<SiloCondition>()
@@ -40,9 +43,9 @@ internal static class HealthEndpoints
             options.Delay = TimeSpan.Zero;
             options.Period = Period;
         });
-        // Warming up is a normal part of starting, and must not be reported as a problem.
+        // Warming up is a normal part of starting, and must not be reported as a problem. The database check reports rejected writes.
         services.Configure<HealthCheckPublisherOptions>(options =>
-            options.Predicate = check => check.Name != WarmUpCheck.Name
+            options.Predicate = check => check.Name is not (WarmUpCheck.Name or WriteReadiness.Name)
         );
         return services;
     }

@@ -9,6 +9,7 @@ using OrleansMl.Storage.Artifacts;
 using OrleansMl.Storage.Artifacts.Blobs;
 using OrleansMl.Storage.Entra;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage;
 
@@ -49,7 +50,7 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
             );
         }
 
-        var free = $"{new DriveInfo(existing).AvailableFreeSpace / 1e9:F1} GB free";
+        var free = Invariant($"{new DriveInfo(existing).AvailableFreeSpace / 1e9:F1} GB free");
         return existing == path ? $"{path} is writable, {free}" : $"{path} can be created, {free}";
     }
 
@@ -85,9 +86,11 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
             var supported = SqlResources.Migrations(database.SqlFolder)[^1].Version;
             var version = versions.DefaultIfEmpty().Max();
             return version <= supported
-                ? $"{name}, schema version {version}"
+                ? Invariant($"{name}, schema version {version}")
                 : throw new ConflictException(
-                    $"{name} is at schema version {version}, but this build supports only up to version {supported}. Install a newer build."
+                    Invariant(
+                        $"{name} is at schema version {version}, but this build supports only up to version {supported}. Install a newer build."
+                    )
                 );
         }
         catch (DbException e) when (IsMissingTable(e))

@@ -7,6 +7,7 @@ using OrleansMl.Storage.Artifacts;
 using OrleansMl.Storage.Artifacts.Blobs;
 using OrleansMl.Storage.Entra;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage;
 
@@ -148,7 +149,9 @@ internal static class StorageOptionsCheck
             if (string.IsNullOrWhiteSpace(artifacts.CachePath))
                 yield return $"{Key}:CachePath is empty: expected a folder.";
             if (artifacts.CacheBytes < 1 << 20)
-                yield return $"{Key}:CacheBytes is {artifacts.CacheBytes}: expected at least 1048576.";
+                yield return Invariant(
+                    $"{Key}:CacheBytes is {artifacts.CacheBytes}: expected at least 1048576."
+                );
         }
         if (
             artifacts.Kind == ArtifactKind.PostgreSql

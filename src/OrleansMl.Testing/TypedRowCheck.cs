@@ -3,6 +3,7 @@ using OrleansMl.Client;
 using OrleansMl.Client.Rows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Testing;
 
@@ -46,7 +47,7 @@ internal sealed class TypedRowCheck
     public void Check(object? row, int index)
     {
         if (row is null)
-            throw new InvalidInputException($"Row {index} is null.");
+            throw new InvalidInputException(Invariant($"Row {index} is null."));
 
         foreach (var member in Inputs)
         {
@@ -64,7 +65,7 @@ internal sealed class TypedRowCheck
                 throw new OrleansMlException(
                     HttpStatusCode.BadRequest,
                     OrleansMlErrorCodes.InvalidInput,
-                    $"{member.Place} of row {index} is not finite."
+                    Invariant($"{member.Place} of row {index} is not finite.")
                 );
         }
     }
@@ -72,12 +73,17 @@ internal sealed class TypedRowCheck
     private static double[] ReadVector(RowMember member, object? value, int index)
     {
         var vector = Cells.ToVector(
-            value ?? throw new InvalidInputException($"{member.Place} of row {index} is null.")
+            value
+                ?? throw new InvalidInputException(
+                    Invariant($"{member.Place} of row {index} is null.")
+                )
         );
         return member.VectorLength == 0 || member.VectorLength == vector.Length
             ? vector
             : throw new InvalidInputException(
-                $"{member.Place} of row {index} has {vector.Length} elements, but its [VectorType] has {member.VectorLength}."
+                Invariant(
+                    $"{member.Place} of row {index} has {vector.Length} elements, but its [VectorType] has {member.VectorLength}."
+                )
             );
     }
 }

@@ -80,6 +80,7 @@ public sealed partial class LayoutTests
             "OrleansMl.Architecture.Tests",
             "OrleansMl.Benchmarks",
             "OrleansMl.DeviceDriver",
+            "OrleansMl.HostApp",
             "OrleansMl.LifecycleApp",
             "OrleansMl.TestSupport",
             "OrleansMl.WarmCli",

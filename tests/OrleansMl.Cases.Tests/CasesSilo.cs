@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Cases.Tests;
 using OrleansMl.Cli;
@@ -9,6 +10,10 @@ namespace OrleansMl.Cases.Tests;
 /// <summary>A silo with every role, started as a user would, and the CLI. Shared by all cases, so each test uses its own dataset and model names.</summary>
 public sealed class CasesSilo : IAsyncLifetime
 {
+    /// <summary>Names a running host whose silo is used instead: its URL and, after a space, its port for Orleans clients.</summary>
+    public const string HostVariable = "OML_TEST_HOST";
+
+    private readonly string[]? _host = Environment.GetEnvironmentVariable(HostVariable)?.Split(' ');
     private readonly string _folder = Directory.CreateTempSubdirectory("oml-cases-").FullName;
 
     public HttpClient Http { get; } = new() { Timeout = TimeSpan.FromMinutes(5) };
@@ -56,6 +61,13 @@ public sealed class CasesSilo : IAsyncLifetime
     /// <inheritdoc/>
     public async ValueTask InitializeAsync()
     {
+        if (_host is [var url, var port])
+        {
+            Http.BaseAddress = new Uri(url);
+            OrleansPort = int.Parse(port, CultureInfo.InvariantCulture);
+            return;
+        }
+
         var up = await OmlAt(
             "http://127.0.0.1:0",
             "up",
@@ -89,7 +101,8 @@ public sealed class CasesSilo : IAsyncLifetime
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await OmlAt(null, "down", "--data", Path.Combine(_folder, "data"));
+        if (_host is null)
+            await OmlAt(null, "down", "--data", Path.Combine(_folder, "data"));
         Http.Dispose();
         Directory.Delete(_folder, recursive: true);
     }

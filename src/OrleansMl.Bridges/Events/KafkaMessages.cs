@@ -3,6 +3,7 @@ using System.Text.Unicode;
 using Confluent.Kafka;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using static System.FormattableString;
 
 namespace OrleansMl.Bridges.Events;
 
@@ -12,11 +13,13 @@ internal static class KafkaMessages
     public const string MessageIdHeader = "Oml-Message-Id";
 
     public static string MessageIdPrefix(KafkaRoute route, int partition) =>
-        $"{route.Topic}:{route.Name}:{partition}:";
+        Invariant($"{route.Topic}:{route.Name}:{partition}:");
 
     /// <summary>Returns an ID that is the same in every retry, and differs if a recreated topic reuses the position.</summary>
     public static string MessageId(KafkaRoute route, LoggedEvent logged) =>
-        $"{MessageIdPrefix(route, logged.Partition)}{logged.Position}:{logged.PublishedAt.ToUnixTimeMilliseconds()}";
+        Invariant(
+            $"{MessageIdPrefix(route, logged.Partition)}{logged.Position}:{logged.PublishedAt.ToUnixTimeMilliseconds()}"
+        );
 
     public static Message<byte[]?, byte[]?> FromEvent(KafkaRoute route, LoggedEvent logged)
     {
@@ -53,7 +56,7 @@ internal static class KafkaMessages
         {
             ({ } forwarded, { } origin) => BridgedEvents.EventId(forwarded, origin, route.Topic),
             ({ } given, null) => given,
-            _ => $"{source.Topic}:{record.Offset.Value}",
+            _ => Invariant($"{source.Topic}:{record.Offset.Value}"),
         };
 
         var data = message.Value ?? [];
@@ -62,7 +65,7 @@ internal static class KafkaMessages
             Id = BridgedEvents.Fit(id),
             // Messages without a key keep the order of their partition.
             Key = BridgedEvents.Fit(
-                Text(message.Key) ?? $"{record.Topic}:{record.Partition.Value}"
+                Text(message.Key) ?? Invariant($"{record.Topic}:{record.Partition.Value}")
             ),
             Type = BridgedEvents.Fit(Header(message, BridgedEvents.TypeHeader) ?? record.Topic),
             Data = data,

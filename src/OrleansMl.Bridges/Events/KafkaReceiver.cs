@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using static System.FormattableString;
 using TopicPartition = Confluent.Kafka.TopicPartition;
 
 namespace OrleansMl.Bridges.Events;
@@ -121,7 +122,9 @@ internal sealed partial class KafkaReceiver(
         var stored = consumer.QueryWatermarkOffsets(partition, KafkaLink.RequestTimeout);
         if (cursor.Offset > stored.High.Value)
             throw new ConflictException(
-                $"Partition {number} of Kafka topic '{route.KafkaTopic}' ends at offset {stored.High.Value}, but the bridge has read up to {cursor.Offset}. If the partition was truncated, rename the bridge to read the topic from its beginning."
+                Invariant(
+                    $"Partition {number} of Kafka topic '{route.KafkaTopic}' ends at offset {stored.High.Value}, but the bridge has read up to {cursor.Offset}. If the partition was truncated, rename the bridge to read the topic from its beginning."
+                )
             );
         if (cursor.Offset < stored.Low.Value)
             LogExpired(logger, route.Name, cursor.Offset, stored.Low.Value - 1, number);

@@ -2,6 +2,7 @@ using Confluent.Kafka;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Events;
+using static System.FormattableString;
 
 namespace OrleansMl.Bridges.Events;
 
@@ -83,7 +84,7 @@ internal sealed partial class KafkaSentEvents(
             LogIncomplete(
                 logger,
                 route.Name,
-                $"The search took more than {MaxDuration.TotalSeconds} seconds."
+                Invariant($"The search took more than {MaxDuration.TotalSeconds} seconds.")
             );
         return ids;
     }
@@ -136,7 +137,9 @@ internal sealed partial class KafkaSentEvents(
             LogIncomplete(
                 logger,
                 route.Name,
-                $"The search reached its size limit and skipped {skipped} of the recent messages."
+                Invariant(
+                    $"The search reached its size limit and skipped {skipped} of the recent messages."
+                )
             );
 
         consumer.Assign(starts);

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using static System.FormattableString;
 using TopicPartition = Confluent.Kafka.TopicPartition;
 
 namespace OrleansMl.Bridges.Events;
@@ -95,7 +96,7 @@ internal sealed partial class KafkaSources(
             .Where(group =>
                 group.Group == route.Name
                 && group.Topic.StartsWith(Prefix, StringComparison.Ordinal)
-                && group.Topic.EndsWith($":{partition}", StringComparison.Ordinal)
+                && group.Topic.EndsWith(Invariant($":{partition}"), StringComparison.Ordinal)
             )
             .OrderByDescending(group => group.CreatedAt)
             .ToList();
@@ -151,7 +152,9 @@ internal sealed partial class KafkaSources(
         var record =
             consumer.Consume(KafkaLink.RequestTimeout)
             ?? throw new UnavailableException(
-                $"Kafka did not return offset {offset} of partition {partition.Partition.Value} of '{route.KafkaTopic}'."
+                Invariant(
+                    $"Kafka did not return offset {offset} of partition {partition.Partition.Value} of '{route.KafkaTopic}'."
+                )
             );
         return (true, record.IsPartitionEOF || record.Offset.Value != offset ? null : record);
     }

@@ -4,6 +4,7 @@ using NATS.Client.JetStream;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using static System.FormattableString;
 
 namespace OrleansMl.Bridges.Events;
 
@@ -133,7 +134,9 @@ internal sealed class NatsForwarder : IEventHandler
             + headers.Sum(header => $"{header.Key}: {header.Value}\r\n".Length);
         if (limit > 0 && bytes > limit)
             throw new InvalidInputException(
-                $"Event '{message.Id}' produces a message of {bytes} bytes, but the NATS server's limit is {limit}. Raise the server's max_payload, then retry the event from the dead-letter queue."
+                Invariant(
+                    $"Event '{message.Id}' produces a message of {bytes} bytes, but the NATS server's limit is {limit}. Raise the server's max_payload, then retry the event from the dead-letter queue."
+                )
             );
         var acknowledged = await LimitAsync(
             $"Event '{message.Id}' could not be published on '{subject}'",
@@ -151,7 +154,9 @@ internal sealed class NatsForwarder : IEventHandler
             return;
         if (error.ErrCode == MessageTooLarge)
             throw new InvalidInputException(
-                $"Event '{message.Id}' produces a message of {bytes} bytes, which is too large for the NATS stream that stores the subject '{subject}'. Raise the stream's max_msg_size, then retry the event from the dead-letter queue."
+                Invariant(
+                    $"Event '{message.Id}' produces a message of {bytes} bytes, which is too large for the NATS stream that stores the subject '{subject}'. Raise the stream's max_msg_size, then retry the event from the dead-letter queue."
+                )
             );
         // The stream is full or unhealthy, so the events stay pending.
         throw new UnavailableException(

@@ -5,6 +5,7 @@ using NATS.Client.JetStream.Models;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using static System.FormattableString;
 
 namespace OrleansMl.Bridges.Events;
 
@@ -65,7 +66,7 @@ internal sealed partial class NatsReceiver(
         );
         // A recreated stream restarts its sequence numbers, so treat it as a new source.
         var made = stream.Info.Created.ToUnixTimeMilliseconds();
-        var source = new GroupId($"nats:{route.Stream}:{made}", route.Name);
+        var source = new GroupId(Invariant($"nats:{route.Stream}:{made}"), route.Name);
         await groups.EnsureSourceAsync(source, cancellationToken);
         var leases = await groups.AcquireAsync(source, member, Lease, cancellationToken);
         if (leases is not [var lease])
@@ -121,7 +122,9 @@ internal sealed partial class NatsReceiver(
         var delivery = messages.Max(message => (long)message.Metadata!.Value.Sequence.Consumer);
         if (delivery != _delivery + messages.Count)
             throw new UnavailableException(
-                $"Stream {route.Stream} sent the messages numbered {_delivery + 1} to {delivery}, but only {messages.Count} of them arrived. The others were lost in transit."
+                Invariant(
+                    $"Stream {route.Stream} sent the messages numbered {_delivery + 1} to {delivery}, but only {messages.Count} of them arrived. The others were lost in transit."
+                )
             );
         messages.Sort((a, b) => Sequence(a).CompareTo(Sequence(b)));
         var fresh = messages.Where(message => Sequence(message) >= position).ToList();
@@ -152,7 +155,7 @@ internal sealed partial class NatsReceiver(
         var id =
             ForwardedId(message)
             ?? Header(message, NatsForwarder.IdHeader)
-            ?? $"{message.Metadata!.Value.Stream}:{made}:{Sequence(message)}";
+            ?? Invariant($"{message.Metadata!.Value.Stream}:{made}:{Sequence(message)}");
         return new EventMessage
         {
             Id = BridgedEvents.Fit(id),

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Code;
 
@@ -86,8 +87,8 @@ public record CodeRunOptions
     // A duration has at most six digits.
     private protected static string Format(TimeSpan limit) =>
         limit.TotalSeconds < 999_999
-            ? $"{Math.Ceiling(limit.TotalSeconds):0}s"
-            : $"{Math.Ceiling(limit.TotalMinutes):0}m";
+            ? Invariant($"{Math.Ceiling(limit.TotalSeconds):0}s")
+            : Invariant($"{Math.Ceiling(limit.TotalMinutes):0}m");
 
     private static JsonObject? ToJson(IReadOnlyDictionary<string, string> entries) =>
         entries.Count == 0

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Globalization;
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Sources;
@@ -433,5 +434,5 @@ public sealed class DatasetsClient : IDatasetsClient
     private GatewayPath Path(string name) => _transport.At("api/v1/datasets").Add(name);
 
     private GatewayPath Version(string name, int? version) =>
-        Path(name).Add("versions", version?.ToString() ?? "latest");
+        Path(name).Add("versions", version?.ToString(CultureInfo.InvariantCulture) ?? "latest");
 }

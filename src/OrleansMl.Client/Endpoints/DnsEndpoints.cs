@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Endpoints;
 
@@ -25,7 +26,7 @@ internal sealed class DnsEndpoints(
             try
             {
                 foreach (var address in await resolve(endpoint.DnsSafeHost, cancellationToken))
-                    found.Add(new UriBuilder(endpoint) { Host = $"{address}" }.Uri);
+                    found.Add(new UriBuilder(endpoint) { Host = Invariant($"{address}") }.Uri);
             }
             catch (SocketException)
             {

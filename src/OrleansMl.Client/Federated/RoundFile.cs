@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Updates.Codecs;
 using OrleansMl.Updates.Safetensors;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Federated;
 
@@ -44,7 +45,9 @@ internal static class RoundFile
             var found = file.Get(prefix + tensor.Name).AsSingles();
             if (found.Length != tensor.Elements)
                 throw new InvalidDataException(
-                    $"Tensor '{tensor.Name}' has {found.Length} values, but the round's plan expects {tensor.Elements}."
+                    Invariant(
+                        $"Tensor '{tensor.Name}' has {found.Length} values, but the round's plan expects {tensor.Elements}."
+                    )
                 );
             found.CopyTo(values.AsSpan(place));
             place += found.Length;

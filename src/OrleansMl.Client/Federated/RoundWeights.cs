@@ -6,6 +6,7 @@ using OrleansMl.Updates.Codecs;
 using OrleansMl.Updates.Numbers;
 using OrleansMl.Updates.Safetensors;
 using OrleansMl.Updates.Secure;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Federated;
 
@@ -193,7 +194,9 @@ internal sealed class RoundWeights(
     {
         if (steps < 1)
             throw new ArgumentException(
-                $"The strategy {_plan.Strategy} requires at least one training step, but the update's {nameof(LocalUpdate.Steps)} property is {steps}.",
+                Invariant(
+                    $"The strategy {_plan.Strategy} requires at least one training step, but the update's {nameof(LocalUpdate.Steps)} property is {steps}."
+                ),
                 nameof(steps)
             );
         var rate = (float)(1 / (steps * _plan.Work!.LearningRate));
@@ -214,12 +217,16 @@ internal sealed class RoundWeights(
     {
         if (told.Examples < 1)
             throw new ArgumentException(
-                $"The update's example count ({nameof(LocalUpdate.Examples)}) must be at least 1, got {told.Examples}.",
+                Invariant(
+                    $"The update's example count ({nameof(LocalUpdate.Examples)}) must be at least 1, got {told.Examples}."
+                ),
                 nameof(told)
             );
         if (_plan.Clusters > 1 && Task.Chosen is null)
             throw new InvalidOperationException(
-                $"Job '{Task.Job}' has {_plan.Clusters} models, and this device has not chosen one to train. Call {nameof(LocalTask)}.{nameof(LocalTask.Choose)} to select the model that performs best on the device's examples."
+                Invariant(
+                    $"Job '{Task.Job}' has {_plan.Clusters} models, and this device has not chosen one to train. Call {nameof(LocalTask)}.{nameof(LocalTask.Choose)} to select the model that performs best on the device's examples."
+                )
             );
         var delta = new float[layout.Elements];
         // The other models' deltas are zero.

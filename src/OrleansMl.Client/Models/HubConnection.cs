@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Models;
 
@@ -145,7 +146,9 @@ internal sealed partial class HubConnection : IDisposable
                     or HttpStatusCode.NotFound
             )
                 throw new InvalidInputException(
-                    $"{_model} was not found or is not accessible (HTTP {(int)status}). Check the name and revision. For a private or gated model, run 'hf auth login' or set HF_TOKEN to a token that can read it."
+                    Invariant(
+                        $"{_model} was not found or is not accessible (HTTP {(int)status}). Check the name and revision. For a private or gated model, run 'hf auth login' or set HF_TOKEN to a token that can read it."
+                    )
                 );
 
             uri =
@@ -155,7 +158,7 @@ internal sealed partial class HubConnection : IDisposable
                 && (next.Scheme == uri.Scheme || next.Scheme == "https")
                     ? next
                     : throw new HttpRequestException(
-                        $"the server returned HTTP {(int)status}",
+                        Invariant($"the server returned HTTP {(int)status}"),
                         inner: null,
                         status
                     );

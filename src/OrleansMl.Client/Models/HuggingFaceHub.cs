@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Models;
 
@@ -56,7 +57,9 @@ internal sealed partial class HuggingFaceHub : IDisposable
                 .ToList();
             if (needed.Sum(file => file.Size) is > int.MaxValue and var bytes)
                 throw new InvalidInputException(
-                    $"{Source}: {chosen.Graph[0]} has {bytes:N0} bytes with its other files, but a model is limited to 2 GiB. Choose a smaller variant with --onnx-file."
+                    Invariant(
+                        $"{Source}: {chosen.Graph[0]} has {bytes:N0} bytes with its other files, but a model is limited to 2 GiB. Choose a smaller variant with --onnx-file."
+                    )
                 );
 
             foreach (var file in needed)
@@ -184,7 +187,9 @@ internal sealed partial class HuggingFaceHub : IDisposable
 
         return target.Length < file.Size
             ? throw new HttpRequestException(
-                $"{file.Rfilename} ended after {target.Length:N0} of {file.Size:N0} bytes"
+                Invariant(
+                    $"{file.Rfilename} ended after {target.Length:N0} of {file.Size:N0} bytes"
+                )
             )
             : target.Length;
 

@@ -3,6 +3,7 @@ using OrleansMl.Client.Work;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Work;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Reports;
 
@@ -70,7 +71,7 @@ public sealed class ReportsClient : IReportsClient
         )!;
         var report = await GetAsync(
             summary.Model.Name,
-            $"{summary.Model.Version}",
+            Invariant($"{summary.Model.Version}"),
             summary.IsFull,
             cancellationToken
         );

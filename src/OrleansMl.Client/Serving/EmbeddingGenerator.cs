@@ -3,6 +3,7 @@ using Microsoft.Extensions.AI;
 using OrleansMl.Client.Serving.Typed;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving;
 
@@ -38,7 +39,7 @@ internal sealed class EmbeddingGenerator(IInferenceClient client, string default
             var response = await EmbedAsync(model, texts, cancellationToken);
 
             // Embeddings of different versions are not comparable, so the remaining texts go to the same version.
-            model = $"{response.Model}@{response.Version}";
+            model = Invariant($"{response.Model}@{response.Version}");
             var output = response.Output(Output);
             foreach (var vector in output.AsFloat32().Chunk((int)output.Shape[1]))
                 embeddings.Add(
@@ -74,7 +75,7 @@ internal sealed class EmbeddingGenerator(IInferenceClient client, string default
             return vector;
         if (dimensions > vector.Length)
             throw new InvalidInputException(
-                $"Dimensions: expected 1 to {vector.Length}, got {dimensions}."
+                Invariant($"Dimensions: expected 1 to {vector.Length}, got {dimensions}.")
             );
 
         var prefix = vector[..dimensions];
@@ -119,6 +120,8 @@ internal sealed class EmbeddingGenerator(IInferenceClient client, string default
         && model.Outputs.Any(output => output is { Name: Output, Datatype: "FP32", Shape.Count: 2 })
             ? input.Name
             : throw new InvalidInputException(
-                $"Model {model.Model}@{model.Version} is not an encoder. An encoder is imported with its preprocessing, and has one input and the output '{Output}'."
+                Invariant(
+                    $"Model {model.Model}@{model.Version} is not an encoder. An encoder is imported with its preprocessing, and has one input and the output '{Output}'."
+                )
             );
 }

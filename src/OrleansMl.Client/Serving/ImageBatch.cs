@@ -1,3 +1,5 @@
+using static System.FormattableString;
+
 namespace OrleansMl.Client.Serving;
 
 /// <summary>A batch of images to classify, as 8-bit pixels with the shape [image, height, width, channel]. The image dimensions must match the model's signature.</summary>
@@ -12,7 +14,9 @@ public readonly struct ImageBatch
         ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
         if (pixels.Length == 0 || pixels.Length % count != 0)
             throw new ArgumentException(
-                $"{pixels.Length} pixels can't be divided into {count} images of equal size.",
+                Invariant(
+                    $"{pixels.Length} pixels can't be divided into {count} images of equal size."
+                ),
                 nameof(pixels)
             );
         Pixels = pixels;
@@ -38,7 +42,9 @@ public readonly struct ImageBatch
         {
             if (images[i].Length != size)
                 throw new ArgumentException(
-                    $"image {i} has {images[i].Length} pixels, but the preceding images have {size}.",
+                    Invariant(
+                        $"image {i} has {images[i].Length} pixels, but the preceding images have {size}."
+                    ),
                     nameof(images)
                 );
             images[i].CopyTo(pixels.AsMemory(i * size));

@@ -1,8 +1,10 @@
 using System.Buffers;
+using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using OrleansMl.Client.Serving.Typed;
 using OrleansMl.Contracts.Serving;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving;
 
@@ -25,7 +27,10 @@ internal static class InferenceResponseJson
             return new InferenceResponse
             {
                 Model = root.GetProperty("model_name").GetString() ?? "",
-                Version = int.Parse(root.GetProperty("model_version").GetString() ?? ""),
+                Version = int.Parse(
+                    root.GetProperty("model_version").GetString() ?? "",
+                    CultureInfo.InvariantCulture
+                ),
                 Id = root.TryGetProperty("id", out var id) ? id.GetString() : null,
                 Outputs = outputs,
             };
@@ -75,7 +80,9 @@ internal static class InferenceResponseJson
         return count == TensorData.Elements(shape)
             ? TensorData.Make(name, datatype, buffer.WrittenMemory, shape)
             : throw new FormatException(
-                $"tensor '{name}' has {count} elements, which does not match its shape [{string.Join(',', shape)}]."
+                Invariant(
+                    $"tensor '{name}' has {count} elements, which does not match its shape [{string.Join(',', shape)}]."
+                )
             );
     }
 

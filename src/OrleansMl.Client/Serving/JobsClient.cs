@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Jobs;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving;
 
@@ -136,7 +137,7 @@ public sealed class JobsClient : IJobsClient
         int part,
         string path,
         CancellationToken cancellationToken = default
-    ) => Path(job).Add("parts", $"{part}").DownloadAsync(path, cancellationToken);
+    ) => Path(job).Add("parts", Invariant($"{part}")).DownloadAsync(path, cancellationToken);
 
     private string NewId() => CommandId.New(_transport.Options.TimeProvider);
 

@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Contracts.Serving.Rankings;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving;
 
@@ -388,7 +389,11 @@ public sealed partial class ModelClient : IModelClient
         // Versions never change, so this needs no expiry.
         if (_signatures.TryGetValue(version, out var known))
             return known;
-        var snapshot = await _models.GetVersionAsync(Name, $"{version}", cancellationToken);
+        var snapshot = await _models.GetVersionAsync(
+            Name,
+            Invariant($"{version}"),
+            cancellationToken
+        );
         _current = snapshot.Signature;
         _signatures[version] = snapshot.Signature;
         return snapshot.Signature;
@@ -401,8 +406,8 @@ public sealed partial class ModelClient : IModelClient
         {
             var model = await _models.GetAsync(Name, cancellationToken);
             reference = model.Aliases.TryGetValue("champion", out var champion)
-                ? $"{champion}"
-                : $"{model.LatestVersion}";
+                ? Invariant($"{champion}")
+                : Invariant($"{model.LatestVersion}");
         }
         var snapshot = await _models.GetVersionAsync(Name, reference, cancellationToken);
         _signatures[snapshot.Id.Version] = snapshot.Signature;
@@ -421,7 +426,9 @@ public sealed partial class ModelClient : IModelClient
         // Images of variable size need the tensor form, which gives the shape.
         if (Array.Exists(perImage, d => d < 0) || TensorData.Elements(perImage) != pixels)
             throw new InvalidInputException(
-                $"model '{Name}' takes images of shape [{string.Join(',', perImage)}], but each image in the request has {pixels} pixel values."
+                Invariant(
+                    $"model '{Name}' takes images of shape [{string.Join(',', perImage)}], but each image in the request has {pixels} pixel values."
+                )
             );
 
         // Only an imported model has named dimensions, and only such a model can take channels first.

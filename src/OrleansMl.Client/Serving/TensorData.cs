@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using OrleansMl.Client.Serving.Typed;
 using OrleansMl.Contracts.Serving;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving;
 
@@ -160,7 +161,9 @@ public static class TensorData
         ArgumentNullException.ThrowIfNull(shape);
         if (shape.Any(d => d < 0) || Elements(shape) != count)
             throw new ArgumentException(
-                $"tensor '{name}' was given {count} elements, which does not match its shape [{string.Join(',', shape)}].",
+                Invariant(
+                    $"tensor '{name}' was given {count} elements, which does not match its shape [{string.Join(',', shape)}]."
+                ),
                 nameof(shape)
             );
     }

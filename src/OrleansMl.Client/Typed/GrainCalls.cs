@@ -21,6 +21,8 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
     // Never disposed: it holds no connection.
     public IInferenceClient Inference { get; } = InferenceClient.OverGrains(grains);
 
+    public virtual void RequireStarted() { }
+
     public virtual ValueTask<InferenceResponse> InferAsync(
         string model,
         InferenceRequest request,

@@ -16,6 +16,9 @@ internal interface IClusterCalls
 {
     IInferenceClient Inference { get; }
 
+    /// <exception cref="InvalidOperationException">The calls go to this process's silo, which has not started.</exception>
+    void RequireStarted() { }
+
     ValueTask<InferenceResponse> InferAsync(
         string model,
         InferenceRequest request,

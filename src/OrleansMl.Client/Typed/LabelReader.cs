@@ -10,6 +10,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Updates.Values;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Typed;
 
@@ -30,7 +31,7 @@ internal sealed class LabelReader<TLabel>
     /// <exception cref="InvalidInputException">The version does not predict such a label.</exception>
     public LabelReader(ModelDescription model, RowMember? label)
     {
-        _model = $"'{model.Model}@{model.Version}'";
+        _model = Invariant($"'{model.Model}@{model.Version}'");
         _signature =
             model.Signature
             ?? throw new InvalidInputException(
@@ -193,7 +194,9 @@ internal sealed class LabelReader<TLabel>
             return [1 - Number(scores, row), Number(scores, row)];
         if (width != _classes.Length)
             throw new InvalidInputException(
-                $"The model {_model} has {_classes.Length} classes, but returned {width} scores per row."
+                Invariant(
+                    $"The model {_model} has {_classes.Length} classes, but returned {width} scores per row."
+                )
             );
 
         var probabilities = new double[width];

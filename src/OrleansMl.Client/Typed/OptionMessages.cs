@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Training;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Typed;
 
@@ -73,7 +74,7 @@ internal static class OptionMessages
     private static string Describe(ApiErrorDetail detail, int ownLines)
     {
         if (detail.Line > 0 && detail.Line <= ownLines)
-            return $"Yaml, line {detail.Line}, column {detail.Column}: {detail.Message}";
+            return Invariant($"Yaml, line {detail.Line}, column {detail.Column}: {detail.Message}");
 
         var option = Array
             .Find(

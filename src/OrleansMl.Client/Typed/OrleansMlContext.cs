@@ -288,6 +288,7 @@ public sealed partial class OrleansMlContext
         CancellationToken cancellationToken
     )
     {
+        _cluster.RequireStarted();
         var model = request.Model;
         List<string> tracking = [];
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

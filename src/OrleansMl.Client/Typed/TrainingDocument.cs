@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using OrleansMl.Client.Rows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Typed;
 
@@ -151,7 +152,9 @@ internal static class TrainingDocument
         var seconds = (long)(options.Budget ?? DefaultBudget).TotalSeconds;
         if (seconds < 1)
             throw new InvalidInputException(
-                $"{nameof(options.Budget)}: expected at least a second, got {options.Budget}."
+                Invariant(
+                    $"{nameof(options.Budget)}: expected at least a second, got {options.Budget}."
+                )
             );
 
         var document = new JsonObject
@@ -159,7 +162,7 @@ internal static class TrainingDocument
             ["model"] = model,
             ["dataset"] = dataset,
             ["targets"] = new JsonArray(label.Column),
-            ["budget"] = $"{seconds}s",
+            ["budget"] = Invariant($"{seconds}s"),
 
             // Without a metric for quantities, a search takes a few distinct integers as classes.
             ["optimize"] = type == "number" ? new JsonArray("rmse") : null,

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Connections;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Queries;
+using static System.FormattableString;
 
 namespace OrleansMl.Connectors.Sql;
 
@@ -89,7 +90,9 @@ internal sealed class QueryContent(SqlQuery query, SourceRequest source)
             var length = row[i].Text?.Length ?? 0;
             if (length > buffer.MaxTextLength)
                 throw new InvalidInputException(
-                    $"Column '{query.Columns[i].Name}': expected at most {buffer.MaxTextLength} characters (Data:MaxTextLength), got {length}. Shorten the values in the query, or leave the column out."
+                    Invariant(
+                        $"Column '{query.Columns[i].Name}': expected at most {buffer.MaxTextLength} characters (Data:MaxTextLength), got {length}. Shorten the values in the query, or leave the column out."
+                    )
                 );
             characters += length;
 

@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Connections;
+using static System.FormattableString;
 
 namespace OrleansMl.Connectors.Sql;
 
@@ -242,7 +243,9 @@ internal sealed class SqlQuery(
         cancellationToken.ThrowIfCancellationRequested();
         return _deadline.IsCancellationRequested
             ? new ConflictException(
-                $"Connection '{request.Connection}': the query exceeded the limit of {request.Connection.Options.TimeoutSeconds} s ({nameof(ConnectionOptions.TimeoutSeconds)}). Select fewer rows, or ask an administrator to raise the limit."
+                Invariant(
+                    $"Connection '{request.Connection}': the query exceeded the limit of {request.Connection.Options.TimeoutSeconds} s ({nameof(ConnectionOptions.TimeoutSeconds)}). Select fewer rows, or ask an administrator to raise the limit."
+                )
             )
             : connections.Translate(request.Connection, error);
     }

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using MySqlConnector;
 using OrleansMl.Contracts.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Connectors.Tables;
 
@@ -31,9 +32,11 @@ internal sealed class MySqlTables : TableDialect
         };
 
     public override string TextKeyType(int keyColumns) =>
-        $"varchar({MaxKeyCharacters / keyColumns}) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin";
+        Invariant(
+            $"varchar({MaxKeyCharacters / keyColumns}) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin"
+        );
 
-    public override string Lock(long id) => $"SELECT GET_LOCK('orleansml:{id}', 86400)";
+    public override string Lock(long id) => Invariant($"SELECT GET_LOCK('orleansml:{id}', 86400)");
 
     // The outer join drops NOT NULL and automatic timestamps, which could replace a missing value.
     // Servers with sql_require_primary_key also require one of temporary tables.

@@ -3,6 +3,7 @@ using System.Globalization;
 using Npgsql;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Connectors.Tables;
 
@@ -34,7 +35,7 @@ internal sealed class PostgreSqlTables : TableDialect
 
     public override string TextKeyType(int keyColumns) => "text";
 
-    public override string Lock(long id) => $"SELECT 1 FROM pg_advisory_xact_lock({id})";
+    public override string Lock(long id) => Invariant($"SELECT 1 FROM pg_advisory_xact_lock({id})");
 
     public override string CreateStage(string table, string selection) =>
         $"CREATE TEMPORARY TABLE {Stage} ON COMMIT DROP AS SELECT {selection}, 0::bigint AS oml_row FROM {table} t WITH NO DATA";

@@ -3,6 +3,7 @@ using System.Data.Common;
 using System.Globalization;
 using Microsoft.Data.SqlClient;
 using OrleansMl.Contracts.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Connectors.Tables;
 
@@ -31,10 +32,12 @@ internal sealed class SqlServerTables : TableDialect
         };
 
     public override string TextKeyType(int keyColumns) =>
-        $"nvarchar({MaxKeyCharacters / keyColumns}) COLLATE Latin1_General_100_BIN2";
+        Invariant($"nvarchar({MaxKeyCharacters / keyColumns}) COLLATE Latin1_General_100_BIN2");
 
     public override string Lock(long id) =>
-        $"DECLARE @result int; EXEC @result = sp_getapplock 'orleansml:{id}', 'Exclusive'; SELECT IIF(@result >= 0, 1, 0)";
+        Invariant(
+            $"DECLARE @result int; EXEC @result = sp_getapplock 'orleansml:{id}', 'Exclusive'; SELECT IIF(@result >= 0, 1, 0)"
+        );
 
     public override string CreateTable(string table, string definition) =>
         $"IF OBJECT_ID(N'{table.Replace("'", "''", StringComparison.Ordinal)}') IS NULL CREATE TABLE {table} ({definition})";
@@ -45,7 +48,9 @@ internal sealed class SqlServerTables : TableDialect
 
     // Style 3 is the lossless one for floats, and 126 for dates and money.
     public override string AsText(DestinationColumn column) =>
-        $"CONVERT(nvarchar(max), {column.Name}, {(column.Type is "float" or "real" ? 3 : 126)})";
+        Invariant(
+            $"CONVERT(nvarchar(max), {column.Name}, {(column.Type is "float" or "real" ? 3 : 126)})"
+        );
 
     public override string Update(
         string table,

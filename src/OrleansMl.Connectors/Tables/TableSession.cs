@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using System.Globalization;
 
 namespace OrleansMl.Connectors.Tables;
 
@@ -35,7 +36,7 @@ internal sealed class TableSession(
     {
         await using var command = CreateCommand(sql);
         return await command.ExecuteScalarAsync(cancellationToken) is { } value and not DBNull
-            ? Convert.ToInt64(value, provider: null)
+            ? Convert.ToInt64(value, CultureInfo.InvariantCulture)
             : null;
     }
 

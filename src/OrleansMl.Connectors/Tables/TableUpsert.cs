@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Connections;
+using static System.FormattableString;
 
 namespace OrleansMl.Connectors.Tables;
 
@@ -92,7 +93,9 @@ internal sealed class TableUpsert(
         );
         if (repeated is not null)
             throw new InvalidInputException(
-                $"write_to.key: result row {repeated} has the same {List(_key, column => $"'{column.Source.Name}'")} as an earlier row. No rows were written. Choose a unique key, or set 'keep_last: true'."
+                Invariant(
+                    $"write_to.key: result row {repeated} has the same {List(_key, column => $"'{column.Source.Name}'")} as an earlier row. No rows were written. Choose a unique key, or set 'keep_last: true'."
+                )
             );
     }
 

@@ -6,6 +6,7 @@ using OrleansMl.Connectors.Sql;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Connectors.Tables;
 
@@ -38,7 +39,9 @@ internal sealed class TargetTable(
             { } invalid
         )
             throw new InvalidInputException(
-                $"write_to: expected table and column names of at most {Dialect.MaxNameBytes} bytes without control characters, got '{invalid}'."
+                Invariant(
+                    $"write_to: expected table and column names of at most {Dialect.MaxNameBytes} bytes without control characters, got '{invalid}'."
+                )
             );
 
         try

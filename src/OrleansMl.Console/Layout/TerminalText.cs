@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -47,7 +48,9 @@ internal static partial class TerminalText
     {
         for (var i = 0; i < codes.Length; i++)
         {
-            var code = int.TryParse(codes[i], out var number) ? number : 0;
+            var code = int.TryParse(codes[i], CultureInfo.InvariantCulture, out var number)
+                ? number
+                : 0;
             color = code switch
             {
                 (>= 31 and <= 36) or (>= 91 and <= 96) => code % 10,

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Console.Layout;
 using OrleansMl.Console.Security;
@@ -11,7 +12,7 @@ internal sealed class ConsoleErrorPage : IErrorPage
     public Task WriteAsync(HttpContext context, ErrorResult errorResult)
     {
         if (errorResult.RetryAfterSeconds is { } seconds)
-            context.Response.Headers.RetryAfter = seconds.ToString();
+            context.Response.Headers.RetryAfter = seconds.ToString(CultureInfo.InvariantCulture);
         var isSession = ConsoleSessions.Of(context) is not null;
         if (errorResult.Status == StatusCodes.Status401Unauthorized && isSession)
             ConsoleSessions.DeleteCookie(context);

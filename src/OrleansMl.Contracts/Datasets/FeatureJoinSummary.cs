@@ -1,4 +1,5 @@
 using System.Globalization;
+using static System.FormattableString;
 
 namespace OrleansMl.Contracts.Datasets;
 
@@ -119,5 +120,5 @@ public sealed record FeatureJoinSummary
 
     private static string List(List<string> items) =>
         string.Join(", ", items.Take(MaxNamed))
-        + (items.Count > MaxNamed ? $" and {items.Count - MaxNamed} more" : "");
+        + (items.Count > MaxNamed ? Invariant($" and {items.Count - MaxNamed} more") : "");
 }

@@ -1,3 +1,5 @@
+using static System.FormattableString;
+
 namespace OrleansMl.Contracts.Extensibility;
 
 /// <summary>Consecutive weights of one tensor. Large tensors are split, so that memory use does not grow with the model.</summary>
@@ -31,6 +33,8 @@ public readonly ref struct WeightSlice(Span<double> state)
             ? _state.Slice(index * Weights.Length, Weights.Length)
             : throw new ArgumentOutOfRangeException(
                 nameof(index),
-                $"Expected an index below the strategy's {nameof(IFederatedStrategy.StateCount)}, got {index}."
+                Invariant(
+                    $"Expected an index below the strategy's {nameof(IFederatedStrategy.StateCount)}, got {index}."
+                )
             );
 }

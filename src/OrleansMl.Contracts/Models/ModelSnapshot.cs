@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Effects;
+using static System.FormattableString;
 
 namespace OrleansMl.Contracts.Models;
 
@@ -96,11 +97,15 @@ public sealed record ModelSnapshot
         if (version == 0 && LatestVersion == 0)
             version = Versions().LastOrDefault();
         if (StoredVersions?.GetValueOrDefault(version) is { } format)
-            return $"Model version {Name}@{version} cannot be served: only ONNX is served, and its format is '{format}'. MLflow's client can still load it. To serve it, convert it in Python: orleansml.deploy(model, \"{Name}\", sample).";
+            return Invariant(
+                $"Model version {Name}@{version} cannot be served: only ONNX is served, and its format is '{format}'. MLflow's client can still load it. To serve it, convert it in Python: orleansml.deploy(model, \"{Name}\", sample)."
+            );
 
         return DeletedVersions?.Contains(version) == true
-            ? $"Model version {Name}@{version} was deleted."
-            : $"Model version {Name}@{version} was not found; the latest is {LatestVersion}.";
+            ? Invariant($"Model version {Name}@{version} was deleted.")
+            : Invariant(
+                $"Model version {Name}@{version} was not found; the latest is {LatestVersion}."
+            );
     }
 
     /// <summary>Returns the review stage of a version.</summary>

@@ -1,3 +1,5 @@
+using static System.FormattableString;
+
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>Where one silo runs a model version whose serving policy requests a GPU.</summary>
@@ -31,7 +33,7 @@ public sealed record ModelPlacement
 
         var nodes = CpuNodes
             .OrderBy(pair => pair.Key, StringComparer.Ordinal)
-            .Select(pair => $"{pair.Value} {pair.Key}");
+            .Select(pair => Invariant($"{pair.Value} {pair.Key}"));
         return $"{Device}, with these graph nodes on the CPU: {string.Join(", ", nodes)}";
     }
 }

@@ -27,6 +27,9 @@ public static class TrainingWarningCodes
     /// <summary>The model was trained on rows of a blocked dataset version.</summary>
     public const string BlockedData = "blocked_data";
 
+    /// <summary>The run started from a model version that was rolled back, or from a descendant of one.</summary>
+    public const string RolledBackStart = "rolled_back_start";
+
     /// <summary>A quantile or a forecast's interval covers a fraction of the held-out values that is far from its nominal one.</summary>
     public const string Coverage = "coverage";
 
@@ -43,6 +46,7 @@ public static class TrainingWarningCodes
         GroupLeakage,
         DecisionThreshold,
         BlockedData,
+        RolledBackStart,
         Coverage,
         UnrepresentativeBacktest,
     ];

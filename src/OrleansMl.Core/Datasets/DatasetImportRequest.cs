@@ -39,8 +39,6 @@ public sealed record DatasetImportRequest
     /// <summary>Creates the filter that keeps erased values out of rows with some columns; null if nothing was erased.</summary>
     public Func<IReadOnlyList<DatasetColumn>, IRowFilter>? CreateFilter { get; init; }
 
-    
-
     /// <summary>Replaces the files.</summary>
     public IQueryRows? Rows { get; init; }
 

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace OrleansMl.Core.Datasets;
 
 /// <summary>The dataset that a document names.</summary>
@@ -9,7 +11,7 @@ public sealed record DatasetReference(string Name, int? Version)
     {
         ArgumentNullException.ThrowIfNull(text);
         return text.Split('@') is [var name, var version] && version != "latest"
-            ? new(name, int.Parse(version))
+            ? new(name, int.Parse(version, CultureInfo.InvariantCulture))
             : new(text.Split('@')[0], null);
     }
 

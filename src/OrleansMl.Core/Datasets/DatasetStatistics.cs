@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
 
@@ -177,7 +178,8 @@ public sealed class DatasetStatistics
         if (of(a) is not { } x || of(b) is not { } y)
             return null;
         var order =
-            long.TryParse(x, out var left) && long.TryParse(y, out var right)
+            long.TryParse(x, CultureInfo.InvariantCulture, out var left)
+            && long.TryParse(y, CultureInfo.InvariantCulture, out var right)
                 ? left.CompareTo(right)
                 : string.CompareOrdinal(x, y);
         return order * sign >= 0 ? x : y;

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Concurrent;
+using System.Globalization;
 using System.Reflection;
 using System.Text.Json;
 using OrleansMl.Contracts.Documents;
@@ -43,7 +44,8 @@ internal static class Declarations
         return rule.GetVariantKeys((string)rule.Choice!.Property!.GetValue(instance)!)
             .ToDictionary(
                 key => key.Name,
-                key => Convert.ToDouble(key.Property!.GetValue(instance))
+                key =>
+                    Convert.ToDouble(key.Property!.GetValue(instance), CultureInfo.InvariantCulture)
             );
     }
 
@@ -122,7 +124,7 @@ internal static class Declarations
                     .Replace("_", "", StringComparison.Ordinal)
                     .Equals($"{word}", StringComparison.OrdinalIgnoreCase)
             ),
-            IConvertible whole => Convert.ToInt64(whole),
+            IConvertible whole => Convert.ToInt64(whole, CultureInfo.InvariantCulture),
             IEnumerable list => list.Cast<object>()
                 .Select(item => DefaultOf(item, ((ListRule)rule).Item)!)
                 .ToList(),

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using System.Reflection;
 using System.Text.Json;
 using OrleansMl.Contracts.Documents;
@@ -64,7 +65,9 @@ public static class DeclaredRanges
         if (value is null || property.GetCustomAttribute<RangeAttribute>() is not { } range)
             return null;
         var isTime = value is TimeSpan;
-        var number = isTime ? ((TimeSpan)value).TotalSeconds : Convert.ToDouble(value);
+        var number = isTime
+            ? ((TimeSpan)value).TotalSeconds
+            : Convert.ToDouble(value, CultureInfo.InvariantCulture);
         if (range.Contains(number))
             return null;
         var least = Write(range.Least, isTime);

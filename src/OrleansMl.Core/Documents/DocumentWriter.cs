@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -42,7 +43,7 @@ internal static class DocumentWriter
         if (node is SequenceNode list)
         {
             var items = list.Items.ToList();
-            var index = int.Parse(step);
+            var index = int.Parse(step, CultureInfo.InvariantCulture);
             items[index] = Put(items[index], steps[1..], value);
             return list with { Items = items };
         }

@@ -12,7 +12,14 @@ internal sealed class IntegerRule(long minimum, long maximum) : ValueRule
     {
         if (node is not ScalarNode { Number: { } number } scalar)
             return Mismatch(node, path, reading);
-        if (!long.TryParse(scalar.Text, NumberStyles.AllowLeadingSign, null, out var whole))
+        if (
+            !long.TryParse(
+                scalar.Text,
+                NumberStyles.AllowLeadingSign,
+                CultureInfo.InvariantCulture,
+                out var whole
+            )
+        )
         {
             // As in JSON Schema, 1e3 and 1000.0 are integers. Beyond 2^53, a double is too imprecise to decide.
             if (!(Math.Abs(number) <= 1L << 53) || number != Math.Floor(number))

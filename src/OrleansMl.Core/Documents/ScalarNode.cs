@@ -34,7 +34,12 @@ internal sealed record ScalarNode(int Line, int Column, string Text, bool Quoted
             // Allow only exponent letters: "Infinity" and "NaN" are strings in YAML.
             return
                 Text.All(c => char.IsAsciiDigit(c) || c is '+' or '-' or '.' or 'e' or 'E')
-                && double.TryParse(Text, NumberStyles.Float, null, out var number)
+                && double.TryParse(
+                    Text,
+                    NumberStyles.Float,
+                    CultureInfo.InvariantCulture,
+                    out var number
+                )
                 ? number
                 : null;
         }

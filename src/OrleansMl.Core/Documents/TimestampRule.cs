@@ -16,7 +16,14 @@ internal sealed partial class TimestampRule : ValueRule
     {
         if (node is not ScalarNode { Text: var text } || !Moment().IsMatch(text))
             return Mismatch(node, path, reading);
-        if (DateTimeOffset.TryParse(text, null, DateTimeStyles.AssumeUniversal, out var moment))
+        if (
+            DateTimeOffset.TryParse(
+                text,
+                CultureInfo.InvariantCulture,
+                DateTimeStyles.AssumeUniversal,
+                out var moment
+            )
+        )
             return moment;
         reading.Report(
             node,

@@ -12,8 +12,18 @@ public readonly record struct EventPosition(int Partition, long Position)
         var parts = text?.Split('-') ?? [];
         return
             parts.Length == 2
-            && int.TryParse(parts[0], NumberStyles.None, null, out var partition)
-            && long.TryParse(parts[1], NumberStyles.None, null, out var position)
+            && int.TryParse(
+                parts[0],
+                NumberStyles.None,
+                CultureInfo.InvariantCulture,
+                out var partition
+            )
+            && long.TryParse(
+                parts[1],
+                NumberStyles.None,
+                CultureInfo.InvariantCulture,
+                out var position
+            )
             ? new(partition, position)
             : throw new InvalidInputException(
                 $"'{text}' is not a valid dead letter ID: expected PARTITION-POSITION, for example 3-1041."

@@ -14,7 +14,14 @@ public sealed record TopicPosition(IReadOnlyList<long> Next)
         var next = new long[parts.Length];
         for (var i = 0; i < parts.Length; i++)
         {
-            if (!long.TryParse(parts[i], NumberStyles.None, null, out next[i]))
+            if (
+                !long.TryParse(
+                    parts[i],
+                    NumberStyles.None,
+                    CultureInfo.InvariantCulture,
+                    out next[i]
+                )
+            )
                 return false;
         }
         position = new TopicPosition(next);

@@ -42,7 +42,13 @@ public sealed class FeatureKeys(IReadOnlyList<DatasetColumn> columns, bool isExa
             else
             {
                 Reserve(20);
-                column.Integers![row].TryFormat(_bytes.AsSpan(_length), out var written);
+                column
+                    .Integers![row]
+                    .TryFormat(
+                        _bytes.AsSpan(_length),
+                        out var written,
+                        provider: CultureInfo.InvariantCulture
+                    );
                 _length += written;
             }
         }

@@ -23,10 +23,15 @@ internal sealed record StoredData(long Offset, long Length, DataType? Type, int 
         if (
             tensor.ExternalData is [{ Key: Key } entry]
             && entry.Value.Split(' ') is [var first, var second, var third, var fourth]
-            && long.TryParse(first, NumberStyles.None, null, out var offset)
-            && long.TryParse(second, NumberStyles.None, null, out var length)
-            && int.TryParse(third, NumberStyles.None, null, out var type)
-            && int.TryParse(fourth, NumberStyles.None, null, out var source)
+            && long.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var offset)
+            && long.TryParse(
+                second,
+                NumberStyles.None,
+                CultureInfo.InvariantCulture,
+                out var length
+            )
+            && int.TryParse(third, NumberStyles.None, CultureInfo.InvariantCulture, out var type)
+            && int.TryParse(fourth, NumberStyles.None, CultureInfo.InvariantCulture, out var source)
         )
             return new StoredData(offset, length, type == 0 ? null : (DataType)type, source);
 

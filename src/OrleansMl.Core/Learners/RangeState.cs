@@ -75,8 +75,6 @@ internal sealed class RangeState
     /// <summary>Whether the version's positive class is the negative one of the keys.</summary>
     internal bool IsFlipped { get; set; }
 
-    
-
     public static RangeState Parse(string json)
     {
         var state = JsonSerializer.Deserialize<RangeState>(json, ContractsJson.Options)!;
@@ -144,13 +142,7 @@ internal sealed class RangeState
         HasOnlyCounts &= actual >= 0 && double.IsInteger(actual);
         if (!recency.IsLate)
             key.AddSample(
-                new(
-                    logged.Message.Data,
-                    logged.Position,
-                    learned.Weight,
-                    learned.Moment,
-                    score
-                ),
+                new(logged.Message.Data, logged.Position, learned.Weight, learned.Moment, score),
                 retention
             );
         if (first is not null)

@@ -18,8 +18,6 @@ public sealed class PretrainedImport(
     Func<string, Stream> create
 )
 {
-    
-
     /// <summary>The caller's class names, which the file stores instead of those in <c>config.json</c>.</summary>
     public IReadOnlyList<string> Labels { get; init; } = [];
 
@@ -128,7 +126,6 @@ public sealed class PretrainedImport(
             var graph = new GraphWrapper(onnx);
             using var session = engine.Load(model.Path, model.Signature);
             var input = WrapInput(graph, files, session, notes);
-            
 
             var results = TestRun(session, input);
             IReadOnlyList<string> labels = [];
@@ -182,7 +179,7 @@ public sealed class PretrainedImport(
             || TokenClassifierWrapping.FindLogits(files, results) is not { } logits
         )
             return null;
-        
+
         if (Labels.Count > 0)
             throw new InvalidInputException(
                 "A token classifier's tags are those of id2label in config.json. Omit the labels."
@@ -198,11 +195,11 @@ public sealed class PretrainedImport(
         IReadOnlyList<InferenceTensor> results,
         List<string> notes
     ) =>
-         Labels.Count > 0
+        Labels.Count > 0
             ? throw new InvalidInputException(
                 "A segmentation model's classes are those of id2label in config.json, or those that a training lists. Omit the labels."
             )
-        : SegmenterWrapping.Apply(graph, files, input, results, notes);
+            : SegmenterWrapping.Apply(graph, files, input, results, notes);
 
     private static IReadOnlyList<InferenceTensor> TestRun(
         IInferenceSession session,

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -195,7 +196,8 @@ internal sealed class TokenizerFiles(ModelConfiguration files, List<string> note
     private IEnumerable<(string Content, int Id, bool IsSpecial)> AddedTokens()
     {
         foreach (var (key, token) in _config["added_tokens_decoder"].Entries())
-            yield return int.TryParse(key, out var id) && token["content"].Text() is { } content
+            yield return int.TryParse(key, CultureInfo.InvariantCulture, out var id)
+            && token["content"].Text() is { } content
                 ? (content, id, token["normalized"].Flag() == false)
                 : throw token.Invalid("a token's content under its ID");
 

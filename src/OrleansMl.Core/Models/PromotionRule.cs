@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Documents.Expressions;
@@ -320,6 +321,7 @@ public sealed class PromotionRule
             );
         }
 
-        private static string FormatNumber(double value) => value.ToString("G6");
+        private static string FormatNumber(double value) =>
+            value.ToString("G6", CultureInfo.InvariantCulture);
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
@@ -60,7 +61,7 @@ internal static class BaselineRows
                 row,
                 category == "true" ? 1
                     : category == "false" ? 0
-                    : double.Parse(category)
+                    : double.Parse(category, CultureInfo.InvariantCulture)
             );
 
     private static byte[] Number(InferenceTensor row, double value)

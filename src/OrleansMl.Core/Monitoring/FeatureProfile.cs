@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using OrleansMl.Contracts.Serving.Watching;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Monitoring;
 
@@ -138,7 +139,7 @@ public sealed record FeatureProfile
     /// <summary>Returns a bin's display label.</summary>
     public string Label(int bin) =>
         IsCategory ? Categories[bin]
-        : bin == 0 ? $"(-∞, {Edges[0]:G6}]"
-        : bin == Edges.Count ? $"({Edges[^1]:G6}, ∞)"
-        : $"({Edges[bin - 1]:G6}, {Edges[bin]:G6}]";
+        : bin == 0 ? Invariant($"(-∞, {Edges[0]:G6}]")
+        : bin == Edges.Count ? Invariant($"({Edges[^1]:G6}, ∞)")
+        : Invariant($"({Edges[bin - 1]:G6}, {Edges[bin]:G6}]");
 }

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -401,7 +402,9 @@ public static class ProfileBuilder
                 statistics.Values.Select(v => (bool.Parse(v.Value) ? 1.0 : 0, v.Count))
             ),
             ColumnKind.Integer when !statistics.ValuesTruncated => QuantilePoints.Of(
-                statistics.Values.Select(v => (double.Parse(v.Value), v.Count))
+                statistics.Values.Select(v =>
+                    (double.Parse(v.Value, CultureInfo.InvariantCulture), v.Count)
+                )
             ),
             _ => statistics.Quantiles,
         };

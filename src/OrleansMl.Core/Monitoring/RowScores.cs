@@ -1,3 +1,5 @@
+using static System.FormattableString;
+
 namespace OrleansMl.Core.Monitoring;
 
 /// <summary>Tracks each row's outlier score and the input responsible for it.</summary>
@@ -32,7 +34,7 @@ internal sealed class RowScores
     public void Record(int row, double score, int feature, double value, double threshold)
     {
         if (score > threshold && score > _scores[row])
-            Record(row, score, feature, $"{value:G9}");
+            Record(row, score, feature, Invariant($"{value:G9}"));
     }
 
     public (double Score, int Feature, string? Value) this[int row] =>

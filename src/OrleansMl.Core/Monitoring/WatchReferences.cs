@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
@@ -66,7 +67,9 @@ public static class WatchReferences
         rule.Baseline is not { } baseline
         || model.Aliases.ContainsKey(baseline)
         || (
-            int.TryParse(baseline, out var version) && version > 0 && version <= model.LatestVersion
+            int.TryParse(baseline, CultureInfo.InvariantCulture, out var version)
+            && version > 0
+            && version <= model.LatestVersion
         )
             ? null
             : $"watch.alerts: the rule '{rule.Name}' cannot fire, because its baseline '{baseline}' is not a version or alias of the model.";

@@ -9,8 +9,6 @@ public interface IClusterUpgrade
     /// <summary>Checks whether silos of the previous release may still run or return. Free once the upgrade is finished.</summary>
     Task<bool> IsOpenAsync(CancellationToken cancellationToken);
 
-    
-
     /// <summary>Finishes the upgrade, after which silos of the previous release no longer start. Idempotent.</summary>
     /// <exception cref="Contracts.UnavailableException">The database did not respond in time.</exception>
     Task FinishAsync(CancellationToken cancellationToken);

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Search;
 
@@ -60,11 +61,12 @@ internal static class SearchThreshold
     private static string Write(ThresholdConfig threshold) =>
         threshold switch
         {
-            { Value: { } value } => $"{value}",
+            { Value: { } value } => Invariant($"{value}"),
             { Maximize: { } metric } => metric,
-            { Recall: { } recall } => $"{{ recall: {recall} }}",
-            { Precision: { } precision } => $"{{ precision: {precision} }}",
-            _ =>
-                $"{{ false_positive_cost: {threshold.FalsePositiveCost ?? 1}, false_negative_cost: {threshold.FalseNegativeCost ?? 1} }}",
+            { Recall: { } recall } => Invariant($"{{ recall: {recall} }}"),
+            { Precision: { } precision } => Invariant($"{{ precision: {precision} }}"),
+            _ => Invariant(
+                $"{{ false_positive_cost: {threshold.FalsePositiveCost ?? 1}, false_negative_cost: {threshold.FalseNegativeCost ?? 1} }}"
+            ),
         };
 }

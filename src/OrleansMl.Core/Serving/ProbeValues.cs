@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -87,7 +88,9 @@ internal sealed class ProbeValues(ModelFileMetadata metadata, int seed)
         var data = new byte[checked(elements * size)];
         foreach (var (i, category) in chosen.Index())
         {
-            var value = long.TryParse(category, out var integer) ? integer : 0;
+            var value = long.TryParse(category, CultureInfo.InvariantCulture, out var integer)
+                ? integer
+                : 0;
             TensorValues.Write(datatype, data.AsSpan(i * size, size), value, value);
         }
         return data;
@@ -145,7 +148,7 @@ internal sealed class ProbeValues(ModelFileMetadata metadata, int seed)
                     .Range(0, 1 + _random.Next(4))
                     .Select(_ => Words[_random.Next(Words.Length)])
             ),
-            _ => _random.Next(10).ToString(),
+            _ => _random.Next(10).ToString(CultureInfo.InvariantCulture),
         };
 
     private static readonly string[] Words = ["good", "bad", "the", "not", "a", "year", "7", "Red"];

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using OrleansMl.Contracts.Models;
@@ -62,7 +63,7 @@ public readonly record struct RequestDigest
     /// <summary>64 hexadecimal digits.</summary>
     public override string ToString() =>
         string.Create(
-            null,
+            CultureInfo.InvariantCulture,
             stackalloc char[64],
             $"{BinaryPrimitives.ReverseEndianness(_a):x16}{BinaryPrimitives.ReverseEndianness(_b):x16}{BinaryPrimitives.ReverseEndianness(_c):x16}{BinaryPrimitives.ReverseEndianness(_d):x16}"
         );

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -339,7 +340,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
     {
         var text =
             column.Kind is ColumnKind.Number
-                ? values.Numbers![row].ToString()
+                ? values.Numbers![row].ToString(CultureInfo.InvariantCulture)
                 : CategoryText.Of(column, values, row)!;
         return text.Length <= MaxShown ? text : $"{text[..MaxShown]}…";
     }

@@ -1,7 +1,9 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using OrleansMl.Contracts.Serving;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Tensors;
 
@@ -78,8 +80,8 @@ internal static class TensorElement
         if (datatype == "BOOL")
             return data[index] == 0 ? "false" : "true";
         if (datatype.Contains("INT", StringComparison.Ordinal))
-            return Integer(datatype, data, index)?.ToString();
+            return Integer(datatype, data, index)?.ToString(CultureInfo.InvariantCulture);
         var number = Number(datatype, data, index);
-        return double.IsNaN(number) ? null : $"{number:R}";
+        return double.IsNaN(number) ? null : Invariant($"{number:R}");
     }
 }

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Monitoring;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Validation;
 
@@ -115,7 +116,7 @@ internal sealed class CheckedColumn
         double.IsNaN(value) ? null
         : IsCategory ? Profile.Label((int)value)
         : Column.Kind is ColumnKind.Date ? DatasetDates.Format((long)value)
-        : $"{value}";
+        : Invariant($"{value}");
 
     /// <summary>Reads a row's value as a number; NaN if missing.</summary>
     public static double NumberOf(ColumnBatch values, int row) =>
@@ -130,7 +131,7 @@ internal sealed class CheckedColumn
     public string? TextOf(DatasetColumn column, ColumnBatch values, int row)
     {
         var text = values.Numbers is { } numbers
-            ? (double.IsNaN(numbers[row]) ? null : $"{numbers[row]}")
+            ? (double.IsNaN(numbers[row]) ? null : Invariant($"{numbers[row]}"))
             : CategoryText.Of(column, values, row);
         // Normalize booleans regardless of their spelling.
         return text is null || Column.Kind is not ColumnKind.Boolean ? text

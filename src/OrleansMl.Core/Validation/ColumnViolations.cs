@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Validation;
 
@@ -73,7 +74,11 @@ internal sealed class ColumnViolations(CheckedColumn column)
                 ?? values.Pixels?[at]
                 ?? CheckedColumn.NumberOf(values, at);
             if (number < column.Expected.Least || number > column.Expected.Most)
-                OutOfRange.Add(batch, row, column.IsCategory ? $"{number}" : column.Show(number));
+                OutOfRange.Add(
+                    batch,
+                    row,
+                    column.IsCategory ? Invariant($"{number}") : column.Show(number)
+                );
         }
     }
 
@@ -86,7 +91,7 @@ internal sealed class ColumnViolations(CheckedColumn column)
                 when double.TryParse(value, CultureInfo.InvariantCulture, out var number) =>
             [
                 value,
-                $"{number}",
+                Invariant($"{number}"),
             ],
             ColumnKind.Date when DatasetDates.TryParse(value, out var date) =>
             [

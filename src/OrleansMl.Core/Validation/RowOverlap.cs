@@ -1,9 +1,11 @@
+using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Numerics;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Validation;
 
@@ -65,11 +67,12 @@ public sealed class RowOverlap
             var width = column.Shape.Aggregate(1, (a, b) => a * b);
             var text = values switch
             {
-                { Numbers: { } numbers } => $"{numbers[row]}",
+                { Numbers: { } numbers } => Invariant($"{numbers[row]}"),
                 { Pixels: { } pixels } => Convert.ToBase64String(pixels, row * width, width),
                 { Vectors: { } vectors } => string.Join(
                     ',',
                     vectors[(row * width)..((row + 1) * width)]
+                        .Select(number => number.ToString(CultureInfo.InvariantCulture))
                 ),
                 _ => CategoryText.Of(null, values, row),
             };

@@ -295,14 +295,12 @@ public sealed partial class SlotLeasing
         var holders = _leasesByWork
             .Values.SelectMany(lease => SlotsOf(lease).Select(slot => (slot, lease)))
             .ToDictionary(held => held.slot, held => held.lease);
-        return
-        [
-            .. from silo in _silos.Values
+        var slots =
+            from silo in _silos.Values
             where now - silo.ReportedAt < _rules.Expiry
             from slot in ComputeSlots(silo.Report)
             let lease = holders.GetValueOrDefault(slot.Slot)
             let holder = lease?.Work ?? WorkKey.Of(slot)
-            orderby slot.Slot
             select new SlotSnapshot
             {
                 Slot = slot.Slot,
@@ -312,8 +310,8 @@ public sealed partial class SlotLeasing
                 Draining = silo.Report.Draining,
                 Problem = slot.Problem ?? silo.Report.Problem,
                 SecondsSinceHeartbeat = (now - silo.ReportedAt).TotalSeconds,
-            },
-        ];
+            };
+        return [.. slots.OrderBy(slot => slot.Slot, StringComparer.Ordinal)];
     }
 
     /// <summary>Counts the dedicated slots of each task kind on live silos.</summary>

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Core.Connections;
 using OrleansMl.Core.Connections.Buckets;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Buckets;
 
@@ -65,7 +66,9 @@ internal sealed class BucketConnector(IBuckets buckets, IOptions<DataOptions> op
             .ToListAsync(cancellationToken);
         if (listing.Count > _limits.MaxBucketObjects)
             throw new InvalidInputException(
-                $"Expected at most {_limits.MaxBucketObjects:N0} objects under '{prefix}' (Data:{nameof(_limits.MaxBucketObjects)}), got more. Import a subfolder."
+                Invariant(
+                    $"Expected at most {_limits.MaxBucketObjects:N0} objects under '{prefix}' (Data:{nameof(_limits.MaxBucketObjects)}), got more. Import a subfolder."
+                )
             );
 
         var key = prefix.TrimStart('/');
@@ -91,13 +94,17 @@ internal sealed class BucketConnector(IBuckets buckets, IOptions<DataOptions> op
     {
         if (selection.Tables.Count > _limits.MaxFiles)
             throw new InvalidInputException(
-                $"Expected at most {_limits.MaxFiles:N0} new table files under '{prefix}' (Data:{nameof(_limits.MaxFiles)}), got {selection.Tables.Count:N0}."
+                Invariant(
+                    $"Expected at most {_limits.MaxFiles:N0} new table files under '{prefix}' (Data:{nameof(_limits.MaxFiles)}), got {selection.Tables.Count:N0}."
+                )
             );
 
         var bytes = selection.Tables.Concat(selection.Images).Sum(listed => listed.Bytes);
         if (bytes > _limits.MaxBucketBytes)
             throw new InvalidInputException(
-                $"Expected at most {_limits.MaxBucketBytes:N0} new bytes under '{prefix}' (Data:{nameof(_limits.MaxBucketBytes)}), got {bytes:N0}."
+                Invariant(
+                    $"Expected at most {_limits.MaxBucketBytes:N0} new bytes under '{prefix}' (Data:{nameof(_limits.MaxBucketBytes)}), got {bytes:N0}."
+                )
             );
     }
 }

@@ -3,6 +3,7 @@ using OrleansMl.Core.Connections;
 using OrleansMl.Core.Connections.Buckets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Data.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Buckets;
 
@@ -89,7 +90,10 @@ internal sealed class DownloadedObjects(
             async (i, token) =>
             {
                 var listed = objects[i];
-                files[i] = new(listed.Key, Path.Combine(_directory.Path, $"{i}.{extension}"))
+                files[i] = new(
+                    listed.Key,
+                    Path.Combine(_directory.Path, Invariant($"{i}.{extension}"))
+                )
                 {
                     IsObjectKey = true,
                 };

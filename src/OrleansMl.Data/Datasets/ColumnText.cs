@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 
@@ -32,7 +33,9 @@ internal static class ColumnText
         switch (kind)
         {
             case ColumnKind.Integer:
-                values.Integers![row].TryFormat(buffer, out var length);
+                values
+                    .Integers![row]
+                    .TryFormat(buffer, out var length, provider: CultureInfo.InvariantCulture);
                 return buffer[..length];
             case ColumnKind.Date:
                 return buffer[..DatasetDates.Format(values.Integers![row], buffer)];

@@ -8,6 +8,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Data.Datasets.Images;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -188,7 +189,9 @@ internal sealed class DatasetImporter(
             );
         if (request.Files.Count > limits.MaxFiles)
             throw new InvalidInputException(
-                $"Dataset '{request.Name}': expected at most {limits.MaxFiles} files (Data:{nameof(DataOptions.MaxFiles)}), got {request.Files.Count}."
+                Invariant(
+                    $"Dataset '{request.Name}': expected at most {limits.MaxFiles} files (Data:{nameof(DataOptions.MaxFiles)}), got {request.Files.Count}."
+                )
             );
     }
 }

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -23,7 +24,9 @@ internal static class GivenSplit
         DatasetSplits.TryParse(value.Trim(), out var split)
             ? split
             : throw new InvalidInputException(
-                $"Row {row + 1}, column '{column}': expected train, validation or test, got {(value.IsEmpty ? "no value" : $"'{value}'")}."
+                Invariant(
+                    $"Row {row + 1}, column '{column}': expected train, validation or test, got {(value.IsEmpty ? "no value" : $"'{value}'")}."
+                )
             );
 
     /// <summary>Returns whether all images below <c>train/</c> are training rows. Otherwise, the policy takes the missing splits from them.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -64,14 +65,16 @@ internal sealed class IdxFile : IDisposable
         Span<byte> more = stackalloc byte[1];
         if (_stream.Read(more) > 0)
             throw new InvalidInputException(
-                $"{Name}: expected {ContentBytes} bytes for {Describe()}, but the file has trailing bytes after the last row."
+                Invariant(
+                    $"{Name}: expected {ContentBytes} bytes for {Describe()}, but the file has trailing bytes after the last row."
+                )
             );
     }
 
     public void Dispose() => _stream.Dispose();
 
     public string Describe() =>
-        $"{Rows} rows of {string.Join('x', Dimensions.Skip(1).Append(1))} bytes";
+        Invariant($"{Rows} rows of {string.Join('x', Dimensions.Skip(1).Append(1))} bytes");
 
     private int[] ReadHeader()
     {
@@ -80,7 +83,7 @@ internal sealed class IdxFile : IDisposable
         var read = _stream.Read(magic);
         if (read < 4)
             throw new InvalidInputException(
-                $"{Name}: expected an IDX file, got {(read == 0 ? "an empty file" : $"{read} bytes")}."
+                $"{Name}: expected an IDX file, got {(read == 0 ? "an empty file" : Invariant($"{read} bytes"))}."
             );
         if (magic is not [0, 0, UnsignedByte, 1 or 3 or 4])
             throw new InvalidInputException(
@@ -90,7 +93,9 @@ internal sealed class IdxFile : IDisposable
         var sizes = header.Slice(4, 4 * rank);
         if (_stream.Read(sizes) < sizes.Length)
             throw new InvalidInputException(
-                $"{Name}: expected an IDX header of {4 + sizes.Length} bytes, got {_stream.ContentRead}: the file is truncated."
+                Invariant(
+                    $"{Name}: expected an IDX header of {4 + sizes.Length} bytes, got {_stream.ContentRead}: the file is truncated."
+                )
             );
         var dimensions = new int[rank];
         for (var i = 0; i < rank; i++)
@@ -98,7 +103,9 @@ internal sealed class IdxFile : IDisposable
             dimensions[i] = BinaryPrimitives.ReadInt32BigEndian(sizes[(4 * i)..]);
             if (dimensions[i] < (i == 0 ? 0 : 1))
                 throw new InvalidInputException(
-                    $"{Name}: expected a positive size in dimension {i + 1} of the IDX header, got {dimensions[i]}."
+                    Invariant(
+                        $"{Name}: expected a positive size in dimension {i + 1} of the IDX header, got {dimensions[i]}."
+                    )
                 );
         }
         return dimensions;
@@ -112,7 +119,9 @@ internal sealed class IdxFile : IDisposable
             bytes = Math.BigMul((int)Math.Min(bytes, int.MaxValue), size);
             if (bytes > max)
                 throw new InvalidInputException(
-                    $"{Name}: expected images of at most {max} bytes (Data:{nameof(DataOptions.MaxBytesPerValue)}), but the IDX header declares images of {string.Join('x', Dimensions.Skip(1))} bytes."
+                    Invariant(
+                        $"{Name}: expected images of at most {max} bytes (Data:{nameof(DataOptions.MaxBytesPerValue)}), but the IDX header declares images of {string.Join('x', Dimensions.Skip(1))} bytes."
+                    )
                 );
         }
         return (int)bytes;
@@ -124,16 +133,22 @@ internal sealed class IdxFile : IDisposable
             return;
         if (_stream.FileLength < ContentBytes)
             throw new InvalidInputException(
-                $"{Name}: expected {ContentBytes} bytes for {Describe()}, got {_stream.FileLength}: the file is truncated."
+                Invariant(
+                    $"{Name}: expected {ContentBytes} bytes for {Describe()}, got {_stream.FileLength}: the file is truncated."
+                )
             );
         if (_stream.FileLength > ContentBytes)
             throw new InvalidInputException(
-                $"{Name}: expected {ContentBytes} bytes for {Describe()}, got {_stream.FileLength}. The file has trailing bytes after the last row."
+                Invariant(
+                    $"{Name}: expected {ContentBytes} bytes for {Describe()}, got {_stream.FileLength}. The file has trailing bytes after the last row."
+                )
             );
     }
 
     private InvalidInputException Truncated() =>
         new(
-            $"{Name}: expected {ContentBytes} bytes for {Describe()}, got {_stream.ContentRead}: the file is truncated."
+            Invariant(
+                $"{Name}: expected {ContentBytes} bytes for {Describe()}, got {_stream.ContentRead}: the file is truncated."
+            )
         );
 }

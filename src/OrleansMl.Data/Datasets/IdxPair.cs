@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -67,7 +68,9 @@ internal sealed record IdxPair(IdxFile Images, IdxFile? Labels) : IDisposable
     {
         if (Labels is not null && Images.Rows != Labels.Rows)
             throw new InvalidInputException(
-                $"{Labels.Name}: expected {Images.Rows} labels, one for each image in {Images.Name}, got {Labels.Rows}."
+                Invariant(
+                    $"{Labels.Name}: expected {Images.Rows} labels, one for each image in {Images.Name}, got {Labels.Rows}."
+                )
             );
         if (!Images.Dimensions.Skip(1).SequenceEqual(first.Dimensions.Skip(1)))
             throw new InvalidInputException(

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -132,6 +133,8 @@ internal sealed class IdxSource : IRowSource
         label < _classNames.Length
             ? _classNames[label]
             : throw new InvalidInputException(
-                $"{file}: row {row + 1} has label {label}; expected 0 to {_classNames.Length - 1}, because {_classNames.Length} class names were specified."
+                Invariant(
+                    $"{file}: row {row + 1} has label {label}; expected 0 to {_classNames.Length - 1}, because {_classNames.Length} class names were specified."
+                )
             );
 }

@@ -7,6 +7,7 @@ using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Data.Datasets.Images;
 using OrleansMl.Data.Datasets.Tables;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -299,9 +300,11 @@ internal sealed class ImportRun : IDisposable
             );
         if (columns.Length > _options.MaxColumns)
             throw new InvalidInputException(
-                $"Dataset '{_request.Name}': expected at most {_options.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), got {columns.Length}."
+                Invariant(
+                    $"Dataset '{_request.Name}': expected at most {_options.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), got {columns.Length}."
+                )
             );
-        
+
         if (columns.Any(c => c.Name == DatasetSplits.ColumnName))
             throw new InvalidInputException(
                 $"Dataset '{_request.Name}': the column name '{DatasetSplits.ColumnName}' is reserved. Rename the column."
@@ -317,7 +320,7 @@ internal sealed class ImportRun : IDisposable
         if (_writer is not null && _writer.Rows + rows.Rows > _options.MaxRowsPerShard)
             HandOver(cancellationToken);
         _writer ??= new ShardWriter(
-            Path.Combine(_directory, $"{_count++}.parquet"),
+            Path.Combine(_directory, Invariant($"{_count++}.parquet")),
             schema,
             withLines: rows.Lines is not null
         );

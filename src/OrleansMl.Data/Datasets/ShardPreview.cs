@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -20,11 +21,11 @@ internal sealed class ShardPreview(ILocalArtifacts artifacts) : IDatasetPreview
     {
         if (offset < 0)
             throw new InvalidInputException(
-                $"The preview's offset must be 0 or more, got {offset}."
+                Invariant($"The preview's offset must be 0 or more, got {offset}.")
             );
         if (rows is < 1 or > MaxRows)
             throw new InvalidInputException(
-                $"A preview can show 1 to {MaxRows} rows, but {rows} were requested."
+                Invariant($"A preview can show 1 to {MaxRows} rows, but {rows} were requested.")
             );
         var read = new List<DatasetPreviewRow>();
         var before = 0L;

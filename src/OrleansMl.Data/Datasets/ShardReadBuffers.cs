@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
 using ParquetSharp;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -160,7 +161,9 @@ internal sealed class ShardReadBuffers(int rows)
         {
             if (cell?.Length != length)
                 throw new InvalidDataException(
-                    $"A stored dataset file (shard) is damaged: expected {length} values in '{column.Name}', got {cell?.Length ?? 0}."
+                    Invariant(
+                        $"A stored dataset file (shard) is damaged: expected {length} values in '{column.Name}', got {cell?.Length ?? 0}."
+                    )
                 );
             for (var i = 0; i < length; i++)
                 vectors[(row * length) + i] = (float)cell[i];

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using ParquetSharp;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -186,7 +187,9 @@ internal sealed class ShardReader : IDatasetReader
                 return i;
             if (found.PhysicalType != type || (length > 0 && found.TypeLength != length))
                 throw new InvalidDataException(
-                    $"Shard {path}: column '{name}' must be {type} of length {length}, got {found.PhysicalType} of length {found.TypeLength}."
+                    Invariant(
+                        $"Shard {path}: column '{name}' must be {type} of length {length}, got {found.PhysicalType} of length {found.TypeLength}."
+                    )
                 );
             return i;
         }

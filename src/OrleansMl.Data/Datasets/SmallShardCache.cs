@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -41,7 +42,9 @@ internal sealed class SmallShardCache
             path,
             string.Concat(
                 columns.Select(column =>
-                    $"{column.Name}\0{(int)column.Kind},{column.Nullable},{ShardSchema.FixedLength(column)}\0"
+                    Invariant(
+                        $"{column.Name}\0{(int)column.Kind},{column.Nullable},{ShardSchema.FixedLength(column)}\0"
+                    )
                 )
             )
         );

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -75,7 +76,9 @@ internal sealed class SourceStream : IDisposable
         catch (InvalidDataException e)
         {
             throw new InvalidInputException(
-                $"{Name}: the gzip file is corrupt or truncated after {ContentRead} valid bytes ({e.Message}). Download or copy the file again.",
+                Invariant(
+                    $"{Name}: the gzip file is corrupt or truncated after {ContentRead} valid bytes ({e.Message}). Download or copy the file again."
+                ),
                 e
             );
         }

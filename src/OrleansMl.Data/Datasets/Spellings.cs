@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Updates.Values;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -36,7 +37,7 @@ internal static class Spellings
             return null;
         var values = alike[0].OrderByDescending(v => v.Count).Take(2).ToList();
         var more = alike.Sum(g => g.Count()) - values.Count;
-        var others = more == 0 ? "" : $" (and {more} more similar values)";
+        var others = more == 0 ? "" : Invariant($" (and {more} more similar values)");
         return $"'{column}' has '{values[0].Value}' {FormatOccurrences(values[0].Count)} and '{values[1].Value}' {FormatOccurrences(values[1].Count)}{others}, which are treated as different values; use one spelling if they mean the same";
     }
 
@@ -56,5 +57,5 @@ internal static class Spellings
         };
 
     private static string FormatOccurrences(long count) =>
-        count == 1 ? "once" : $"{count:N0} times";
+        count == 1 ? "once" : Invariant($"{count:N0} times");
 }

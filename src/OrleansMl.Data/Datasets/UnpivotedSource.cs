@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 using static OrleansMl.Core.Datasets.Calendars.UnpivotedColumns;
 
 namespace OrleansMl.Data.Datasets;
@@ -195,5 +196,9 @@ internal sealed class UnpivotedSource : IRowSource
 
     private string List(int[] columns) =>
         string.Join(", ", columns.Take(MaxListed).Select(c => $"'{NameOf(c)}'"))
-        + (columns.Length > MaxListed ? $" and {columns.Length - MaxListed:N0} more" : "");
+        + (
+            columns.Length > MaxListed
+                ? Invariant($" and {columns.Length - MaxListed:N0} more")
+                : ""
+        );
 }

@@ -4,6 +4,7 @@ using System.Text.Json;
 using OrleansMl.Client.Federated;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
+using static System.FormattableString;
 
 namespace OrleansMl.Devices.Files;
 
@@ -75,7 +76,9 @@ internal sealed class FileCache(string folder)
         return format is >= 1 and <= DeviceManifest.CompoundsFormat
             ? json.Deserialize(DeviceJson.Default.DeviceManifest)!
             : throw new NotSupportedException(
-                $"The model's manifest has format {format}, but this version of OrleansMl.Devices reads formats up to {DeviceManifest.CompoundsFormat}. Update the app."
+                Invariant(
+                    $"The model's manifest has format {format}, but this version of OrleansMl.Devices reads formats up to {DeviceManifest.CompoundsFormat}. Update the app."
+                )
             );
     }
 

@@ -4,6 +4,7 @@ using OrleansMl.Client.Federated.Training;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Devices.Files;
+using static System.FormattableString;
 
 namespace OrleansMl.Devices.Graphs;
 
@@ -108,7 +109,9 @@ internal sealed class GraphTrainer(
         {
             [var whole] => whole,
             var groups => throw new InvalidInputException(
-                $"The model's loss is computed for a whole batch, but the examples {groups[0][0].Index} and {groups[1][0].Index} have different shapes. Pad them, or set the inputs' pad_value in the job."
+                Invariant(
+                    $"The model's loss is computed for a whole batch, but the examples {groups[0][0].Index} and {groups[1][0].Index} have different shapes. Pad them, or set the inputs' pad_value in the job."
+                )
             ),
         };
 

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Devices.Inputs;
+using static System.FormattableString;
 
 namespace OrleansMl.Devices.Graphs;
 
@@ -54,7 +55,9 @@ internal static class TensorPadding
                 && first.Length != length
             )
                 throw new InvalidInputException(
-                    $"Example {row}, column '{input.Name}': expected the length {first.Length} of '{first.Column}', got {length}."
+                    Invariant(
+                        $"Example {row}, column '{input.Name}': expected the length {first.Length} of '{first.Column}', got {length}."
+                    )
                 );
         }
     }

@@ -1,6 +1,7 @@
 using Microsoft.ML.OnnxRuntime;
 using Microsoft.ML.OnnxRuntime.Tensors;
 using OrleansMl.Contracts;
+using static System.FormattableString;
 
 namespace OrleansMl.Devices.Inputs;
 
@@ -50,11 +51,13 @@ internal abstract class Column(string name, string tensor, string datatype)
     public Cell Encode(IReadOnlyDictionary<string, object?>? example, int index)
     {
         if (example is null)
-            throw new InvalidInputException($"Example {index} is null.");
+            throw new InvalidInputException(Invariant($"Example {index} is null."));
 
         if (!example.TryGetValue(name, out var value) && !IsOptional)
             throw new InvalidInputException(
-                $"Example {index} has no column '{name}'. Its columns are: {string.Join(", ", example.Keys)}."
+                Invariant(
+                    $"Example {index} has no column '{name}'. Its columns are: {string.Join(", ", example.Keys)}."
+                )
             );
 
         try
@@ -64,7 +67,7 @@ internal abstract class Column(string name, string tensor, string datatype)
         catch (InvalidInputException error)
         {
             throw new InvalidInputException(
-                $"Example {index}, column '{name}': {error.Message}",
+                Invariant($"Example {index}, column '{name}': {error.Message}"),
                 error
             );
         }

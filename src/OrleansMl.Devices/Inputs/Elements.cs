@@ -3,6 +3,7 @@ using System.Numerics;
 using System.Numerics.Tensors;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using static System.FormattableString;
 using TensorElementType = Microsoft.ML.OnnxRuntime.Tensors.TensorElementType;
 
 namespace OrleansMl.Devices.Inputs;
@@ -96,7 +97,10 @@ internal static class Elements
         var value = T.CreateSaturating(number);
         return double.CreateTruncating(value) == number
             ? value
-            : throw RawValue.Mismatch($"an integer from {T.MinValue} to {T.MaxValue}", item);
+            : throw RawValue.Mismatch(
+                Invariant($"an integer from {T.MinValue} to {T.MaxValue}"),
+                item
+            );
     }
 
     private static bool ToBoolean(object? item) =>

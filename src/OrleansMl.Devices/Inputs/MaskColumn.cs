@@ -2,6 +2,7 @@ using Microsoft.ML.OnnxRuntime.Tensors;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Updates.Images;
+using static System.FormattableString;
 
 namespace OrleansMl.Devices.Inputs;
 
@@ -35,7 +36,9 @@ internal sealed class MaskColumn(DeviceInput input)
             && (height, width) != (mask.Height, mask.Width)
         )
             throw new InvalidInputException(
-                $"{Subject} has {mask.Width} × {mask.Height} pixels, expected its image's {width} × {height}."
+                Invariant(
+                    $"{Subject} has {mask.Width} × {mask.Height} pixels, expected its image's {width} × {height}."
+                )
             );
 
         return Encode(mask);

@@ -1,6 +1,7 @@
 using Microsoft.ML.OnnxRuntime.Tensors;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Updates.Values;
+using static System.FormattableString;
 
 namespace OrleansMl.Devices.Inputs;
 
@@ -54,7 +55,8 @@ internal sealed class TargetColumn(DeviceTarget target)
         if (RawValue.ToText(value) is { } label && _classes.IndexOf(label) is >= 0 and var index)
             return new Cell([], BitConverter.GetBytes((long)index));
 
-        var more = classes.Count > MaxListed ? $" and {classes.Count - MaxListed} more" : "";
+        var more =
+            classes.Count > MaxListed ? Invariant($" and {classes.Count - MaxListed} more") : "";
         throw RawValue.Mismatch(
             $"one of the classes {string.Join(", ", classes.Take(MaxListed))}{more}",
             value

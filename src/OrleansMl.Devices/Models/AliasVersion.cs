@@ -3,6 +3,7 @@ using OrleansMl.Client.Federated;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Devices.Files;
 using OrleansMl.Devices.Graphs;
+using static System.FormattableString;
 
 namespace OrleansMl.Devices.Models;
 
@@ -43,8 +44,9 @@ internal sealed class AliasVersion(string name, DeviceFolder folder, DeviceOptio
             }
             catch (NotSupportedException error)
             {
-                reason =
-                    $"This device cannot run version {current.Version} of '{name}'. {error.Message}";
+                reason = Invariant(
+                    $"This device cannot run version {current.Version} of '{name}'. {error.Message}"
+                );
             }
             catch (OrleansMlException error) when (error.Code is OrleansMlErrorCodes.NotFound)
             {

@@ -63,7 +63,7 @@ internal sealed record ExternalTensor(string Name, string Location, long Offset,
         || (field.Number == TensorProto.DataLocationFieldNumber && field.ReadInteger() != 0);
 
     private static long Number(string key, string value) =>
-        long.TryParse(value, NumberStyles.None, null, out var number)
+        long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
             : throw new InvalidDataException(
                 $"the field '{key}' of a tensor's external data must be a non-negative integer, got '{value}'"

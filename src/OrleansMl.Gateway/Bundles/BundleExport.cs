@@ -8,7 +8,6 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Gateway.Datasets;
@@ -71,8 +70,7 @@ internal sealed class BundleExport(
         spool.RequireSpace(bytes);
 
         using var parts = new BundleParts(artifacts);
-        
-            manifest = await parts.SplitAsync(manifest, Aborted);
+        manifest = await parts.SplitAsync(manifest, Aborted);
 
         var path = folder.NextFile();
         return (root, path, await BundleArchive.WriteAsync(path, manifest, OpenAsync, Aborted));

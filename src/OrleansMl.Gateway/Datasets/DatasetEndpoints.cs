@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -305,7 +306,7 @@ internal static class DatasetEndpoints
         int? number = null;
         if (version != Latest)
             number =
-                int.TryParse(version, out var parsed) && parsed >= 1
+                int.TryParse(version, CultureInfo.InvariantCulture, out var parsed) && parsed >= 1
                     ? parsed
                     : throw RequestException.Invalid(
                         $"'{version}' is not a valid version of dataset '{name}': expected a positive integer or '{Latest}'."

@@ -12,7 +12,6 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Simulation;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
@@ -127,7 +126,6 @@ internal sealed class SimulationEndpoint(
             projects.OwnerOf(name),
             context
         );
-        
 
         var dataset =
             await context

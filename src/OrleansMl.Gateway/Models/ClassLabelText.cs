@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using OrleansMl.Gateway.Operations;
@@ -46,7 +47,7 @@ internal static class ClassLabelText
             foreach (var property in document.RootElement.EnumerateObject())
             {
                 if (
-                    !int.TryParse(property.Name, out var index)
+                    !int.TryParse(property.Name, CultureInfo.InvariantCulture, out var index)
                     || index < 0
                     || index >= labels.Length
                     || labels[index] is not null

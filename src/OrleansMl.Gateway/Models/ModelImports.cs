@@ -7,7 +7,6 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.ModelImport;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Batching;
 using OrleansMl.Core.Tensors;
@@ -35,8 +34,6 @@ internal sealed class ModelImports(
         CancellationToken cancellationToken
     )
     {
-        
-
         // Parsing, optimizing and running a graph is CPU work of seconds: never on the pool (invariant 4).
         var (read, registration) = await Task.Factory.StartNew(
             () => Try(model, upload, target, options),
@@ -109,11 +106,7 @@ internal sealed class ModelImports(
         return Task.Factory.StartNew(
             () =>
             {
-                var (read, signature) = Read(
-                    upload,
-                    step.Folder.NextFile(),
-                    options
-                );
+                var (read, signature) = Read(upload, step.Folder.NextFile(), options);
                 var inputs = InSample(() => CheckSample(model, signature, sample));
                 return step.Derive(read.Path, inputs, cancellationToken);
             },
@@ -149,7 +142,6 @@ internal sealed class ModelImports(
         {
             var import = new PretrainedImport(engine, File.OpenRead, File.Create)
             {
-                
                 Labels = options.Labels,
             };
             (read, labels) = import.Wrap(read, configuration, options.Task, $"{target}.wrapped");

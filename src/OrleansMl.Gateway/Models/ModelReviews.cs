@@ -4,6 +4,7 @@ using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Serving.Rollout;
 using OrleansMl.Services.Serving.Routing;
+using static System.FormattableString;
 
 namespace OrleansMl.Gateway.Models;
 
@@ -58,7 +59,7 @@ internal sealed class ModelReviews(
         var proposal = before.Proposals.First(each => each.Version == version.Version);
         var move = new AliasMove
         {
-            CommandId = $"approve/{version}/{proposal.DecidedAt:O}",
+            CommandId = Invariant($"approve/{version}/{proposal.DecidedAt:O}"),
             Alias = PromotionPolicy.ChampionAlias,
             Version = version.Version,
             Reason =

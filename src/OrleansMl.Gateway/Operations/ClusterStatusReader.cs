@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -212,6 +213,7 @@ internal sealed class ClusterStatusReader(
             Accelerators = List(SiloMetadataKeys.Accelerators),
             MemoryBytes = long.TryParse(
                 siloMetadata.GetValueOrDefault(SiloMetadataKeys.Memory),
+                CultureInfo.InvariantCulture,
                 out var bytes
             )
                 ? bytes

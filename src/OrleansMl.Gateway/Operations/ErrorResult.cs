@@ -108,7 +108,7 @@ internal sealed record ErrorResult(
             UnavailableException e => Make(
                 503,
                 ErrorCodes.Unavailable,
-                e.Message,
+                ErrorText.WithoutStackTrace(e.Message),
                 Seconds(e.RetryAfter) ?? unavailableSeconds
             ),
             BadHttpRequestException e => OfBadRequest(e),

@@ -50,7 +50,9 @@ internal static class QueryReading
         if (!request.Query.TryGetValue(key, out var values))
             return null;
         return
-            int.TryParse(values.ToString(), out var value) && value >= minimum && value <= maximum
+            int.TryParse(values.ToString(), CultureInfo.InvariantCulture, out var value)
+            && value >= minimum
+            && value <= maximum
             ? value
             : throw RequestException.Invalid(
                 $"{key}: expected an integer from {minimum} to {maximum}, got '{values}'."

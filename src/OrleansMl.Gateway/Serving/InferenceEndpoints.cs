@@ -147,7 +147,7 @@ internal static class InferenceEndpoints
         return new ModelMetadata
         {
             Name = id.Name,
-            Versions = [id.Version.ToString()],
+            Versions = [id.Version.ToString(CultureInfo.InvariantCulture)],
             Platform = ModelConfiguration.Platform,
             Inputs = [.. signature.Inputs.Select(Describe)],
             Outputs = [.. signature.Outputs.Select(Describe)],

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -81,7 +82,10 @@ internal sealed class PredictionRows
 
     private static bool IsJsonLiteral(string label) =>
         label is "true" or "false"
-        || (long.TryParse(label, out var number) && $"{number}" == label);
+        || (
+            long.TryParse(label, CultureInfo.InvariantCulture, out var number)
+            && $"{number}" == label
+        );
 
     private void WriteOutputs(Utf8JsonWriter writer, int row)
     {

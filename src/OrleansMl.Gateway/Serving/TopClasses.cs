@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Gateway.Serving.Json;
+using static System.FormattableString;
 
 namespace OrleansMl.Gateway.Serving;
 
@@ -52,8 +53,8 @@ internal static class TopClasses
                 texts.Add(
                     Encoding.UTF8.GetBytes(
                         index < labels.Count
-                            ? $"{-scores[index]}:{index}:{labels[index]}"
-                            : $"{-scores[index]}:{index}"
+                            ? Invariant($"{-scores[index]}:{index}:{labels[index]}")
+                            : Invariant($"{-scores[index]}:{index}")
                     )
                 );
             }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -76,7 +77,7 @@ internal static class TrafficEndpoints
         var confidence = DefaultConfidence;
         if (
             QueryReading.Text(context.Request, "confidence") is { } text
-            && !double.TryParse(text, out confidence)
+            && !double.TryParse(text, CultureInfo.InvariantCulture, out confidence)
         )
             throw RequestException.Invalid(
                 $"confidence: expected a number from 0.5 to 0.9999, got '{text}'."

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace OrleansMl.Gateway.Training;
 
 /// <summary>A position in a run's event stream: the last event ID, <c>sequence.step</c>. The sequence may restart when the run's grain moves; steps are stable.</summary>
@@ -13,8 +15,8 @@ internal readonly record struct RunCursor(long Sequence, long Step)
         var dot = text?.IndexOf('.') ?? -1;
         return
             dot > 0
-            && long.TryParse(text.AsSpan(0, dot), out var sequence)
-            && long.TryParse(text.AsSpan(dot + 1), out var step)
+            && long.TryParse(text.AsSpan(0, dot), CultureInfo.InvariantCulture, out var sequence)
+            && long.TryParse(text.AsSpan(dot + 1), CultureInfo.InvariantCulture, out var step)
             ? new RunCursor(sequence, step)
             : Start;
     }

@@ -13,6 +13,7 @@ using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Work;
+using static System.FormattableString;
 
 namespace OrleansMl.Gateway.Work;
 
@@ -121,7 +122,9 @@ internal static class WorkEndpoints
         var request = context.Request;
         var id =
             QueryReading.Text(request, "workId")
-            ?? $"{name}-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..8]}";
+            ?? Invariant(
+                $"{name}-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..8]}"
+            );
         var spec = new WorkSpec
         {
             Kind = name,

@@ -10,6 +10,7 @@ using OrleansMl.Core.Work;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Features;
 using OrleansMl.Services.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Grains.Features;
 
@@ -182,7 +183,9 @@ internal sealed partial class FeatureSnapshotGrain(
 
         var id = projects.Qualify(
             project,
-            $"features-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..8]}"
+            Invariant(
+                $"features-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..8]}"
+            )
         );
         await _state.CommitAsync(_state.Current.WithTask(project, id));
         try

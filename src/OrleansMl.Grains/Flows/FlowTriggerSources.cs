@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Flows;
@@ -183,7 +184,9 @@ internal sealed class FlowTriggerSources(IGrainFactory grains)
                 .GetAsync(cancellationToken);
             // Only the latest version triggers a run: it contains the rows of all earlier appends.
             var latest = snapshot?.LatestVersion ?? 0;
-            var lastSeen = int.TryParse(seen, out var number) ? number : 0;
+            var lastSeen = int.TryParse(seen, CultureInfo.InvariantCulture, out var number)
+                ? number
+                : 0;
             if (latest <= 0 || latest <= lastSeen)
                 return null;
             return ($"{trigger.Subject}@{latest}", $"{latest}");

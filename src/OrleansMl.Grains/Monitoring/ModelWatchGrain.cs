@@ -166,7 +166,13 @@ internal sealed partial class ModelWatchGrain(
         return new WatchedVersion
         {
             Version = number,
-            Aliases = [.. aliases.Where(a => a.Value == number).Select(a => a.Key).Order()],
+            Aliases =
+            [
+                .. aliases
+                    .Where(a => a.Value == number)
+                    .Select(a => a.Key)
+                    .Order(StringComparer.Ordinal),
+            ],
             Reference = profile.Reference,
             Problems = [.. profile.Problems, .. current?.Problems ?? stored?.Problems ?? []],
             Total = Report(total, stored?.Since ?? profile.BeginOf(windows[0].Window), true),

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Orleans.Concurrency;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
@@ -28,7 +29,10 @@ internal sealed class PredictorGrain(
     )
     {
         var version = Version();
-        var call = new InferenceCall(version.Name, version.Version.ToString());
+        var call = new InferenceCall(
+            version.Name,
+            version.Version.ToString(CultureInfo.InvariantCulture)
+        );
         return predictions.InferAsync(call, request, cancellationToken).AsTask();
     }
 

@@ -3,7 +3,9 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Privacy;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Training;
 
 namespace OrleansMl.Grains.Training;
 
@@ -81,14 +83,38 @@ internal sealed class RunInputs(
             await references.RemoveAsync(owner, files, CancellationToken.None);
     }
 
-    /// <summary>Runs after training, so that it also covers a version that was blocked during the run.</summary>
-    public async Task<AttemptResult> WarnOfBlockedRowsAsync(
+    /// <summary>Runs after training, so that it also covers a version that was blocked or rolled back during the run.</summary>
+    public async Task<AttemptResult> WarnOfInputsAsync(
         AttemptResult result,
         CancellationToken cancellationToken
     )
     {
+        // An online run follows rollbacks, so its start is not the parent of its later versions.
+        if (
+            spec is { Start: { } start, Topic: null }
+            && TrainingConfigParser.TryParse(spec.Config, out var config, out _)
+        )
+            result = Warn(
+                result,
+                TrainingWarningCodes.RolledBackStart,
+                await RolledBackStart.FindWarningAsync(
+                    grains,
+                    config,
+                    start.Version,
+                    cancellationToken
+                )
+            );
+
         var source = spec.Data?.Source ?? spec.Dataset;
-        var message = await BlockedRows.FindWarningAsync(grains, source, cancellationToken);
+        return Warn(
+            result,
+            TrainingWarningCodes.BlockedData,
+            await BlockedRows.FindWarningAsync(grains, source, cancellationToken)
+        );
+    }
+
+    private static AttemptResult Warn(AttemptResult result, string code, string? message)
+    {
         if (message is null)
             return result;
 
@@ -96,11 +122,7 @@ internal sealed class RunInputs(
         if (result.Warnings is null)
             return result with { Notes = [.. result.Notes, message] };
 
-        var warning = new TrainingWarning
-        {
-            Code = TrainingWarningCodes.BlockedData,
-            Message = message,
-        };
+        var warning = new TrainingWarning { Code = code, Message = message };
         return result with { Warnings = [warning, .. result.Warnings] };
     }
 

@@ -49,7 +49,7 @@ internal sealed partial class TrainingRunGrain : IOnlineRunGrain
         if (State.HasOutdatedAttempt())
             return State.Course.Directive;
 
-        result = await Inputs.WarnOfBlockedRowsAsync(result, cancellationToken);
+        result = await Inputs.WarnOfInputsAsync(result, cancellationToken);
         var version = await RegisterVersionAsync(result, result.Progress.Step, cancellationToken);
         await CommitAsync(State.AfterPublishing(version, result), State.Course);
         return State.Course.Directive;
@@ -83,7 +83,7 @@ internal sealed partial class TrainingRunGrain : IOnlineRunGrain
     protected override async Task<TrainingRunState> ApplyResultAsync(string result)
     {
         var trained = JsonSerializer.Deserialize<AttemptResult>(result, ContractsJson.Options)!;
-        trained = await Inputs.WarnOfBlockedRowsAsync(trained, CancellationToken.None);
+        trained = await Inputs.WarnOfInputsAsync(trained, CancellationToken.None);
         await References.AddAsync(
             Owner,
             trained.Golden is { } golden

@@ -8,14 +8,14 @@ namespace OrleansMl.Hosting.Applications;
 
 /// <summary>
 /// Runs OrleansMl's hosted services as one. The host would create them before the data folder is locked and the database is
-/// migrated, and run them in the application's culture.
+/// migrated, and run them in the application's culture. It would also start them after the silo's startup tasks, which may wait for them.
 /// </summary>
 internal sealed partial class AppLifetime(
     IServiceProvider services,
     SiloConfiguration configuration,
     AppRoutes routes,
     ILogger<AppLifetime> logger
-) : BackgroundService, IHostedLifecycleService
+) : BackgroundService, IHostedLifecycleService, ILifecycleParticipant<ISiloLifecycle>
 {
     private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(10);
 
@@ -39,7 +39,11 @@ internal sealed partial class AppLifetime(
                     ?? ActivatorUtilities.CreateInstance(provider, service.ImplementationType!)
             );
         }
-        services.AddHostedService<AppLifetime>();
+        services.AddSingleton<AppLifetime>();
+        services.AddHostedService(provider => provider.GetRequiredService<AppLifetime>());
+        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider =>
+            provider.GetRequiredService<AppLifetime>()
+        );
     }
 
     public async Task StartingAsync(CancellationToken cancellationToken)
@@ -75,11 +79,17 @@ internal sealed partial class AppLifetime(
         );
     }
 
-    public override async Task StartAsync(CancellationToken cancellationToken)
-    {
-        await StartEachAsync<IHostedService>(service => service.StartAsync(cancellationToken));
-        await base.StartAsync(cancellationToken);
-    }
+    /// <summary>Starts the services concurrently with the startup tasks, and outside the scheduler of the silo's lifecycle.</summary>
+    public void Participate(ISiloLifecycle lifecycle) =>
+        lifecycle.Subscribe(
+            nameof(AppLifetime),
+            ServiceLifecycleStage.Active,
+            token =>
+                Task.Run(
+                    () => StartEachAsync<IHostedService>(service => service.StartAsync(token)),
+                    token
+                )
+        );
 
     public Task StartedAsync(CancellationToken cancellationToken)
     {

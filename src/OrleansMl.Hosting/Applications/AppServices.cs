@@ -54,7 +54,8 @@ internal static class AppServices
         services.AddSingleton(provider => new OrleansMlContext(
             new InProcessCalls(
                 provider.GetRequiredService<IGrainFactory>(),
-                new(provider.GetRequiredService<InClusterPredictions>)
+                new(provider.GetRequiredService<InClusterPredictions>),
+                new(provider.GetRequiredService<ISiloStatusOracle>)
             ),
             provider.GetRequiredService<ILoggerFactory>()
         ));

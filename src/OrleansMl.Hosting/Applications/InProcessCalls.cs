@@ -9,10 +9,21 @@ using OrleansMl.Services.Serving.Prediction;
 namespace OrleansMl.Hosting.Applications;
 
 /// <summary>Predicts without a grain call, which would cost more than a small model does. Only a retry goes through grains.</summary>
-internal sealed class InProcessCalls(IGrainFactory grains, Lazy<InClusterPredictions> predictions)
-    : GrainCalls(grains)
+internal sealed class InProcessCalls(
+    IGrainFactory grains,
+    Lazy<InClusterPredictions> predictions,
+    Lazy<ISiloStatusOracle> silo
+) : GrainCalls(grains)
 {
     private static readonly TimeSpan DefaultTimeout = new OrleansMlClientOptions().Timeout;
+
+    public override void RequireStarted()
+    {
+        if (silo.Value.CurrentStatus is SiloStatus.None or SiloStatus.Created or SiloStatus.Joining)
+            throw new InvalidOperationException(
+                "Training needs a running silo, but this one has not started. Train in a startup task of the default stage, in a hosted service that is added after UseOrleans, or after the host's StartAsync."
+            );
+    }
 
     public override async ValueTask<InferenceResponse> InferAsync(
         string model,

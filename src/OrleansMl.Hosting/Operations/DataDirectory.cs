@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace OrleansMl.Hosting.Operations;
 
 /// <summary>The silo's data folder, locked for this process as long as it runs.</summary>
@@ -46,7 +48,10 @@ internal sealed class DataDirectory : IDisposable
     {
         var file = System.IO.Path.Combine(Path, Incarnation);
         var last =
-            File.Exists(file) && long.TryParse(File.ReadAllText(file), out var read) ? read : 0;
+            File.Exists(file)
+            && long.TryParse(File.ReadAllText(file), CultureInfo.InvariantCulture, out var read)
+                ? read
+                : 0;
         var next = Math.Max(last + 1, time.GetUtcNow().UtcTicks);
         var staged = file + ".new";
         File.WriteAllText(staged, next.ToString(System.Globalization.CultureInfo.InvariantCulture));

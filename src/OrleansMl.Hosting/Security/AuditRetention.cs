@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Hosting.Security;
 
@@ -43,7 +44,7 @@ internal sealed partial class AuditRetention(
             "audit",
             AuditOutcome.Asked,
             $"entries before {cutoff:yyyy-MM-dd} are older than {AuditOptions.Section}:{nameof(AuditOptions.RetentionDays)} ({days})",
-            Request: $"{Action}/{cutoff:yyyy-MM-dd}"
+            Request: Invariant($"{Action}/{cutoff:yyyy-MM-dd}")
         );
         await log.RecordAsync(entry, cancellationToken);
 

@@ -86,7 +86,8 @@ internal sealed partial class OnlineRun(
     )
     {
         var start = await FollowAsync(
-            async () => await _follower.LocateAsync(wanted.Position, cancellationToken), cancellationToken
+            async () => await _follower.LocateAsync(wanted.Position, cancellationToken),
+            cancellationToken
         );
         if (start is null)
             return await IdleAsync(wanted.Position, cancellationToken);
@@ -96,7 +97,8 @@ internal sealed partial class OnlineRun(
             : await log.ResolveAsync(Assignment.Spec.Topic!, start, cancellationToken);
         var (events, next) = await WaitForEventsAsync(from, wanted.Most, cancellationToken);
         var admitted = await FollowAsync(
-            () => _follower.AdmitAsync(events, from, next, wanted.Obstacle, cancellationToken), cancellationToken
+            () => _follower.AdmitAsync(events, from, next, wanted.Obstacle, cancellationToken),
+            cancellationToken
         );
         if (admitted is null || await ToRowsAsync(admitted, cancellationToken) is not { } rows)
             return await IdleAsync($"{from}", cancellationToken);
@@ -144,11 +146,7 @@ internal sealed partial class OnlineRun(
     }
 
     /// <summary>Calls the follower, and returns the default while a grain is unreachable.</summary>
-    private async Task<T?> FollowAsync<T>(
-        Func<Task<T?>> call,
-        
-        CancellationToken cancellationToken
-    )
+    private async Task<T?> FollowAsync<T>(Func<Task<T?>> call, CancellationToken cancellationToken)
     {
         try
         {

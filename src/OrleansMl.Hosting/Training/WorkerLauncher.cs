@@ -88,6 +88,9 @@ internal sealed partial class WorkerLauncher(
         // 'dotnet watch' and debuggers attach to an application through this variable.
         environment.Remove("DOTNET_STARTUP_HOOKS");
 
+        // The worker relies on the invariant culture, which this variable would override.
+        environment.Remove("DOTNET_SYSTEM_GLOBALIZATION_INVARIANT");
+
         var count = threads.ToString(CultureInfo.InvariantCulture);
         environment["OMP_NUM_THREADS"] = count;
         environment["MKL_NUM_THREADS"] = count;

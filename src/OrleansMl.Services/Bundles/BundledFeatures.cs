@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Models;
@@ -22,7 +23,7 @@ public sealed class BundledFeatures(IGrainFactory grains, IProjects projects)
         {
             if (
                 view.Split('@') is [var name, var number]
-                && int.TryParse(number, out var version)
+                && int.TryParse(number, CultureInfo.InvariantCulture, out var version)
                 && await grains
                     .GetGrain<IFeatureViewGrain>(name)
                     .GetAsync(version, cancellationToken)

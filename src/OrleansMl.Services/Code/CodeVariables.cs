@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Code.Network;
@@ -112,7 +113,7 @@ internal static class CodeVariables
             .. from rank in launch.GetRanks(silo)
             let slot = launch.Slots[rank]
             where Accelerators.OfSlot(slot) == Accelerators.Cuda
-            let number = int.Parse(slot.Split(':')[^1])
+            let number = int.Parse(slot.Split(':')[^1], CultureInfo.InvariantCulture)
             select visible is null
                 ? $"{number}"
                 : visible.ElementAtOrDefault(number)

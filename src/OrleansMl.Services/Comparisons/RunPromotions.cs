@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Work;
@@ -153,8 +152,6 @@ internal sealed class RunPromotions(
         if (held != run.Promotion && !always)
             return new() { State = Rejected, Reason = held.Reason };
 
-        
-
         var canary = (await source.GetTrafficAsync(model.Name, cancellationToken))?.Canary;
         if (canary is { Phase: not (CanaryPhase.Promoted or CanaryPhase.RolledBack) })
             return new()
@@ -174,8 +171,6 @@ internal sealed class RunPromotions(
         await RecordAsync(version, rejection, cancellationToken);
         return rejection;
     }
-
-    
 
     private async Task<RunPromotion> PromoteAsync(
         TrainingRunSnapshot run,

@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Datasets;
@@ -97,7 +96,9 @@ public sealed class ImportProtection(
             ?? (
                 await grains.GetGrain<IDatasetGrain>(import.Dataset).GetAsync(cancellationToken)
             )?.Latest;
-        var pseudonymized = earlier?.PersonalData?.FirstOrDefault(column => column.Action is PersonalDataAction.Pseudonymize);
+        var pseudonymized = earlier?.PersonalData?.FirstOrDefault(column =>
+            column.Action is PersonalDataAction.Pseudonymize
+        );
         return pseudonymized is { IsNormalized: false };
     }
 

@@ -155,7 +155,7 @@ public sealed class ImportWork(
                     ],
                 };
             result = await _stages.ReadAsync(
-                ImportRequests.Create(import, files, parent, personalData, erased) ,
+                ImportRequests.Create(import, files, parent, personalData, erased),
                 work,
                 stop
             );

@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Models;
@@ -228,7 +229,10 @@ internal sealed class ModelEffects(
             .Split.Where(share => share.Weight > 0)
             .Select(share => share.Version)
             .Concat(traffic.Bandit?.Versions ?? [])
-            .Where(reference => int.TryParse(reference, out var number) && number != change.Version)
+            .Where(reference =>
+                int.TryParse(reference, CultureInfo.InvariantCulture, out var number)
+                && number != change.Version
+            )
             .ToList();
         return others.Count == 0
             ? null

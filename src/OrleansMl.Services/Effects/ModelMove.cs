@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Effects;
 using OrleansMl.Core.Models;
@@ -35,7 +36,8 @@ internal sealed class ModelMove(ModelChange change, ModelSnapshot model, DateTim
         change.Alias is { } alias
             ? reference == alias
                 || (reference.Length == 0 && alias == PromotionPolicy.ChampionAlias)
-            : !int.TryParse(reference, out _) && Resolve(reference) == change.Version;
+            : !int.TryParse(reference, CultureInfo.InvariantCulture, out _)
+                && Resolve(reference) == change.Version;
 
     public int? Resolve(string reference) => ModelRoutes.FindServable(After, reference);
 

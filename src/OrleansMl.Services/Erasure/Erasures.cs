@@ -9,6 +9,7 @@ using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Work;
+using static System.FormattableString;
 
 namespace OrleansMl.Services.Erasure;
 
@@ -104,7 +105,9 @@ public sealed class Erasures(
         var id = projects.Qualify(
             owner,
             chosen
-                ?? $"erasure-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..8]}"
+                ?? Invariant(
+                    $"erasure-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..8]}"
+                )
         );
         if (!ResourceName.IsValid(id) || projects.OwnerOf(id) != owner)
             throw new InvalidInputException(

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace OrleansMl.Services.Features;
 
 /// <summary>Pins the versions that a resolution used, in order, so that repeating it uses the same ones.</summary>
@@ -16,7 +18,10 @@ internal sealed class FeaturePins(IReadOnlyList<string>? known = null)
     public int? Next =>
         known is null
             ? null
-            : int.Parse(known[_nodeIds.Count][(known[_nodeIds.Count].LastIndexOf('@') + 1)..]);
+            : int.Parse(
+                known[_nodeIds.Count][(known[_nodeIds.Count].LastIndexOf('@') + 1)..],
+                CultureInfo.InvariantCulture
+            );
 
     /// <summary>Records a resolved version.</summary>
     public void Add(string nodeId) => _nodeIds.Add(nodeId);

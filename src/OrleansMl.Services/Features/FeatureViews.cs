@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
@@ -278,7 +279,12 @@ public sealed class FeatureViews(
     {
         var name = reference.Split('@')[0];
         int? version =
-            pins.Next ?? (name == reference ? null : int.Parse(reference[(name.Length + 1)..]));
+            pins.Next
+            ?? (
+                name == reference
+                    ? null
+                    : int.Parse(reference[(name.Length + 1)..], CultureInfo.InvariantCulture)
+            );
         var view =
             await grains.GetGrain<IFeatureViewGrain>(name).GetAsync(version, cancellationToken)
             ?? throw new NotFoundException(

@@ -45,7 +45,6 @@ internal sealed partial class LearnerService(
         if (existing?.Learner == spec)
             return [];
 
-        
         var binding = await LearnerBinding.CreateAsync(
             spec,
             version,

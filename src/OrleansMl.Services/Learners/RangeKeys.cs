@@ -147,7 +147,7 @@ internal sealed partial class RangeKeys
             cancellationToken
         );
         if (_versions is not null)
-        await _versions.CarryAsync(batch, cancellationToken);
+            await _versions.CarryAsync(batch, cancellationToken);
 
         lock (_cache.Gate)
         {

@@ -213,10 +213,7 @@ internal sealed class RangeOpener(
         var state = new RangeState { Fingerprint = "", Start = start };
         if (binding.Model is { } model)
         {
-            
-            var isLogByDefault =
-                await services.HasLogLinkAsync(model, cancellationToken)
-                ;
+            var isLogByDefault = await services.HasLogLinkAsync(model, cancellationToken);
             var link = LearnerSettings.LinkOf(_spec);
             var isLog = link is null ? isLogByDefault : link is Link.Log;
 

@@ -7,7 +7,6 @@ using OrleansMl.Core.Events;
 using OrleansMl.Core.Learners;
 using OrleansMl.Core.Learners.Versions;
 using OrleansMl.Core.Monitoring.Quality;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Services.Events;

@@ -22,8 +22,6 @@ internal sealed class VersionCheck(
         CancellationToken cancellationToken
     )
     {
-        
-
         try
         {
             var wanted = await LearnerBinding.CreateAsync(

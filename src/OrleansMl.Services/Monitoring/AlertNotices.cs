@@ -6,6 +6,7 @@ using OrleansMl.Core.Events;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving;
+using static System.FormattableString;
 
 namespace OrleansMl.Services.Monitoring;
 
@@ -52,7 +53,7 @@ internal sealed partial class AlertNotices(
             LogAlert(
                 change,
                 alert.Rule,
-                $"{alert.Model}@{alert.Version}",
+                Invariant($"{alert.Model}@{alert.Version}"),
                 alert.Metric ?? alert.Measure.ToString(),
                 alert.Feature ?? "",
                 alert.Value,

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Services.Serving;
@@ -74,7 +73,7 @@ internal sealed partial class PayloadLog(
                 await commits.WriteAsync(part, cancellationToken);
                 WatchTelemetry.PayloadRows.Add(part.Table.Rows);
             }
-            catch (InvalidInputException error)
+            catch (Exception error) when (!WriteFailures.IsTemporary(error))
             {
                 // A retry would be rejected too. Drop the rows and log the reason.
                 LogRejected(error, part.Table.Rows, part.Dataset);

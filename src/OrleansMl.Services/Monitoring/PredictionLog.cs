@@ -24,6 +24,8 @@ namespace OrleansMl.Services.Monitoring;
 /// </summary>
 internal sealed partial class PredictionLog(
     IQualityStore store,
+    PendingPredictions pending,
+    PredictionLosses losses,
     QualityReader qualities,
     Lazy<SeriesHistories> histories,
     IGrainFactory grains,
@@ -39,7 +41,6 @@ internal sealed partial class PredictionLog(
     private readonly ConcurrentQueue<Waiting> _queue = new();
     private readonly PredictionBacklog _backlog = new(options.Value, time);
     private readonly PredictionRetention _retention = new(store, time, logger);
-    private readonly ConcurrentDictionary<string, long> _dropped = new();
     private readonly Channel<bool> _flushRequests = Channel.CreateBounded<bool>(1);
     private readonly SemaphoreSlim _flushing = new(1, 1);
 
@@ -78,12 +79,13 @@ internal sealed partial class PredictionLog(
         var bytes = (context?.Bytes ?? 0) + TensorCopy.SizeOf(outputs);
         if (!route.AwaitsStorage && !_backlog.Admits(request, bytes))
         {
-            WatchTelemetry.Dropped.Add(1, GrainTelemetry.Tag("reason", "predictions"));
-            _dropped.AddOrUpdate(route.Version.Name, 1, (_, count) => count + 1);
+            losses.AddOverflow(route.Version.Name);
             return;
         }
 
+        var rows = (int)Math.Max(1, outputs[0].Shape[0]);
         _backlog.Add(bytes);
+        pending.Add(route.Version.Name, route.Prediction, rows);
         _queue.Enqueue(
             new Waiting(
                 route.Prediction,
@@ -93,7 +95,7 @@ internal sealed partial class PredictionLog(
                 route.Snapshot.Model,
                 context,
                 TensorCopy.Of(outputs),
-                (int)Math.Max(1, outputs[0].Shape[0]),
+                rows,
                 bytes
             )
         );
@@ -114,13 +116,13 @@ internal sealed partial class PredictionLog(
                 _retention.CleanUpAsync,
                 stoppingToken
             ),
-            time.RepeatAsync(WarningPeriod, WarnOfDroppedAsync, stoppingToken),
+            time.RepeatAsync(WarningPeriod, losses.LogAsync, stoppingToken),
             FlushOnRequestAsync(stoppingToken)
         );
-        await WarnOfDroppedAsync(stoppingToken);
+        await losses.LogAsync(stoppingToken);
     }
 
-    /// <summary>Writes queued predictions. Failed writes are kept for the next flush.</summary>
+    /// <summary>Writes queued predictions. A write that fails temporarily is kept for the next flush.</summary>
     public async Task FlushAsync(CancellationToken cancellationToken)
     {
         await _flushing.WaitAsync(cancellationToken);
@@ -146,6 +148,7 @@ internal sealed partial class PredictionLog(
                 catch (Exception error) when (!cancellationToken.IsCancellationRequested)
                 {
                     LogFailed(error, model);
+                    losses.NoteFailure(error);
                 }
             }
 
@@ -180,16 +183,6 @@ internal sealed partial class PredictionLog(
         }
     }
 
-    private Task WarnOfDroppedAsync(CancellationToken cancellationToken)
-    {
-        foreach (var model in _dropped.Keys)
-        {
-            if (_dropped.TryRemove(model, out var count))
-                LogDropped(count, model);
-        }
-        return Task.CompletedTask;
-    }
-
     /// <summary>Writes a model's predictions in batches, and removes each batch from the list once it is stored.</summary>
     private async Task FlushAsync(
         string model,
@@ -205,19 +198,43 @@ internal sealed partial class PredictionLog(
                 rows += predictions[calls].Rows;
 
             var batch = predictions[..calls];
-            try
-            {
-                await WriteAsync(model, batch, cancellationToken);
-            }
-            catch (NotFoundException error)
-            {
-                // The model was deleted.
-                LogGone(error.Message, model);
-            }
+            await WriteOrDropAsync(model, batch, cancellationToken);
 
             predictions.RemoveRange(0, calls);
-            batch.ForEach(waiting => waiting.Outputs.Release());
+            foreach (var waiting in batch)
+            {
+                pending.Remove(model, waiting.Id);
+                waiting.Outputs.Release();
+            }
             _backlog.Remove(calls, batch.Sum(waiting => waiting.Bytes));
+        }
+    }
+
+    /// <summary>Halves a batch that cannot be written until the request at fault is alone, and drops only that one.</summary>
+    private async Task WriteOrDropAsync(
+        string model,
+        List<Waiting> batch,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await WriteAsync(model, batch, cancellationToken);
+        }
+        catch (NotFoundException error)
+        {
+            // The model was deleted.
+            LogGone(error.Message, model);
+        }
+        catch (Exception error) when (!WriteFailures.IsTemporary(error) && batch.Count == 1)
+        {
+            losses.AddUnwritable(model, error);
+        }
+        catch (Exception error) when (!WriteFailures.IsTemporary(error))
+        {
+            var half = batch.Count / 2;
+            await WriteOrDropAsync(model, batch[..half], cancellationToken);
+            await WriteOrDropAsync(model, batch[half..], cancellationToken);
         }
     }
 
@@ -282,12 +299,6 @@ internal sealed partial class PredictionLog(
         if (joined > 0)
             await grains.GetGrain<IModelWatchGrain>(model).OutcomesAsync(cancellationToken);
     }
-
-    [LoggerMessage(
-        LogLevel.Warning,
-        "{Count} predictions of model {Model} were served but not stored, so their ground truth cannot be joined. The database is unavailable or too slow: lower watch.quality.sample, or raise OrleansMl:Watch:QueuedCalls, QueuedBytes or MaxStorageWait."
-    )]
-    private partial void LogDropped(long count, string model);
 
     [LoggerMessage(
         LogLevel.Warning,

@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Services.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Services.Monitoring;
 
@@ -29,7 +30,7 @@ internal sealed class QualityGauges : IDisposable
                 .Select(each => new Measurement<double>(
                     each.Metric.Value,
                     GrainTelemetry.Tag("model", model),
-                    GrainTelemetry.Tag("version", $"{each.Version}"),
+                    GrainTelemetry.Tag("version", Invariant($"{each.Version}")),
                     GrainTelemetry.Tag("metric", each.Metric.Name)
                 )),
         ];

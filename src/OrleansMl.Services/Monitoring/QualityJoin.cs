@@ -5,21 +5,19 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
+using static System.FormattableString;
 
 namespace OrleansMl.Services.Monitoring;
 
 /// <summary>Joins ground truth with logged predictions.</summary>
 internal sealed partial class QualityJoin(
-    IQualityStore store,
+    OutcomeMatcher matcher,
     QualityReader reader,
     IGrainFactory grains,
     TimeProvider time,
     ILogger<QualityJoin> logger
 )
 {
-    // After this long, a prediction has either been written or been lost.
-    private static readonly TimeSpan WriteGracePeriod = TimeSpan.FromMinutes(1);
-
     /// <summary>Joins outcomes with their predictions. Returns null if there are none, or if the model stores no predictions.</summary>
     /// <param name="isRequired">Whether an outcome has only ground truth, so that it is an error if the model cannot use any.</param>
     public async Task<JoinResult?> JoinAsync(
@@ -62,24 +60,23 @@ internal sealed partial class QualityJoin(
             )
             .ToList();
 
-        var now = time.GetUtcNow();
-        var window = new QualityPeriod(QualityClock.Begin(quality, now), quality.WindowSeconds);
+        var window = new QualityPeriod(
+            QualityClock.Begin(quality, time.GetUtcNow()),
+            quality.WindowSeconds
+        );
         var context = new JoinContext(
             model,
             window,
             tasks.ToDictionary(task => task.Key, task => task.Value.Evaluator)
         );
-        var result = await store.JoinAsync(
-            context,
-            usable,
-            now - WriteGracePeriod,
-            cancellationToken
-        );
-        if (result.Joined > 0)
+        var statuses = await matcher.JoinAsync(context, usable, cancellationToken);
+        if (statuses.Contains(JoinStatus.Joined))
             await ReportAsync(model, cancellationToken);
-        return result with
+        return new JoinResult
         {
-            Unknown = result.Unknown + outcomes.Count - usable.Count,
+            Joined = statuses.Count(status => status is JoinStatus.Joined),
+            Repeated = statuses.Count(status => status is JoinStatus.Repeated),
+            Unknown = outcomes.Count - statuses.Count(status => status is not JoinStatus.Unknown),
             Warning =
                 problems.Find(problem => problem is not null) ?? TableQueries.FindScattered(usable),
         };
@@ -96,7 +93,7 @@ internal sealed partial class QualityJoin(
                 return "Predictions outside the traffic experiment are stored only with a watch.quality section.";
             return tasks.TryGetValue(outcome.Version, out var task)
                 ? task.Check(outcome)
-                : $"Version {outcome.Version} was deleted.";
+                : Invariant($"Version {outcome.Version} was deleted.");
         }
     }
 

@@ -14,7 +14,7 @@ internal static class WatchTelemetry
     public static Counter<long> Dropped { get; } =
         Meter.CreateCounter<long>(
             "oml.watch.dropped",
-            description: "Request copies dropped by monitoring, by reason: queue, loading, versions, payloads, predictions"
+            description: "Request copies dropped by monitoring, by reason: queue, loading, versions, payloads, predictions, unwritable"
         );
 
     public static Counter<long> Outliers { get; } =

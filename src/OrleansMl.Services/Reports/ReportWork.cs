@@ -8,7 +8,6 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Reports;
@@ -18,7 +17,6 @@ internal sealed class ReportWork(
     IGrainFactory grains,
     ReportBuilder builder,
     ModelReports reports,
-    
     IArtifactStore store,
     IProjects projects,
     TimeProvider time
@@ -36,7 +34,6 @@ internal sealed class ReportWork(
             throw new InvalidInputException(
                 "compute: only the full report uses a compute slot. Set full: true, or remove the key."
             );
-        
 
         var subject = await ReportSubject.FindAsync(grains, document, cancellationToken);
         var datasets = new[] { subject.Dataset, subject.Training }.OfType<DatasetManifest>();

@@ -2,7 +2,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Graphs;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
 
@@ -17,8 +16,6 @@ public sealed class BulkCompute(
     ISlotModelLoader? loader = null
 )
 {
-    
-
     /// <summary>Returns the accelerator to request from the pool: no GPU if no version can use one, and null if none can run on a slot.</summary>
     /// <param name="requested">The value of <c>compute.accelerator</c>, if any.</param>
     /// <exception cref="InvalidInputException">A GPU is required, but no version can use one.</exception>
@@ -31,7 +28,6 @@ public sealed class BulkCompute(
         if (requested is null)
             return null;
 
-        
         var versions = await FindAsync(models, cancellationToken);
         var onCpu = versions.Exists(version => version.Pipeline is null) ? Accelerators.Cpu : null;
         if (requested == Accelerators.Cpu)

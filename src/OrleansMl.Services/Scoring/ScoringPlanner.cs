@@ -1,8 +1,8 @@
+using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Tensors;
@@ -129,7 +129,7 @@ public sealed class ScoringPlanner(
         if (
             known?.Spec.Model is { } version
             && version.Name == model
-            && !int.TryParse(reference, out _)
+            && !int.TryParse(reference, CultureInfo.InvariantCulture, out _)
         )
             return version;
         if (!ResourceName.IsValid(model))
@@ -156,6 +156,5 @@ public sealed class ScoringPlanner(
             throw new InvalidInputException(
                 $"prediction_ids: the job has {rows} rows, but model '{model.Name}' keeps {quality.MaxPredictions} predictions. Raise watch.quality.maxPredictions, or lower watch.quality.sample."
             );
-        
     }
 }

@@ -10,6 +10,7 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Serving.Routing;
+using static System.FormattableString;
 
 namespace OrleansMl.Services.Scoring;
 
@@ -55,7 +56,7 @@ public sealed class ScoringSubmission(
 
     /// <summary>Generates a job ID without a project's prefix.</summary>
     public string NewId() =>
-        $"job-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..8]}";
+        Invariant($"job-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..8]}");
 
     /// <summary>Finds the dataset version produced by an identical earlier job, or null.</summary>
     public async Task<DatasetManifest?> FindDoneAsync(

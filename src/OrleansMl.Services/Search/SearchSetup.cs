@@ -57,8 +57,7 @@ public sealed class SearchSetup(
         var pinned = await PinEncodersAsync(document, madeOf, cancellationToken);
         document = document.WithEncoders(pinned) with
         {
-            UsesTextVocabulary =
-                true,
+            UsesTextVocabulary = true,
             DefaultsRevision = await DefaultsRevisions.ChooseAsync(upgrade, cancellationToken),
         };
         var config = SearchSubject.ConfigOf(document, source);
@@ -78,17 +77,27 @@ public sealed class SearchSetup(
                     : Task.FromResult(Begin(from: null, files)),
             cancellationToken
         );
+        List<string> notes = [.. begun.Notes];
+        if (time is not null)
+            notes.Add(
+                $"The search's trials are cross-validated by time, because '{time.Target}' is autocorrelated along '{time.Column}' (correlation {time.Correlation:0.00}). Random folds would overstate how well the model predicts later rows."
+            );
+        if (
+            await RolledBackStart.FindWarningAsync(
+                grains,
+                config,
+                begun.StartVersion,
+                cancellationToken
+            ) is
+            { } warning
+        )
+            notes.Add(warning);
+
         var state = begun with
         {
             TrainingSet = data.Rows.Id == source.Id ? null : data.Rows.Id,
             DetectedTime = time?.Column,
-            Notes = time is null
-                ? begun.Notes
-                :
-                [
-                    .. begun.Notes,
-                    $"The search's trials are cross-validated by time, because '{time.Target}' is autocorrelated along '{time.Column}' (correlation {time.Correlation:0.00}). Random folds would overstate how well the model predicts later rows.",
-                ],
+            Notes = notes,
         };
         return await past.BeginAsync(document, dataset, state, cancellationToken);
 
@@ -155,7 +164,7 @@ public sealed class SearchSetup(
         var source = await FindDataAsync(SearchSubject.DatasetOf(document), cancellationToken);
         var pinned = await encoders.PinAsync(document.ListEncoders(), cancellationToken);
         var config = SearchSubject.ConfigOf(document.WithEncoders(pinned), source);
-        
+
         List<string> sources =
         [
             .. await resolver.FindTrainingSourcesAsync(config, cancellationToken),

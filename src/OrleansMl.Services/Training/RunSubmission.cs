@@ -20,6 +20,7 @@ using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Work;
+using static System.FormattableString;
 
 namespace OrleansMl.Services.Training;
 
@@ -117,8 +118,10 @@ public sealed class RunSubmission(
                 "The sanity check is not available for online or differentially private training. Submit the run without it."
             );
 
-        var blocked = await GetBlockNotesAsync(
+        var inputWarnings = await GetInputWarningsAsync(
+            config,
             spec.Data?.Source ?? spec.Dataset,
+            spec.Start,
             cancellationToken
         );
 
@@ -132,7 +135,7 @@ public sealed class RunSubmission(
             {
                 Notes =
                 [
-                    .. earlier.Notes.Union(blocked),
+                    .. earlier.Notes.Union(inputWarnings),
                     $"Reusing this earlier run, which trained {earlier.Version} with the same configuration and data.",
                 ],
             };
@@ -153,18 +156,30 @@ public sealed class RunSubmission(
         return run.Notes.Count == 0
             ? run with
             {
-                Notes = [.. blocked, .. notes, .. warnings],
+                Notes = [.. inputWarnings, .. notes, .. warnings],
             }
             : run;
     }
 
-    private async Task<IReadOnlyList<string>> GetBlockNotesAsync(
+    private async Task<IReadOnlyList<string>> GetInputWarningsAsync(
+        TrainingConfig config,
         DatasetVersionId source,
+        TrainingStart? start,
         CancellationToken cancellationToken
-    ) =>
-        await BlockedRows.FindWarningAsync(grains, source, cancellationToken) is { } warning
-            ? [warning]
-            : [];
+    )
+    {
+        string?[] warnings =
+        [
+            await BlockedRows.FindWarningAsync(grains, source, cancellationToken),
+            await RolledBackStart.FindWarningAsync(
+                grains,
+                config,
+                start?.Version,
+                cancellationToken
+            ),
+        ];
+        return [.. warnings.OfType<string>()];
+    }
 
     private async Task<TrainingRunSnapshot?> FindReusableRunAsync(
         TrainingRunSpec spec,
@@ -262,7 +277,7 @@ public sealed class RunSubmission(
             cancellationToken
         );
         config = await defaults.ApplyAsync(config, cancellationToken);
-        var (data, plan, _, _) = await PlanAsync(config, cancellationToken);
+        var (data, plan, start, _) = await PlanAsync(config, cancellationToken);
         if (data.Rows.Policy is not null)
         {
             var dataset = await grains
@@ -278,8 +293,13 @@ public sealed class RunSubmission(
 
         var check = TrainingCheck.Of(config, data.AsSource(), plan);
         var callerNotes = await GetCallerNotesAsync(config.Model, plan, cancellationToken);
-        var blocked = await GetBlockNotesAsync(data.Source, cancellationToken);
-        return check with { Notes = [.. blocked, .. check.Notes, .. callerNotes] };
+        var inputWarnings = await GetInputWarningsAsync(
+            config,
+            data.Source,
+            start,
+            cancellationToken
+        );
+        return check with { Notes = [.. inputWarnings, .. check.Notes, .. callerNotes] };
     }
 
     private async Task ResolveAndPlanAsync(
@@ -382,7 +402,6 @@ public sealed class RunSubmission(
                     await DedicatedThread.RunAsync(() => Plan(from: null, files), cancellationToken)
                 );
 
-            
             return await starts.FindAsync(
                 version.Model,
                 from => Plan(from, files),
@@ -440,7 +459,9 @@ public sealed class RunSubmission(
 
     private string GenerateId(TrainingConfig config)
     {
-        var suffix = $"-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..6]}";
+        var suffix = Invariant(
+            $"-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..6]}"
+        );
         var prefix = new string([
             .. config
                 .Name.ToLowerInvariant()

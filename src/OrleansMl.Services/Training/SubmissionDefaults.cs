@@ -23,8 +23,7 @@ public sealed class SubmissionDefaults(
     {
         config = config with
         {
-            UsesTextVocabulary =
-                true,
+            UsesTextVocabulary = true,
             DefaultsRevision = await DefaultsRevisions.ChooseAsync(upgrade, cancellationToken),
         };
         if (!config.ChoosesModelType || rows is null)

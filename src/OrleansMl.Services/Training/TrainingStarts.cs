@@ -5,13 +5,10 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.FineTuning;
-using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Operations;
@@ -30,8 +27,6 @@ public sealed class TrainingStarts(
     DataResolver resolver
 )
 {
-    
-
     /// <summary>Resolves a reference such as <c>fashion@7</c>, <c>fashion@champion</c> or <c>fashion</c>.</summary>
     /// <param name="name">The reference.</param>
     /// <param name="plan">Plans with the version. Its graph reads from the version's file, which is available only during this call.</param>

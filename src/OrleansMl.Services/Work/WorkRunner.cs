@@ -252,10 +252,16 @@ internal sealed partial class WorkRunner(
                     {
                         Attempt = start.Attempt,
                         Outcome = OutcomeOf(error, isStopped, isAbsent),
-                        Error =
-                            error is AcceleratorFailureException
-                                ? AcceleratorAttempts.Describe(error.Message)
-                                : error.Message,
+                        Error = error switch
+                        {
+                            AcceleratorFailureException => AcceleratorAttempts.Describe(
+                                error.Message
+                            ),
+                            OrleansException or UnavailableException => ErrorText.WithoutStackTrace(
+                                error.Message
+                            ),
+                            _ => error.Message,
+                        },
                         Code = isAbsent ? WorkError.Unavailable : WorkError.CodeOf(error),
                     }
                 );

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Artifacts;
 
@@ -29,7 +30,7 @@ internal sealed class ArtifactPeerResponder(LocalArtifactStore local, PeerArtifa
                 Status = 416,
                 Headers = new Dictionary<string, string>
                 {
-                    ["Content-Range"] = $"bytes */{info.Bytes}",
+                    ["Content-Range"] = Invariant($"bytes */{info.Bytes}"),
                 },
             };
         try
@@ -58,13 +59,15 @@ internal sealed class ArtifactPeerResponder(LocalArtifactStore local, PeerArtifa
         var headers = new Dictionary<string, string>
         {
             ["Accept-Ranges"] = "bytes",
-            ["Content-Length"] = $"{length}",
+            ["Content-Length"] = Invariant($"{length}"),
             ["Content-Type"] = "application/octet-stream",
             ["ETag"] = $"\"{id.Hex}\"",
             ["Last-Modified"] = info.StoredAt.ToString("R"),
         };
         if (range is not null)
-            headers["Content-Range"] = $"bytes {offset}-{offset + length - 1}/{info.Bytes}";
+            headers["Content-Range"] = Invariant(
+                $"bytes {offset}-{offset + length - 1}/{info.Bytes}"
+            );
         return new ArtifactPeerResponse
         {
             Status = range is null ? 200 : 206,

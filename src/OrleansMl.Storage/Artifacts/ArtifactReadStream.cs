@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Artifacts;
 
@@ -61,7 +62,9 @@ internal sealed class ArtifactReadStream : ForwardStream
         if (r.Offset < 0 || r.Length < 0)
             throw new ArgumentOutOfRangeException(
                 nameof(range),
-                $"A range's offset and length must not be negative, got offset {r.Offset} and length {r.Length}."
+                Invariant(
+                    $"A range's offset and length must not be negative, got offset {r.Offset} and length {r.Length}."
+                )
             );
         var offset = Math.Min(r.Offset, bytes);
         return (offset, Math.Min(r.Length ?? long.MaxValue, bytes - offset));
@@ -114,7 +117,9 @@ internal sealed class ArtifactReadStream : ForwardStream
         {
             _damaged?.Invoke();
             throw new ArtifactCorruptException(
-                $"Artifact {_id} in {_place} is truncated: it ends after {_length - _remaining} of {_length} bytes."
+                Invariant(
+                    $"Artifact {_id} in {_place} is truncated: it ends after {_length - _remaining} of {_length} bytes."
+                )
             );
         }
         _hash?.AppendData(bytes);
@@ -134,7 +139,9 @@ internal sealed class ArtifactReadStream : ForwardStream
         {
             _damaged?.Invoke();
             throw new ArtifactCorruptException(
-                $"Artifact {_id} in {_place} is corrupt: its {_length} bytes have the SHA-256 {actual}. Run 'oml storage verify --repair'. If no intact copy exists, import the same file again, or restore it from a backup."
+                Invariant(
+                    $"Artifact {_id} in {_place} is corrupt: its {_length} bytes have the SHA-256 {actual}. Run 'oml storage verify --repair'. If no intact copy exists, import the same file again, or restore it from a backup."
+                )
             );
         }
         _checked = true;

@@ -1,4 +1,5 @@
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Artifacts;
 
@@ -82,8 +83,8 @@ internal sealed class DatasetReferenceRanges(Database database)
                     ("prefix", prefix),
                     ("end", $"{prefix}~"),
                     ("version", version),
-                    ("owner", $"{prefix}{version}"),
-                    ("next", $"{prefix}{version + 1}"),
+                    ("owner", Invariant($"{prefix}{version}")),
+                    ("next", Invariant($"{prefix}{version + 1}")),
                     ("artifacts", artifacts)
                 );
             },

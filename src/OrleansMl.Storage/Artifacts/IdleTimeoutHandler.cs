@@ -1,4 +1,5 @@
 using System.Net;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Artifacts;
 
@@ -31,7 +32,10 @@ internal sealed class IdleTimeoutHandler(
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new HttpRequestException($"no response within {limit.TotalSeconds:0} s", e);
+            throw new HttpRequestException(
+                Invariant($"no response within {limit.TotalSeconds:0} s"),
+                e
+            );
         }
         try
         {

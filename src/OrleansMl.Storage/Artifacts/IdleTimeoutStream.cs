@@ -1,4 +1,5 @@
 using OrleansMl.Core.Artifacts;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Artifacts;
 
@@ -22,7 +23,10 @@ internal sealed class IdleTimeoutStream(Stream inner, TimeSpan limit, TimeProvid
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException($"no data received within {limit.TotalSeconds:0} s", e);
+            throw new TimeoutException(
+                Invariant($"no data received within {limit.TotalSeconds:0} s"),
+                e
+            );
         }
         catch (IOException e)
         {

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Artifacts;
 
@@ -290,7 +291,9 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
 
     private IOException Rejected(IOException e, long written) =>
         new(
-            $"The artifact store '{Root}' failed after writing {written} bytes of an artifact: {e.Message} The disk has {FreeBytes()} bytes free. Nothing was stored. Free up space, or point Storage:Artifacts at another disk.",
+            Invariant(
+                $"The artifact store '{Root}' failed after writing {written} bytes of an artifact: {e.Message} The disk has {FreeBytes()} bytes free. Nothing was stored. Free up space, or point Storage:Artifacts at another disk."
+            ),
             e
         );
 

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Artifacts;
 
@@ -217,7 +218,7 @@ internal abstract class ObjectArtifactStore(string prefix, LocalArtifactStore st
 
             running.Ignore();
             throw new TimeoutException(
-                $"The store did not respond for {2 * ProbeTimeout.TotalSeconds:0} s."
+                Invariant($"The store did not respond for {2 * ProbeTimeout.TotalSeconds:0} s.")
             );
         }
 

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Artifacts;
 
@@ -82,7 +83,7 @@ internal sealed partial class PeerArtifactStore(
                     await CopyAsync(response, copy, token);
                     if (copy.Length != length)
                         throw new HttpRequestException(
-                            $"requested {length} bytes, got {copy.Length}"
+                            Invariant($"requested {length} bytes, got {copy.Length}")
                         );
                     copy.Position = 0;
                     return (Stream)
@@ -168,7 +169,9 @@ internal sealed partial class PeerArtifactStore(
                     using var staged = await local.StageAsync(guarded, token);
                     if (staged.Id != id)
                         throw new ArtifactCorruptException(
-                            $"the downloaded copy does not match the artifact's ID: its {staged.Bytes} bytes have the SHA-256 {staged.Id}"
+                            Invariant(
+                                $"the downloaded copy does not match the artifact's ID: its {staged.Bytes} bytes have the SHA-256 {staged.Id}"
+                            )
                         );
                     LogFetched(id, staged.Bytes, peer);
                     return staged.Commit();
@@ -247,7 +250,10 @@ internal sealed partial class PeerArtifactStore(
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException($"no response within {limit.TotalSeconds:0} s", e);
+            throw new TimeoutException(
+                Invariant($"no response within {limit.TotalSeconds:0} s"),
+                e
+            );
         }
     }
 

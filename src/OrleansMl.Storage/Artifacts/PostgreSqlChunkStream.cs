@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Artifacts;
 
@@ -66,7 +67,9 @@ internal sealed class PostgreSqlChunkStream(
         _chunk =
             data as byte[]
             ?? throw new ArtifactCorruptException(
-                $"Chunk {Wanted} of artifact {id} is missing in the database {database.Location}. Either the artifact was deleted during the read, or the table is damaged."
+                Invariant(
+                    $"Chunk {Wanted} of artifact {id} is missing in the database {database.Location}. Either the artifact was deleted during the read, or the table is damaged."
+                )
             );
         _ordinal = Wanted;
     }

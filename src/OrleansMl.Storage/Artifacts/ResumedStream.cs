@@ -1,4 +1,5 @@
 using OrleansMl.Core.Artifacts;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Artifacts;
 
@@ -45,7 +46,7 @@ internal sealed class ResumedStream(
                 var read = await _current.ReadAsync(buffer, cancellationToken);
                 if (read == 0)
                     throw new HttpRequestException(
-                        $"the response ended after {_position} of {length} bytes"
+                        Invariant($"the response ended after {_position} of {length} bytes")
                     );
                 _position += read;
                 _failures = 0;

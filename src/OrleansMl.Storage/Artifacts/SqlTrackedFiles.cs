@@ -5,6 +5,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Artifacts;
 
@@ -186,6 +187,8 @@ internal sealed class SqlTrackedFiles(Database database) : ITrackedFiles
         entries.Count <= ITrackedFiles.MaxListed
             ? entries
             : throw new InvalidInputException(
-                $"The folder '{folder}' has more than {ITrackedFiles.MaxListed:N0} entries, the most that can be listed. Spread the files over several folders."
+                Invariant(
+                    $"The folder '{folder}' has more than {ITrackedFiles.MaxListed:N0} entries, the most that can be listed. Spread the files over several folders."
+                )
             );
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Buckets;
 
@@ -17,9 +18,11 @@ internal static class BucketErrors
     public static Exception FromStatus(string failure, int status, string? code, string settings) =>
         status is < 500 and not 429 && code is not "RequestTimeout"
             ? new InvalidInputException(
-                $"{failure}: the server returned {status} {code}. Ask an administrator to check the connection's {settings}."
+                Invariant(
+                    $"{failure}: the server returned {status} {code}. Ask an administrator to check the connection's {settings}."
+                )
             )
-            : new ConflictException($"{failure}: the server returned {status} {code}.");
+            : new ConflictException(Invariant($"{failure}: the server returned {status} {code}."));
 
     public static Exception Unreachable(string failure, Exception error) =>
         new ConflictException(

@@ -1,6 +1,7 @@
 using Azure.Core;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Core.Connections;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Entra;
 
@@ -65,7 +66,7 @@ internal sealed partial class RenewedToken(
         catch (Exception error) when (error is not OutOfMemoryException)
         {
             var reason = deadline.IsCancellationRequested
-                ? $"no response within {RequestTimeout.TotalSeconds:0} s."
+                ? Invariant($"no response within {RequestTimeout.TotalSeconds:0} s.")
                 : EntraCredentials.Describe(error);
             LogNotRenewed(scope, reason);
             throw new AccessTokenException(

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Events;
 
@@ -27,7 +28,9 @@ internal sealed class AppendTail(string topic, TopicSpec spec, int eventCount)
         if (lag >= spec.MaxBacklog && !request.Events.All(message => Known.ContainsKey(message.Id)))
         {
             request.Rejection = new OverloadedException(
-                $"Group '{Slowest?.Group}' of topic '{topic}' is {lag} events behind, and the backlog limit is {spec.MaxBacklog}. Publish the same events again after the group has caught up, or delete the group."
+                Invariant(
+                    $"Group '{Slowest?.Group}' of topic '{topic}' is {lag} events behind, and the backlog limit is {spec.MaxBacklog}. Publish the same events again after the group has caught up, or delete the group."
+                )
             );
             return;
         }

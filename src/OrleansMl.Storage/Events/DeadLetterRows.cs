@@ -2,6 +2,7 @@ using System.Data.Common;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Events;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Events;
 
@@ -53,7 +54,9 @@ internal static class DeadLetterRows
         );
         if (done != commit.Retried.Count || failed != failedAgain.Count)
             throw new StaleAttemptException(
-                $"The commit for partition {lease.Partition} of group '{lease.Group}' was rejected. It reports a retry of a failed event, but that event is no longer waiting to be retried. Fetch the group's events again."
+                Invariant(
+                    $"The commit for partition {lease.Partition} of group '{lease.Group}' was rejected. It reports a retry of a failed event, but that event is no longer waiting to be retried. Fetch the group's events again."
+                )
             );
     }
 

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Globalization;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Storage.Operations;
 
@@ -142,7 +143,9 @@ internal sealed class EventTrimming(Database database, EventIdTrimming ids, Time
                     ("part", partition)
                 );
                 var max = Math.Min(
-                    consumed is null ? next : Convert.ToInt64(consumed),
+                    consumed is null
+                        ? next
+                        : Convert.ToInt64(consumed, CultureInfo.InvariantCulture),
                     first + MaxDeletions
                 );
                 var kept = await FirstKeptAsync(
@@ -182,7 +185,7 @@ internal sealed class EventTrimming(Database database, EventIdTrimming ids, Time
                 (
                     Position: row.GetInt64(0),
                     Ticks: row.GetInt64(1),
-                    Bytes: Convert.ToInt64(row.GetValue(2))
+                    Bytes: Convert.ToInt64(row.GetValue(2), CultureInfo.InvariantCulture)
                 ),
             token,
             ("topic", topic),
@@ -227,7 +230,8 @@ internal sealed class EventTrimming(Database database, EventIdTrimming ids, Time
                 "SELECT coalesce(sum(length(payload)), 0) FROM oml_event WHERE topic = @topic AND part = @part AND position >= @first AND position < @kept",
                 token,
                 where
-            )
+            ),
+            CultureInfo.InvariantCulture
         );
         await connection.RunAsync(
             "DELETE FROM oml_event WHERE topic = @topic AND part = @part AND position >= @first AND position < @kept",

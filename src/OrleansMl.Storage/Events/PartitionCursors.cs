@@ -2,6 +2,7 @@ using System.Data.Common;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Events;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Events;
 
@@ -75,12 +76,16 @@ internal sealed class PartitionCursors(Database database)
         );
         if (found.Count == 0)
             throw new StaleAttemptException(
-                $"The consumer group '{lease.Group}' no longer has a read position in partition {lease.Partition}. The group or its topic may have been deleted."
+                Invariant(
+                    $"The consumer group '{lease.Group}' no longer has a read position in partition {lease.Partition}. The group or its topic may have been deleted."
+                )
             );
         var (position, tries, fence) = found[0];
         if (fence != lease.Fence)
             throw new StaleAttemptException(
-                $"The lease on partition {lease.Partition} of group '{lease.Group}' is no longer valid. Either another consumer took over, or the group's read position was changed. The lease has fencing token {lease.Fence}, but the current token is {fence}. Fetch the events again to get a new lease."
+                Invariant(
+                    $"The lease on partition {lease.Partition} of group '{lease.Group}' is no longer valid. Either another consumer took over, or the group's read position was changed. The lease has fencing token {lease.Fence}, but the current token is {fence}. Fetch the events again to get a new lease."
+                )
             );
         return (position, tries);
     }

@@ -1,7 +1,9 @@
 using System.Data.Common;
+using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Events;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Events;
 
@@ -196,9 +198,11 @@ internal sealed partial class SqlConsumerGroups
             ("topic", lease.Group.Topic),
             ("part", lease.Partition)
         );
-        if (end is null || next > Convert.ToInt64(end))
+        if (end is null || next > Convert.ToInt64(end, CultureInfo.InvariantCulture))
             throw new InvalidInputException(
-                $"The field 'next' is {next}, which is past the end of the partition. Partition {lease.Partition} of topic '{lease.Group.Topic}' ends at position {end ?? 0}. Send the position that follows the last fetched event."
+                Invariant(
+                    $"The field 'next' is {next}, which is past the end of the partition. Partition {lease.Partition} of topic '{lease.Group.Topic}' ends at position {end ?? 0}. Send the position that follows the last fetched event."
+                )
             );
     }
 
@@ -208,6 +212,8 @@ internal sealed partial class SqlConsumerGroups
         long expected
     ) =>
         new(
-            $"Group '{lease.Group}' is at position {position} in partition {lease.Partition}, but the request expected {expected}. The events were already committed, or the group's position was changed. Fetch again."
+            Invariant(
+                $"Group '{lease.Group}' is at position {position} in partition {lease.Partition}, but the request expected {expected}. The events were already committed, or the group's position was changed. Fetch again."
+            )
         );
 }

@@ -6,6 +6,7 @@ using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Events;
 
@@ -66,7 +67,9 @@ internal sealed class SqlEventLog(
                 var before = await EventRows.SpecAsync(connection, topic, token);
                 if (before.Partitions != spec.Partitions)
                     throw new ConflictException(
-                        $"Topic '{topic}' has {before.Partitions} partitions, but {spec.Partitions} were requested. The partition count cannot change, because each key must stay in its partition. Create another topic."
+                        Invariant(
+                            $"Topic '{topic}' has {before.Partitions} partitions, but {spec.Partitions} were requested. The partition count cannot change, because each key must stay in its partition. Create another topic."
+                        )
                     );
                 return await connection.RunAsync(
                     "UPDATE oml_topic SET spec = @spec WHERE topic = @topic",
@@ -310,7 +313,7 @@ internal sealed class SqlEventLog(
                 ("ticks", at.UtcTicks)
             )
                 is { } first
-                ? Convert.ToInt64(first)
+                ? Convert.ToInt64(first, CultureInfo.InvariantCulture)
                 : partitions[i].Next;
         return new TopicPosition(next);
     }
@@ -326,11 +329,14 @@ internal sealed class SqlEventLog(
             await connection.ScalarAsync(
                 "SELECT count(*) FROM oml_topic WHERE topic NOT LIKE '~%'",
                 token
-            )
+            ),
+            CultureInfo.InvariantCulture
         );
         if (count >= MaxTopics)
             throw new OverloadedException(
-                $"The topic limit of {MaxTopics} has been reached ({count} topics exist). Delete one first."
+                Invariant(
+                    $"The topic limit of {MaxTopics} has been reached ({count} topics exist). Delete one first."
+                )
             );
         var made = await connection.RunAsync(
             "INSERT INTO oml_topic (topic, spec, created_ticks) VALUES (@topic, @spec, @ticks) ON CONFLICT (topic) DO NOTHING",
@@ -450,7 +456,9 @@ internal sealed class SqlEventLog(
     {
         if (position.Next.Count != partitions)
             throw new InvalidInputException(
-                $"'{position}' is not a valid position in topic '{topic}': expected {partitions} comma-separated numbers (one per partition), got {position.Next.Count}."
+                Invariant(
+                    $"'{position}' is not a valid position in topic '{topic}': expected {partitions} comma-separated numbers (one per partition), got {position.Next.Count}."
+                )
             );
     }
 }

@@ -1,7 +1,9 @@
 using System.Data.Common;
+using System.Globalization;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Learners;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Events;
 
@@ -100,7 +102,8 @@ internal sealed partial class SqlKeyStore
                 $"SELECT count(*) FROM oml_learner_key WHERE {InRange}",
                 token,
                 RangeOf(lease)
-            )
+            ),
+            CultureInfo.InvariantCulture
         );
 
     private static Task<List<(int Part, long Position)>> ListSetAsideAsync(
@@ -228,7 +231,7 @@ internal sealed partial class SqlKeyStore
                 (
                     "dead",
                     DatabaseText.Json(
-                        restart.RestoredDead.Select(position => $"{position}").ToList()
+                        restart.RestoredDead.Select(position => Invariant($"{position}")).ToList()
                     )
                 ),
                 ("yes", true),

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Learners;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Events;
 
@@ -419,7 +420,9 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
 
     private static StaleAttemptException Ended(RangeSession session) =>
         new(
-            $"The keys in partition {session.Lease.Partition} of learner '{session.Lease.Group}' were reassigned, repositioned or erased."
+            Invariant(
+                $"The keys in partition {session.Lease.Partition} of learner '{session.Lease.Group}' were reassigned, repositioned or erased."
+            )
         );
 
     private async Task<IReadOnlyList<StoredKey>> ListAsync(

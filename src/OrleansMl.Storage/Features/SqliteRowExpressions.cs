@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Features;
 using OrleansMl.Storage.Features.Syntax;
 using OrleansMl.Storage.Features.Translation;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Features;
 
@@ -32,7 +33,9 @@ internal sealed class SqliteRowExpressions : IRowExpressions
             foreach (var one in translated)
                 Named(one.Source.Name, () => new SqliteRowProgram(columns, [one])).Dispose();
             throw new InvalidInputException(
-                $"The {expressions.Count:N0} expressions cannot be computed together: {error.Message}. Use fewer of them.",
+                Invariant(
+                    $"The {expressions.Count:N0} expressions cannot be computed together: {error.Message}. Use fewer of them."
+                ),
                 error
             );
         }

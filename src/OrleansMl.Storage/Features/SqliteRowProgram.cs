@@ -6,6 +6,7 @@ using OrleansMl.Core.Features;
 using OrleansMl.Storage.Features.Syntax;
 using OrleansMl.Storage.Features.Translation;
 using SQLitePCL;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Features;
 
@@ -123,8 +124,8 @@ internal sealed class SqliteRowProgram : IRowProgram
     /// <summary>Lets SQLite check the expressions as generated columns, which must be deterministic and read only their own row.</summary>
     private void Validate(List<string> outputs)
     {
-        var inputs = string.Concat(_inputs.Select((_, i) => $", c{i}"));
-        var generated = string.Concat(outputs.Select((sql, i) => $", e{i} AS ({sql})"));
+        var inputs = string.Concat(_inputs.Select((_, i) => Invariant($", c{i}")));
+        var generated = string.Concat(outputs.Select((sql, i) => Invariant($", e{i} AS ({sql})")));
         Require(
             raw.sqlite3_exec(
                 _database.Handle,
@@ -135,7 +136,7 @@ internal sealed class SqliteRowProgram : IRowProgram
 
     private sqlite3_stmt PrepareQuery(List<string> outputs)
     {
-        var inputs = string.Concat(_inputs.Select((_, i) => $", ?{i + 1} AS c{i}"));
+        var inputs = string.Concat(_inputs.Select((_, i) => Invariant($", ?{i + 1} AS c{i}")));
         var row = $"SELECT 1 AS id{inputs}";
 
         var filter = Array.FindIndex(_expressions, expression => expression.IsFilter);

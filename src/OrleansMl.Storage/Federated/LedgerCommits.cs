@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Federated;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Federated;
 
@@ -60,7 +61,9 @@ internal sealed class LedgerCommits<T> : IAsyncDisposable
         {
             if (waiting > _maxWaitingBytes)
                 throw new OverloadedException(
-                    $"Updates are arriving faster than the database can store them, and {_maxWaitingBytes >> 20} MiB are waiting to be written. Send the update again later."
+                    Invariant(
+                        $"Updates are arriving faster than the database can store them, and {_maxWaitingBytes >> 20} MiB are waiting to be written. Send the update again later."
+                    )
                 );
             ObjectDisposedException.ThrowIf(!_queue.Writer.TryWrite(write), this);
             return await write.Answer.Task.WaitAsync(cancellationToken);

@@ -1,11 +1,13 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
+using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Federated;
 
@@ -94,7 +96,9 @@ internal sealed partial class SqlDeviceRegistry(
             ("status", (int)status)
         );
         if (changed == 0)
-            throw new NotFoundException($"Device {number} was not found or has been deleted.");
+            throw new NotFoundException(
+                Invariant($"Device {number} was not found or has been deleted.")
+            );
     }
 
     public async Task<IReadOnlyList<long>> ListBarredAsync(
@@ -201,9 +205,11 @@ internal sealed partial class SqlDeviceRegistry(
         );
         return id is null
             ? throw new OverloadedException(
-                $"Cannot add the device labels {text}: the limit of {options.MaxLabelSets} distinct label combinations has been reached. Omit labels that are unique to a device, or increase Storage:Federated:MaxLabelSets."
+                Invariant(
+                    $"Cannot add the device labels {text}: the limit of {options.MaxLabelSets} distinct label combinations has been reached. Omit labels that are unique to a device, or increase Storage:Federated:MaxLabelSets."
+                )
             )
-            : _labelSets.GetOrAdd(text, Convert.ToInt32(id));
+            : _labelSets.GetOrAdd(text, Convert.ToInt32(id, CultureInfo.InvariantCulture));
     }
 
     private DeviceRow Read(DbDataReader row) =>

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Globalization;
 using OrleansMl.Core.Federated;
 using OrleansMl.Storage.Operations;
 
@@ -72,7 +73,10 @@ internal sealed class SqlSecureMessages : ISecureMessages, IAsyncDisposable
                     token,
                     which
                 );
-                return new SecureMessages(step is null ? -1 : Convert.ToInt32(step), messages);
+                return new SecureMessages(
+                    step is null ? -1 : Convert.ToInt32(step, CultureInfo.InvariantCulture),
+                    messages
+                );
             },
             cancellationToken
         );
@@ -112,7 +116,9 @@ internal sealed class SqlSecureMessages : ISecureMessages, IAsyncDisposable
                         ("round", leaf.Key.Round),
                         ("leaf", leaf.Key.Leaf)
                     );
-                    var last = closed is null ? int.MaxValue : Convert.ToInt32(closed);
+                    var last = closed is null
+                        ? int.MaxValue
+                        : Convert.ToInt32(closed, CultureInfo.InvariantCulture);
                     foreach (var i in leaf)
                         results[i] = await AddAsync(connection, messages[i], last, token);
                 }

@@ -1,7 +1,9 @@
 using System.Data.Common;
+using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Federated;
 
@@ -85,10 +87,14 @@ internal sealed partial class SqlUpdateLedger : IUpdateLedger, IAsyncDisposable
                     token,
                     leaf
                 );
-                return phase is not null && Convert.ToInt32(phase) != Open
+                return
+                    phase is not null
+                    && Convert.ToInt32(phase, CultureInfo.InvariantCulture) != Open
                     ? 0
                     : throw new ConflictException(
-                        $"Cannot store the result of aggregator {result.Leaf} for round {round} of job '{job}', because that aggregator {(phase is null ? "does not exist or was deleted" : "is still accepting updates")}."
+                        Invariant(
+                            $"Cannot store the result of aggregator {result.Leaf} for round {round} of job '{job}', because that aggregator {(phase is null ? "does not exist or was deleted" : "is still accepting updates")}."
+                        )
                     );
             },
             cancellationToken
@@ -187,5 +193,5 @@ internal sealed partial class SqlUpdateLedger : IUpdateLedger, IAsyncDisposable
         );
 
     /// <summary>Returns the owner ID that references a round's update and sum artifacts.</summary>
-    private static string Owner(string job, int round) => $"federated/{job}/{round}";
+    private static string Owner(string job, int round) => Invariant($"federated/{job}/{round}");
 }

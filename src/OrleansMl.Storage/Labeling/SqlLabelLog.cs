@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Labeling.Manual;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Labeling.Manual;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Labeling;
 
@@ -25,7 +26,9 @@ internal sealed class SqlLabelLog(Database database, TimeProvider time) : ILabel
                     return first;
                 if (edits + command.Count > ILabelLog.MaxEdits)
                     throw new ConflictException(
-                        $"The labeling '{labeling}' can store at most {ILabelLog.MaxEdits} label changes. It already has {edits}, and this request would add {command.Count}. Export the labels and import them into a new labeling."
+                        Invariant(
+                            $"The labeling '{labeling}' can store at most {ILabelLog.MaxEdits} label changes. It already has {edits}, and this request would add {command.Count}. Export the labels and import them into a new labeling."
+                        )
                     );
 
                 await InsertAsync(connection, labeling, revision + 1, command, token);

@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Maintenance;
 
@@ -44,7 +45,9 @@ internal sealed class SqliteMaintenance(Database database, TimeProvider time) : 
         catch (SqliteException error)
         {
             throw new UnavailableException(
-                $"The database {database.Location} could not be compacted: {error.Message} No data was changed. Compaction needs free disk space of up to twice the database's size ({before:N0} bytes).",
+                Invariant(
+                    $"The database {database.Location} could not be compacted: {error.Message} No data was changed. Compaction needs free disk space of up to twice the database's size ({before:N0} bytes)."
+                ),
                 error
             );
         }

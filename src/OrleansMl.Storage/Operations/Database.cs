@@ -104,6 +104,12 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
         CancellationToken cancellationToken
     ) => Task.FromResult(true);
 
+    /// <summary>Returns why a table rejects writes until an administrator changes it, or null.</summary>
+    public virtual Task<string?> FindWriteRejectionAsync(
+        DbConnection connection,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<string?>(null);
+
     /// <summary>Opens a live connection. After a server restart, pooled connections are dead.</summary>
     public virtual async Task<DbConnection> OpenAsync(CancellationToken cancellationToken) =>
         await DataSource.OpenConnectionAsync(cancellationToken);

@@ -1,6 +1,8 @@
 using System.Data.Common;
 using Microsoft.Extensions.Options;
+using OrleansMl.Contracts;
 using OrleansMl.Storage.Operations.Failovers;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Operations;
 
@@ -25,20 +27,23 @@ internal sealed class DatabaseHealth(
         );
         try
         {
-            return await ProbeAsync(either.Token)
-                ? new DatabaseStatus(true, "")
-                : Away("it is read-only");
+            return await ProbeAsync(either.Token);
         }
         catch (DbException e)
         {
             return Away(PostgreSqlLogin.Describe(e));
         }
+        catch (UnavailableException e)
+        {
+            // A new session had another schema.
+            return new(false, e.Message) { RejectsWrites = true };
+        }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return Away($"no response within {limit.TotalSeconds:0} s");
+            return Away(Invariant($"no response within {limit.TotalSeconds:0} s"));
         }
 
-        async Task<bool> ProbeAsync(CancellationToken token)
+        async Task<DatabaseStatus> ProbeAsync(CancellationToken token)
         {
             try
             {
@@ -51,11 +56,19 @@ internal sealed class DatabaseHealth(
             }
         }
 
-        async Task<bool> RunAsync(CancellationToken token)
+        async Task<DatabaseStatus> RunAsync(CancellationToken token)
         {
             await using var connection = await database.Reserved.OpenAsync(token);
             await connection.ScalarAsync("SELECT 1", token);
-            return await database.AcceptsWritesAsync(connection, token);
+            if (!await database.AcceptsWritesAsync(connection, token))
+                return Away("it is read-only");
+
+            return await database.FindWriteRejectionAsync(connection, token) is { } cause
+                ? new(false, $"The database {database.Location} rejects writes: {cause}")
+                {
+                    RejectsWrites = true,
+                }
+                : new(true, "");
         }
 
         DatabaseStatus Away(string reason) =>

@@ -2,6 +2,7 @@ using System.Data.Common;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Operations;
 
@@ -24,8 +25,6 @@ internal sealed partial class DatabaseMigrator(
 
     /// <summary>A migration that came with <see cref="PreviousRelease"/>. Once its number is positive, no older silo can start.</summary>
     private const int PreviousReleaseMigration = 112;
-
-    
 
     private static readonly TimeSpan DefaultHeartbeatTimeout = TimeSpan.FromSeconds(15);
 
@@ -68,8 +67,6 @@ internal sealed partial class DatabaseMigrator(
     /// <inheritdoc/>
     public void DropCached() => _isFinished = false;
 
-    
-
     private Task<int> MigrateAsync(
         bool finish,
         TimeSpan heartbeatTimeout,
@@ -109,7 +106,9 @@ internal sealed partial class DatabaseMigrator(
         );
         if (before.Find(row => row.Version > Schema) is { Version: > 0 } newer)
             throw new ConflictException(
-                $"The database {database.Location} is at schema version {newer.Version}, but this build supports only up to version {Schema}. Start a newer build."
+                Invariant(
+                    $"The database {database.Location} is at schema version {newer.Version}, but this build supports only up to version {Schema}. Start a newer build."
+                )
             );
 
         // New and embedded databases have no silos of another release.
@@ -130,7 +129,9 @@ internal sealed partial class DatabaseMigrator(
             {
                 if (row.Sha256 != migration.Sha256)
                     throw new ConflictException(
-                        $"Migration {migration.Version} ({row.Name}) of the database {database.Location} differs from this build's migration: expected digest {migration.Sha256}, found {row.Sha256}. Run the build that created the database, or restore a backup."
+                        Invariant(
+                            $"Migration {migration.Version} ({row.Name}) of the database {database.Location} differs from this build's migration: expected digest {migration.Sha256}, found {row.Sha256}. Run the build that created the database, or restore a backup."
+                        )
                     );
                 if (finish && row.Version < 0)
                     await connection.RunAsync(

@@ -7,6 +7,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
 using Polly;
 using Polly.Retry;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Operations;
 
@@ -86,6 +87,21 @@ internal sealed partial class DatabaseRetry(
                 error
             );
 
+    /// <summary>Whether a row's values caused the error, so that other rows can still be written.</summary>
+    public static bool IsCausedByRow(DbException error) =>
+        error
+            is SqliteException
+                {
+                    SqliteErrorCode: SqliteTooBig or SqliteConstraint or SqliteMismatch
+                }
+                or PostgresException
+                {
+                    SqlState: PostgresErrorCodes.ProgramLimitExceeded
+                        or PostgresErrorCodes.RaiseException
+                }
+                // The classes of data exceptions and of violated constraints.
+                or PostgresException { SqlState: ['2', '2' or '3', ..] };
+
     /// <summary>Checks for retryable errors: an unavailable or restarting server, a busy lock or a deadlock.</summary>
     public static bool IsTransient(Exception? exception) =>
         exception switch
@@ -152,7 +168,9 @@ internal sealed partial class DatabaseRetry(
         catch (DbException e) when (IsTransient(e))
         {
             throw new UnavailableException(
-                $"The database {location} could not {what} after retrying for {limit.TotalSeconds:0} s: {PostgreSqlLogin.Describe(e)} Check that the database is running and that the connection string is correct.",
+                Invariant(
+                    $"The database {location} could not {what} after retrying for {limit.TotalSeconds:0} s: {PostgreSqlLogin.Describe(e)} Check that the database is running and that the connection string is correct."
+                ),
                 e
             )
             {
@@ -200,6 +218,9 @@ internal sealed partial class DatabaseRetry(
     private const int SqliteBusy = 5;
     private const int SqliteLocked = 6;
     private const int SqliteFull = 13;
+    private const int SqliteTooBig = 18;
+    private const int SqliteConstraint = 19;
+    private const int SqliteMismatch = 20;
 
     [LoggerMessage(
         EventId = 4001,

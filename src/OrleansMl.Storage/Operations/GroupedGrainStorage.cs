@@ -5,7 +5,7 @@ namespace OrleansMl.Storage.Operations;
 
 /// <summary>
 /// Writes the rows of Orleans' ADO.NET grain storage through <see cref="GroupCommit"/>. Orleans' provider does everything else: reads,
-/// clears, keys that are not plain strings, and any write that did not succeed here, so conflicts and outages are reported as it reports them.
+/// clears, keys that are not plain strings, and any write that did not succeed here, so conflicts and outages are found as it finds them.
 /// </summary>
 internal sealed class GroupedGrainStorage(
     IGrainStorage provider,
@@ -22,36 +22,32 @@ internal sealed class GroupedGrainStorage(
 
     private readonly NumericGrainKeys _numericKeys = new(provider, database);
 
-    public async Task ReadStateAsync<T>(
-        string stateName,
-        GrainId grainId,
-        IGrainState<T> grainState
-    )
-    {
-        var stored = await _numericKeys.FindAsync<T>(stateName, grainId);
-        await provider.ReadStateAsync(stateName, stored, grainState, CancellationToken.None);
-    }
+    public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
+        DescribeFailureAsync(async () =>
+        {
+            var stored = await _numericKeys.FindAsync<T>(stateName, grainId);
+            await provider.ReadStateAsync(stateName, stored, grainState, CancellationToken.None);
+        });
 
-    public async Task ClearStateAsync<T>(
-        string stateName,
-        GrainId grainId,
-        IGrainState<T> grainState
-    )
-    {
-        var stored = await _numericKeys.FindAsync<T>(stateName, grainId);
-        await provider.ClearStateAsync(stateName, stored, grainState, CancellationToken.None);
-    }
+    public Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
+        DescribeFailureAsync(async () =>
+        {
+            var stored = await _numericKeys.FindAsync<T>(stateName, grainId);
+            await provider.ClearStateAsync(stateName, stored, grainState, CancellationToken.None);
+        });
 
-    public async Task WriteStateAsync<T>(
-        string stateName,
-        GrainId grainId,
-        IGrainState<T> grainState
-    )
-    {
-        var stored = await _numericKeys.ClaimAsync(stateName, grainId);
-        if (!IsPlain(stateName, stored) || !await TryWriteAsync(stateName, stored, grainState))
-            await provider.WriteStateAsync(stateName, stored, grainState, CancellationToken.None);
-    }
+    public Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
+        DescribeFailureAsync(async () =>
+        {
+            var stored = await _numericKeys.ClaimAsync(stateName, grainId);
+            if (!IsPlain(stateName, stored) || !await TryWriteAsync(stateName, stored, grainState))
+                await provider.WriteStateAsync(
+                    stateName,
+                    stored,
+                    grainState,
+                    CancellationToken.None
+                );
+        });
 
     public async Task<string?> ReadETagAsync<T>(
         string stateName,
@@ -69,6 +65,22 @@ internal sealed class GroupedGrainStorage(
         return version is IFormattable number
             ? number.ToString(null, CultureInfo.InvariantCulture)
             : null;
+    }
+
+    // Orleans would wrap any other exception in one whose message holds the stack trace, and messages reach callers.
+    private async Task DescribeFailureAsync(Func<Task> call)
+    {
+        try
+        {
+            await call();
+        }
+        catch (Exception error) when (error is not OrleansException)
+        {
+            throw new OrleansException(
+                $"Grain storage in the database {database.Location} failed: {error.Message}",
+                error
+            );
+        }
     }
 
     // Orleans stores a key that looks like a number or a GUID in other columns, and shortens a name that looks like a generic type.

@@ -3,6 +3,6 @@ namespace OrleansMl.Storage.Operations;
 /// <summary>Checks database availability for health checks.</summary>
 public interface IDatabaseHealth
 {
-    /// <summary>Runs one trivial query with a timeout of a few seconds. Does not throw if the database is unavailable.</summary>
+    /// <summary>Checks that the database responds and would accept writes, with a timeout of a few seconds. Does not throw if the database is unavailable.</summary>
     Task<DatabaseStatus> CheckAsync(CancellationToken cancellationToken);
 }

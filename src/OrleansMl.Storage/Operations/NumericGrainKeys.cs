@@ -1,5 +1,6 @@
 using Orleans.Storage;
 using OrleansMl.Core.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Operations;
 
@@ -52,12 +53,12 @@ internal sealed class NumericGrainKeys(IGrainStorage provider, Database database
         };
 
     private static GrainId Locate(GrainId grainId, string owners) =>
-        $" {owners} ".Contains($" {grainId.Key} ", StringComparison.Ordinal)
+        $" {owners} ".Contains(Invariant($" {grainId.Key} "), StringComparison.Ordinal)
             ? grainId
             : Escape(grainId);
 
     private static GrainId Escape(GrainId grainId) =>
-        GrainId.Create(grainId.Type, $"={grainId.Key}");
+        GrainId.Create(grainId.Type, Invariant($"={grainId.Key}"));
 
     private async Task<string?> FindOwnersAsync(string kind, string number) =>
         await database.ScalarAsync(
@@ -86,7 +87,7 @@ internal sealed class NumericGrainKeys(IGrainStorage provider, Database database
             CancellationToken.None,
             ("kind", kind),
             ("number", number),
-            ("owners", string.Join(' ', existing.DefaultIfEmpty($"{claimant.Key}")))
+            ("owners", string.Join(' ', existing.DefaultIfEmpty(Invariant($"{claimant.Key}"))))
         );
         return (await FindOwnersAsync(kind, number))!;
     }

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Globalization;
 using Npgsql;
 using OrleansMl.Contracts;
 using OrleansMl.Storage.Operations.Failovers;
@@ -36,6 +37,7 @@ internal sealed class PostgreSqlDatabase : Database
     private readonly PostgreSqlLogin _login;
     private readonly NpgsqlConnectionStringBuilder _settings;
     private readonly string? _quotedSchema;
+    private readonly SearchPath? _searchPath;
     private volatile int _lastNotifier;
 
     public PostgreSqlDatabase(
@@ -83,13 +85,24 @@ internal sealed class PostgreSqlDatabase : Database
         // The operator's own options win.
         _limitIdle = builder.Options?.Contains(IdleLimit, StringComparison.Ordinal) is true
             ? null
-            : $"{IdleLimit} = {idleTransaction.TotalMilliseconds:F0}";
-        Location = $"{builder.Host}:{builder.Port}/{builder.Database}";
+            : string.Create(
+                CultureInfo.InvariantCulture,
+                $"{IdleLimit} = {idleTransaction.TotalMilliseconds:F0}"
+            );
+        Location = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{builder.Host}:{builder.Port}/{builder.Database}"
+        );
         _login = login;
         _settings = builder;
+        _searchPath = SearchPath.Of(builder);
 
         // An outdated silo remains a member, so the reserved pool stays open to it.
-        _sessions = new SessionInitializer(_limitIdle, reservedFor is null ? Commits : null);
+        _sessions = new SessionInitializer(
+            _limitIdle,
+            _searchPath,
+            reservedFor is null ? Commits : null
+        );
         _dataSource = login
             .CreateBuilder(builder)
             .UsePhysicalConnectionInitializer(_sessions.Initialize, _sessions.InitializeAsync)
@@ -225,19 +238,23 @@ internal sealed class PostgreSqlDatabase : Database
         CancellationToken cancellationToken
     )
     {
-        // CREATE SCHEMA IF NOT EXISTS needs the privilege even if the schema exists.
-        if (
-            _quotedSchema is null
-            || await connection.ScalarAsync("SELECT current_schema()", cancellationToken) is string
-        )
+        if (_searchPath is null)
             return;
 
+        // The new schema is rolled back if the session would not use it.
         await using var transaction = await BeginAsync(connection, cancellationToken);
-        await LockMigrationsAsync(connection, cancellationToken);
-        await connection.RunAsync(
-            $"CREATE SCHEMA IF NOT EXISTS {_quotedSchema}",
-            cancellationToken
-        );
+        if (_quotedSchema is not null && !await HasSchemaAsync(connection, cancellationToken))
+        {
+            await LockMigrationsAsync(connection, cancellationToken);
+            await connection.RunAsync(
+                $"CREATE SCHEMA IF NOT EXISTS {_quotedSchema}",
+                cancellationToken
+            );
+        }
+
+        await using (var query = _searchPath.CreateQuery(connection))
+        await using (var result = await query.ExecuteReaderAsync(cancellationToken))
+            _searchPath.Require(result, mustExist: true);
         await transaction.CommitAsync(cancellationToken);
     }
 
@@ -270,6 +287,11 @@ internal sealed class PostgreSqlDatabase : Database
         ClearPools();
         return false;
     }
+
+    public override Task<string?> FindWriteRejectionAsync(
+        DbConnection connection,
+        CancellationToken cancellationToken
+    ) => WriteRejections.FindAsync(connection, cancellationToken);
 
     public override async Task<DbConnection> OpenAsync(CancellationToken cancellationToken)
     {
@@ -341,6 +363,15 @@ internal sealed class PostgreSqlDatabase : Database
             await _reserved.Value.DisposeAsync();
         await base.DisposeAsync();
     }
+
+    // CREATE SCHEMA IF NOT EXISTS needs the privilege even if the schema exists.
+    private async Task<bool> HasSchemaAsync(DbConnection connection, CancellationToken token) =>
+        await connection.ScalarAsync(
+            "SELECT to_regnamespace(@schema) IS NOT NULL",
+            token,
+            ("schema", _quotedSchema)
+        )
+            is true;
 
     /// <summary>Detects session sharing. A dedicated session has a stable backend process that no other connection uses.</summary>
     private async Task<bool> IsSharedAsync(

@@ -1,9 +1,11 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Operations;
 
@@ -18,7 +20,9 @@ internal sealed class SqlCatalog(Database database) : ICatalog
         var bytes = Encoding.UTF8.GetByteCount(entry.Summary);
         if (bytes > MaxSummaryBytes)
             throw new InvalidInputException(
-                $"Cannot store the summary of {entry.Kind} '{entry.Key}': it has {bytes} bytes, which exceeds the limit of {MaxSummaryBytes}. Shorten the summary."
+                Invariant(
+                    $"Cannot store the summary of {entry.Kind} '{entry.Key}': it has {bytes} bytes, which exceeds the limit of {MaxSummaryBytes}. Shorten the summary."
+                )
             );
         return database.RunGroupedAsync(
             "write the catalog",
@@ -48,11 +52,11 @@ internal sealed class SqlCatalog(Database database) : ICatalog
     {
         if (query.Limit is < 1 or > MaxLimit)
             throw new InvalidInputException(
-                $"The page size must be 1 to {MaxLimit} rows, got {query.Limit}."
+                Invariant($"The page size must be 1 to {MaxLimit} rows, got {query.Limit}.")
             );
         if (query.Offset < 0)
             throw new InvalidInputException(
-                $"The page offset must be 0 or greater, got {query.Offset}."
+                Invariant($"The page offset must be 0 or greater, got {query.Offset}.")
             );
 
         var sql = new StringBuilder(
@@ -118,12 +122,15 @@ internal sealed class SqlCatalog(Database database) : ICatalog
         var text = query.SearchesSummary ? "key || ' ' || summary" : "key";
         foreach (var (index, word) in query.Words.Index())
         {
-            sql.Append($" AND lower({text}) LIKE @word{index} ESCAPE '!'");
+            sql.Append(
+                CultureInfo.InvariantCulture,
+                $" AND lower({text}) LIKE @word{index} ESCAPE '!'"
+            );
             var literal = word.ToLowerInvariant()
                 .Replace("!", "!!")
                 .Replace("%", "!%")
                 .Replace("_", "!_");
-            parameters.Add(($"word{index}", $"%{literal}%"));
+            parameters.Add((Invariant($"word{index}"), $"%{literal}%"));
         }
     }
 

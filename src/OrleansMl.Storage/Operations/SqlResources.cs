@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Reflection;
 using System.Security.Cryptography;
 using System.Text;
@@ -23,7 +24,7 @@ internal static class SqlResources
                     var title = name[5..^4];
                     var finishing = title.EndsWith(FinishingMark, StringComparison.Ordinal);
                     return new SqlMigration(
-                        int.Parse(name.AsSpan(0, 4)),
+                        int.Parse(name.AsSpan(0, 4), CultureInfo.InvariantCulture),
                         finishing ? title[..^FinishingMark.Length] : title,
                         finishing,
                         sql,

@@ -143,7 +143,10 @@ internal sealed class SqlSiloFence(
         CancellationToken cancellationToken
     )
     {
-        (string, object?) tags = ("tags", DatabaseText.Json(silos.Select(SiloTag.Of).Order()));
+        (string, object?) tags = (
+            "tags",
+            DatabaseText.Json(silos.Select(SiloTag.Of).Order(StringComparer.Ordinal))
+        );
         // The main pool may be full of statements that wait for the dead silo's locks.
         return database.Reserved.ExecuteAsync(
             "fence dead silos",

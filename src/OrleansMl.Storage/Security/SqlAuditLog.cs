@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Security;
 
@@ -69,7 +70,9 @@ internal sealed class SqlAuditLog(Database database, TimeProvider time) : IAudit
         ArgumentNullException.ThrowIfNull(query);
         if (query.Limit is < 1 or > MaxLimit)
             throw new InvalidInputException(
-                $"The audit log page size must be 1 to {MaxLimit} records, got {query.Limit}."
+                Invariant(
+                    $"The audit log page size must be 1 to {MaxLimit} records, got {query.Limit}."
+                )
             );
         var sql = new StringBuilder(
             "SELECT id, at_ticks, actor, action, subject, outcome, detail, origin, request FROM oml_audit WHERE 1 = 1"

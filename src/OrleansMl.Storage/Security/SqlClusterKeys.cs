@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using OrleansMl.Core.Security;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Security;
 
@@ -24,7 +25,7 @@ internal sealed class SqlClusterKeys(Database database, TimeProvider time) : ICl
     public async Task<string?> AddAsync(string newest, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(newest);
-        var next = $"k{Number(newest) + 1}";
+        var next = Invariant($"k{Number(newest) + 1}");
         var secret = await InsertAsync(next, cancellationToken);
         // The insert may have been retried after succeeding, so compare secrets to see whether this call won.
         return (await SelectAsync(cancellationToken)).Any(key =>

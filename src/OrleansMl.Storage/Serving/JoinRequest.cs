@@ -3,8 +3,4 @@ using OrleansMl.Core.Monitoring.Quality;
 namespace OrleansMl.Storage.Serving;
 
 /// <summary>One call of <see cref="IQualityStore.JoinAsync"/>.</summary>
-internal sealed record JoinRequest(
-    JoinContext Context,
-    IReadOnlyList<GroundTruthOutcome> Outcomes,
-    DateTimeOffset Young
-);
+internal sealed record JoinRequest(JoinContext Context, IReadOnlyList<GroundTruthOutcome> Outcomes);

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Storage.Operations;
@@ -48,8 +47,6 @@ internal sealed class PredictionRows(
                 ? order
                 : a.Row.CompareTo(b.Row)
     );
-
-    private readonly Dictionary<string, bool> _storedRequests = [];
 
     private (string, object?)[] Scope =>
         [
@@ -100,17 +97,13 @@ internal sealed class PredictionRows(
     }
 
     /// <summary>Joins the outcomes of several requests, with the results that they would have had one after the other.</summary>
-    public async Task<JoinResult[]> JoinAsync(
+    public async Task<JoinStatus[][]> JoinAsync(
         IReadOnlyList<JoinRequest> requests,
         CancellationToken cancellationToken
     )
     {
         var byRequest = requests
-            .Select(request =>
-                request
-                    .Outcomes.Select(outcome => new Report(outcome, outcome.At >= request.Young))
-                    .ToList()
-            )
+            .Select(request => request.Outcomes.Select(outcome => new Report(outcome)).ToList())
             .ToList();
 
         // An upsert may change a row only once, so a row's further outcomes take further passes.
@@ -125,15 +118,7 @@ internal sealed class PredictionRows(
             joined.AddRange(await JoinDistinctAsync([.. pass], cancellationToken));
         await CountAsync(joined, cancellationToken);
 
-        return
-        [
-            .. byRequest.Select(reports => new JoinResult
-            {
-                Joined = reports.Count(report => report.Status is Status.Joined),
-                Repeated = reports.Count(report => report.Status is Status.Repeated),
-                Unknown = reports.Count(report => report.Status is Status.Unknown),
-            }),
-        ];
+        return [.. byRequest.Select(reports => reports.Select(report => report.Status).ToArray())];
     }
 
     private async Task<List<JoinedRow>> JoinDistinctAsync(
@@ -154,13 +139,13 @@ internal sealed class PredictionRows(
                 ("version", Array.ConvertAll(rows, row => row.Version)),
                 ("predicted_at", Array.ConvertAll(rows, row => row.At.ToUnixTimeMilliseconds())),
                 ("label", Array.ConvertAll(rows, row => row.Label)),
-                ("actual", Array.ConvertAll(rows, row => Text(row.Actual))),
+                ("actual", Array.ConvertAll(rows, row => StoredNumbers.Format(row.Actual))),
                 ("query_name", Array.ConvertAll(rows, row => row.Query)),
             ],
             OnRow = row =>
             {
                 var report = byKey[(row.GetString(0), (int)row.GetInt64(1))];
-                report.Status = Status.Unknown;
+                report.Status = JoinStatus.Unknown;
                 if (row.IsDBNull(ValueColumn))
                     early.Add(report);
                 else
@@ -172,21 +157,20 @@ internal sealed class PredictionRows(
 
         var joined = await KeepScorableAsync(claimed, cancellationToken);
         foreach (var row in joined)
-            byKey[(row.Prediction.Id, row.Prediction.Row)].Status = Status.Joined;
+            byKey[(row.Prediction.Id, row.Prediction.Row)].Status = JoinStatus.Joined;
         return joined;
     }
 
-    /// <summary>Keeps the outcomes whose prediction may still arrive, and deletes the others.</summary>
+    /// <summary>Keeps the outcomes whose prediction will arrive, and deletes the others.</summary>
     private async Task KeepExpectedAsync(List<Report> early, CancellationToken cancellationToken)
     {
         List<(string, object?)[]> unknown = [];
         foreach (var report in early)
         {
-            var (id, row) = report.Key;
-            if (report.IsYoung && (row == 0 || !await IsStoredAsync(id, cancellationToken)))
-                report.Status = Status.Joined;
+            if (report.Outcome.IsEarly)
+                report.Status = JoinStatus.Joined;
             else
-                unknown.Add(Key(id, row));
+                unknown.Add(Key(report.Key.Id, report.Key.Row));
         }
 
         if (unknown.Count > 0)
@@ -195,21 +179,6 @@ internal sealed class PredictionRows(
                 unknown,
                 cancellationToken
             );
-    }
-
-    // A request is stored whole, so its first row stands for all.
-    private async Task<bool> IsStoredAsync(string id, CancellationToken cancellationToken)
-    {
-        if (_storedRequests.TryGetValue(id, out var isStored))
-            return isStored;
-
-        var first = await connection.ScalarAsync(
-            $"SELECT 1 FROM oml_quality_prediction WHERE {Row} AND value IS NOT NULL",
-            cancellationToken,
-            Key(id, 0)
-        );
-        _storedRequests[id] = first is not null;
-        return first is not null;
     }
 
     /// <summary>Returns the rows that can be scored, and frees the others for a valid outcome.</summary>
@@ -321,7 +290,7 @@ internal sealed class PredictionRows(
             prediction.Version,
             prediction.At,
             Text(row, labelColumn),
-            Number(Text(row, labelColumn + 1))
+            StoredNumbers.Parse(Text(row, labelColumn + 1))
         )
         {
             Query = Text(row, labelColumn + 2),
@@ -333,22 +302,11 @@ internal sealed class PredictionRows(
     private static string? Text(DbDataReader row, int column) =>
         row.IsDBNull(column) ? null : row.GetString(column);
 
-    private static string? Text(double? number) => number?.ToString("R");
-
-    private static double? Number(string? text) => text is null ? null : double.Parse(text);
-
-    private enum Status
-    {
-        Repeated,
-        Unknown,
-        Joined,
-    }
-
-    private sealed record Report(GroundTruthOutcome Outcome, bool IsYoung)
+    private sealed record Report(GroundTruthOutcome Outcome)
     {
         public (string Id, int Row) Key => (Outcome.Id, Outcome.Row);
 
         // The upsert does not return a row that already has an outcome.
-        public Status Status { get; set; } = Status.Repeated;
+        public JoinStatus Status { get; set; } = JoinStatus.Repeated;
     }
 }

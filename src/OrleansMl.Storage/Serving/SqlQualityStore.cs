@@ -1,5 +1,5 @@
 using System.Data.Common;
-using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Contracts;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Storage.Operations;
@@ -14,7 +14,7 @@ internal sealed class SqlQualityStore(Database database, TimeProvider time) : IQ
     private readonly GroupedWrites<
         (string Model, QualityPeriod Window),
         JoinRequest,
-        JoinResult
+        JoinStatus[]
     > _joins = new(
         database,
         time,
@@ -23,27 +23,35 @@ internal sealed class SqlQualityStore(Database database, TimeProvider time) : IQ
         (connection, _, requests, token) => JoinGroupAsync(database, connection, requests, token)
     );
 
-    public Task<int> AddAsync(
+    public async Task<int> AddAsync(
         JoinContext context,
         IReadOnlyList<LoggedPrediction> predictions,
         CancellationToken cancellationToken
-    ) =>
-        database.TransactAsync(
-            "store predictions",
-            (connection, token) =>
-                new PredictionRows(database, connection, context).AddAsync(predictions, token),
-            cancellationToken
-        );
+    )
+    {
+        try
+        {
+            return await database.TransactAsync(
+                "store predictions",
+                (connection, token) =>
+                    new PredictionRows(database, connection, context).AddAsync(predictions, token),
+                cancellationToken
+            );
+        }
+        catch (DbException error) when (DatabaseRetry.IsCausedByRow(error))
+        {
+            throw new InvalidInputException($"The database rejected a row: {error.Message}", error);
+        }
+    }
 
-    public Task<JoinResult> JoinAsync(
+    public Task<JoinStatus[]> JoinAsync(
         JoinContext context,
         IReadOnlyList<GroundTruthOutcome> outcomes,
-        DateTimeOffset young,
         CancellationToken cancellationToken
     ) =>
         _joins.WriteAsync(
             (context.Model, context.Window),
-            new JoinRequest(context, outcomes, young),
+            new JoinRequest(context, outcomes),
             outcomes.Count,
             cancellationToken
         );
@@ -150,7 +158,7 @@ internal sealed class SqlQualityStore(Database database, TimeProvider time) : IQ
             cancellationToken
         );
 
-    private static Task<JoinResult[]> JoinGroupAsync(
+    private static Task<JoinStatus[][]> JoinGroupAsync(
         Database database,
         DbConnection connection,
         IReadOnlyList<JoinRequest> requests,

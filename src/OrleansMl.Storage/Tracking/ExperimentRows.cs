@@ -2,6 +2,7 @@ using System.Data.Common;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Tracking;
 
@@ -92,7 +93,7 @@ internal sealed class ExperimentRows(Database database, TimeProvider time)
             Project = row.GetString(1),
             Name = row.GetString(2),
             ArtifactLocation =
-                RunReader.TextOrNull(row, 3) ?? $"mlflow-artifacts:/{row.GetInt64(0)}",
+                RunReader.TextOrNull(row, 3) ?? Invariant($"mlflow-artifacts:/{row.GetInt64(0)}"),
             IsDefault = row.GetInt64(4) == 1,
             Tags = DatabaseText.Parse<Dictionary<string, string>>(row.GetString(5)),
             CreationTime = row.GetInt64(6),

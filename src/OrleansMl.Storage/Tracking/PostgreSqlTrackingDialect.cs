@@ -1,6 +1,7 @@
 using System.Data;
 using System.Data.Common;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Tracking;
 
@@ -64,7 +65,10 @@ internal sealed class PostgreSqlTrackingDialect : TrackingDialect
         var columns = rows.First()
             .Select(
                 (first, i) =>
-                    (Name: $"c{i}", Value: first is long ? Column<long>(i) : Column<string>(i))
+                    (
+                        Name: Invariant($"c{i}"),
+                        Value: first is long ? Column<long>(i) : Column<string>(i)
+                    )
             )
             .ToArray();
         var arrays = string.Join(", ", columns.Select(column => $"@{column.Name}"));

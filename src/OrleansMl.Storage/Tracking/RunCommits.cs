@@ -2,6 +2,7 @@ using System.Data.Common;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Tracking;
 
@@ -31,7 +32,9 @@ internal sealed class RunCommits(
         {
             if (_queuedRows >= options.MaxQueuedRows)
                 throw new OverloadedException(
-                    $"The database's write queue is full: {_queuedRows} metrics, parameters and tags are waiting (Storage:Tracking:MaxQueuedRows). Try again."
+                    Invariant(
+                        $"The database's write queue is full: {_queuedRows} metrics, parameters and tags are waiting (Storage:Tracking:MaxQueuedRows). Try again."
+                    )
                 );
 
             _queue.Enqueue(write);

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Tracking;
 
@@ -83,7 +84,9 @@ internal sealed class RunReader(
 
         Task<ILookup<long, KeyValuePair<string, string>>> ValuesAsync(long kind) =>
             ByRunAsync(
-                $"SELECT key, value, run FROM oml_run_value {ofRuns} AND kind = {kind} ORDER BY run, kind, key",
+                Invariant(
+                    $"SELECT key, value, run FROM oml_run_value {ofRuns} AND kind = {kind} ORDER BY run, kind, key"
+                ),
                 row => KeyValuePair.Create(row.GetString(0), row.GetString(1))
             );
 

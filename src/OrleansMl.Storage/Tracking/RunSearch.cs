@@ -2,6 +2,7 @@ using System.Data.Common;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Tracking.Search;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Tracking;
 
@@ -121,7 +122,10 @@ internal sealed class RunSearch(
                 continue;
 
             var matches = (
-                await NumbersAsync($"SELECT count(*) FROM ({text} LIMIT {fewest}) AS matches", sql)
+                await NumbersAsync(
+                    Invariant($"SELECT count(*) FROM ({text} LIMIT {fewest}) AS matches"),
+                    sql
+                )
             )[0];
             if (matches < fewest)
             {
@@ -246,8 +250,9 @@ internal sealed class RunSearch(
             $"(SELECT {sql.Where(view, byIsAttribute[true])} FROM oml_tracked_run r WHERE r.seq = i.run)"
         );
 
-        var text =
-            $"SELECT i.run, {value} FROM {RunSql.TableOf(key.Field)} i WHERE {string.Join(" AND ", conditions)} ORDER BY {value} {(key.IsAscending ? "ASC" : "DESC")} LIMIT {count}";
+        var text = Invariant(
+            $"SELECT i.run, {value} FROM {RunSql.TableOf(key.Field)} i WHERE {string.Join(" AND ", conditions)} ORDER BY {value} {(key.IsAscending ? "ASC" : "DESC")} LIMIT {count}"
+        );
         return connection.QueryAsync(
             text,
             row => (row.GetInt64(0), row.GetValue(1)),
@@ -272,7 +277,9 @@ internal sealed class RunSearch(
     {
         var sql = new RunSql(dialect);
         return NumbersAsync(
-            $"SELECT r.seq FROM oml_tracked_run r WHERE {source(sql)} AND {sql.Where(view, filter)} ORDER BY {sql.OrderBy(order)} LIMIT {count}",
+            Invariant(
+                $"SELECT r.seq FROM oml_tracked_run r WHERE {source(sql)} AND {sql.Where(view, filter)} ORDER BY {sql.OrderBy(order)} LIMIT {count}"
+            ),
             sql
         );
     }

@@ -5,6 +5,7 @@ using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Tracking.Evaluation;
 using OrleansMl.Core.Tracking.Search;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Tracking;
 
@@ -120,7 +121,9 @@ internal sealed class SqlEvaluationDatasetStore(Database database, TimeProvider 
                 var inserted = await MergeAsync(connection, id, byId, token);
                 if (dataset.RecordCount + inserted > MaxRecords)
                     throw new ConflictException(
-                        $"An evaluation dataset can have at most {MaxRecords} records, but '{dataset.Name}' would have {dataset.RecordCount + inserted}. Split it."
+                        Invariant(
+                            $"An evaluation dataset can have at most {MaxRecords} records, but '{dataset.Name}' would have {dataset.RecordCount + inserted}. Split it."
+                        )
                     );
 
                 var changed = Revise(dataset, inserted) with

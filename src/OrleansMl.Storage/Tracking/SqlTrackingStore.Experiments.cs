@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Tracking;
 
@@ -39,7 +40,9 @@ internal sealed partial class SqlTrackingStore
                     )!;
                 if (count >= options.MaxExperiments)
                     throw new ConflictException(
-                        $"Project '{project}' has {count} experiments, the limit set by Storage:Tracking:MaxExperiments. Log to an existing experiment, or raise the limit."
+                        Invariant(
+                            $"Project '{project}' has {count} experiments, the limit set by Storage:Tracking:MaxExperiments. Log to an existing experiment, or raise the limit."
+                        )
                     );
 
                 var created = await _experiments.InsertAsync(
@@ -59,7 +62,9 @@ internal sealed partial class SqlTrackingStore
                     return created;
 
                 // The location is stored, so that the experiment keeps its files if the option changes.
-                var location = $"{options.DefaultArtifactRoot.TrimEnd('/')}/{created.Id}";
+                var location = Invariant(
+                    $"{options.DefaultArtifactRoot.TrimEnd('/')}/{created.Id}"
+                );
                 await connection.RunAsync(
                     "UPDATE oml_experiment SET artifact_location = @location WHERE id = @id",
                     token,
@@ -180,7 +185,7 @@ internal sealed partial class SqlTrackingStore
                     tags[key] = value;
                 else if (!tags.Remove(key))
                     throw new NotFoundException(
-                        $"No tag with name: {key} in experiment with id {id}."
+                        Invariant($"No tag with name: {key} in experiment with id {id}.")
                     );
 
                 return await connection.RunAsync(

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Tracking;
 
@@ -8,13 +9,15 @@ internal static class TrackingErrors
     public static NotFoundException NoRun(string id) => new($"Run with id={id} not found.");
 
     public static NotFoundException NoExperiment(long id) =>
-        new($"No Experiment with id={id} exists.");
+        new(Invariant($"No Experiment with id={id} exists."));
 
     public static InvalidInputException RunDeleted(string id) =>
         new($"The run {id} must be in the 'active' state, but it is deleted. Restore it first.");
 
     public static InvalidInputException ExperimentDeleted(long id) =>
         new(
-            $"The experiment {id} must be in the 'active' state, but it is deleted. Restore it first."
+            Invariant(
+                $"The experiment {id} must be in the 'active' state, but it is deleted. Restore it first."
+            )
         );
 }

@@ -1,9 +1,11 @@
 using System.Data.Common;
+using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Storage.Operations;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Training;
 
@@ -93,7 +95,7 @@ internal sealed class SqlTrainingMetricsStore(Database database) : ITrainingMetr
     {
         if (limit < 1)
             throw new InvalidInputException(
-                $"The metric point limit must be at least 1, got {limit}."
+                Invariant($"The metric point limit must be at least 1, got {limit}.")
             );
         var points = await database.ExecuteAsync(
             "read metrics",
@@ -125,7 +127,12 @@ internal sealed class SqlTrainingMetricsStore(Database database) : ITrainingMetr
             },
             cancellationToken
         );
-        return [.. points.OrderBy(point => point.Step).ThenBy(point => point.Series)];
+        return
+        [
+            .. points
+                .OrderBy(point => point.Step)
+                .ThenBy(point => point.Series, StringComparer.Ordinal),
+        ];
     }
 
     private static Task<List<MetricPoint>> ReadThinnedAsync(
@@ -184,16 +191,22 @@ internal sealed class SqlTrainingMetricsStore(Database database) : ITrainingMetr
         );
         if (current is null)
             throw new ConflictException(
-                $"Attempt {attempt} of run '{run}' has not started. Start it before sending its metrics."
+                Invariant(
+                    $"Attempt {attempt} of run '{run}' has not started. Start it before sending its metrics."
+                )
             );
-        var newest = Convert.ToInt32(current);
+        var newest = Convert.ToInt32(current, CultureInfo.InvariantCulture);
         if (attempt < newest)
             throw new StaleAttemptException(
-                $"Attempt {attempt} of run '{run}' is stale: attempt {newest} has started. Metrics of the stale attempt are rejected."
+                Invariant(
+                    $"Attempt {attempt} of run '{run}' is stale: attempt {newest} has started. Metrics of the stale attempt are rejected."
+                )
             );
         if (attempt > newest)
             throw new ConflictException(
-                $"Attempt {attempt} of run '{run}' has not started (the latest attempt is {newest}). Start it before sending its metrics."
+                Invariant(
+                    $"Attempt {attempt} of run '{run}' has not started (the latest attempt is {newest}). Start it before sending its metrics."
+                )
             );
     }
 }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using OrleansMl.Updates.Safetensors;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Codecs;
 
@@ -17,7 +18,8 @@ public static class ClusterTensors
 
     /// <summary>Returns the name prefix of a model's tensors.</summary>
     /// <param name="cluster">The zero-based model index.</param>
-    public static string Prefix(int cluster) => cluster == 0 ? "" : $"{Others}{cluster}/";
+    public static string Prefix(int cluster) =>
+        cluster == 0 ? "" : Invariant($"{Others}{cluster}/");
 
     /// <summary>Checks whether a tensor belongs to a model other than the first.</summary>
     public static bool IsOther(string name)

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using OrleansMl.Updates.Numbers;
 using OrleansMl.Updates.Safetensors;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Codecs;
 
@@ -41,7 +42,9 @@ public sealed class Float32Codec : IUpdateCodec
         ArgumentNullException.ThrowIfNull(into);
         if (delta.Length != layout.Elements)
             throw new ArgumentException(
-                $"The update has {delta.Length} elements, but the model has {layout.Elements}.",
+                Invariant(
+                    $"The update has {delta.Length} elements, but the model has {layout.Elements}."
+                ),
                 nameof(delta)
             );
         var place = 0;

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Codecs;
 
@@ -33,7 +34,9 @@ public static class UpdateCodecs
         ArgumentNullException.ThrowIfNull(layout);
         if (layout.Elements > Array.MaxLength)
             throw new InvalidInputException(
-                $"update.encoding: top_k and random_mask support at most {Array.MaxLength} values, but the model has {layout.Elements}. Use the encoding int8 or int4 instead."
+                Invariant(
+                    $"update.encoding: top_k and random_mask support at most {Array.MaxLength} values, but the model has {layout.Elements}. Use the encoding int8 or int4 instead."
+                )
             );
         return (int)Math.Min(layout.Elements, Math.Ceiling(share * layout.Elements));
     }
@@ -42,7 +45,7 @@ public static class UpdateCodecs
         share > 0 && share <= 1
             ? share
             : throw new InvalidInputException(
-                $"update.share: expected a number above 0 and at most 1, got {share}."
+                Invariant($"update.share: expected a number above 0 and at most 1, got {share}.")
             );
 
     internal static void CheckLength(UpdateLayout layout, int elements)
@@ -50,7 +53,9 @@ public static class UpdateCodecs
         ArgumentNullException.ThrowIfNull(layout);
         if (elements != layout.Elements)
             throw new ArgumentException(
-                $"The update has {elements} elements, but the model has {layout.Elements}.",
+                Invariant(
+                    $"The update has {elements} elements, but the model has {layout.Elements}."
+                ),
                 nameof(elements)
             );
     }

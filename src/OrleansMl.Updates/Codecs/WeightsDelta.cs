@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.ComponentModel;
 using System.IO.Compression;
 using System.Security.Cryptography;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Codecs;
 
@@ -54,7 +55,9 @@ public static class WeightsDelta
             var bytes = CopyHeader(next, packed, after.Length);
             if (bytes != oldBytes || bytes % Word != 0)
                 throw new InvalidDataException(
-                    $"A weights delta requires two 32-bit float arrays of equal size, but the new weights have {bytes} bytes and the old weights have {oldBytes} bytes."
+                    Invariant(
+                        $"A weights delta requires two 32-bit float arrays of equal size, but the new weights have {bytes} bytes and the old weights have {oldBytes} bytes."
+                    )
                 );
             var a = new byte[BlockBytes];
             var b = new byte[BlockBytes];
@@ -140,7 +143,9 @@ public static class WeightsDelta
         var header = BinaryPrimitives.ReadInt64LittleEndian(buffer);
         if (header < 0 || header > length - LengthBytes)
             throw new InvalidDataException(
-                $"The weights declare a header of {header} bytes; expected at most {length - LengthBytes}."
+                Invariant(
+                    $"The weights declare a header of {header} bytes; expected at most {length - LengthBytes}."
+                )
             );
         for (var left = header; left > 0; left -= buffer.Length)
         {

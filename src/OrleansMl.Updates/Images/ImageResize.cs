@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using OrleansMl.Contracts;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Images;
 
@@ -35,7 +36,7 @@ public sealed record ImageResize(int Height, int Width)
     {
         if (Channels is not (1 or 3))
             throw new InvalidInputException(
-                $"the image input has {Channels} channels, expected 1 or 3."
+                Invariant($"the image input has {Channels} channels, expected 1 or 3.")
             );
 
         var (height, width) = SizeBeforeCrop(1, 1);
@@ -46,7 +47,9 @@ public sealed record ImageResize(int Height, int Width)
             || Width > width
         )
             throw new InvalidInputException(
-                $"images are resized to {height} × {width} and cropped to {Height} × {Width} pixels, expected sizes from 1 to {MaxSide:N0} and a crop that fits into the resized image."
+                Invariant(
+                    $"images are resized to {height} × {width} and cropped to {Height} × {Width} pixels, expected sizes from 1 to {MaxSide:N0} and a crop that fits into the resized image."
+                )
             );
     }
 

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Images;
 
@@ -88,8 +89,12 @@ public sealed record SegmentationMask(ReadOnlyMemory<byte> Values, int Height, i
         )
             return null;
 
-        var ignored = encoding.IgnoreIndex is { } index ? $", or {index} to be ignored" : "";
-        return $"has the value {unknown}, expected one of {Describe(encoding.Values)}{ignored}. The output feature's mask_values and ignore_index set these.";
+        var ignored = encoding.IgnoreIndex is { } index
+            ? Invariant($", or {index} to be ignored")
+            : "";
+        return Invariant(
+            $"has the value {unknown}, expected one of {Describe(encoding.Values)}{ignored}. The output feature's mask_values and ignore_index set these."
+        );
     }
 
     /// <summary>Lists mask values for a message.</summary>
@@ -98,7 +103,7 @@ public sealed record SegmentationMask(ReadOnlyMemory<byte> Values, int Height, i
         ArgumentNullException.ThrowIfNull(values);
         return values.Count <= MaxListed
             ? string.Join(", ", values)
-            : $"{string.Join(", ", values.Take(MaxListed - 1))}, …, {values[^1]}";
+            : Invariant($"{string.Join(", ", values.Take(MaxListed - 1))}, …, {values[^1]}");
     }
 
     private static int Nearest(int position, int source, int target) =>

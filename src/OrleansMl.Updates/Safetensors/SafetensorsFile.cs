@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Safetensors;
 
@@ -30,7 +31,9 @@ public sealed class SafetensorsFile
             );
             if (tensor.Data.Length != expected)
                 throw new ArgumentException(
-                    $"'{tensor.Name}' has {tensor.Data.Length} bytes, but its type and shape require {expected}.",
+                    Invariant(
+                        $"'{tensor.Name}' has {tensor.Data.Length} bytes, but its type and shape require {expected}."
+                    ),
                     nameof(tensors)
                 );
         }

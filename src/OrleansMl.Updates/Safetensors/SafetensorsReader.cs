@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Text.Json;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Safetensors;
 
@@ -35,12 +37,16 @@ internal static class SafetensorsReader
     public static int HeaderBytes(ReadOnlySpan<byte> first, long fileBytes, long max)
     {
         if (first.Length < 8)
-            throw new InvalidDataException($"it has {fileBytes} bytes, expected at least 8.");
+            throw new InvalidDataException(
+                Invariant($"it has {fileBytes} bytes, expected at least 8.")
+            );
         var bytes = BinaryPrimitives.ReadInt64LittleEndian(first);
         max = Math.Min(max, MaxHeaderBytes);
         if (bytes < 2 || bytes > max || bytes > fileBytes - 8)
             throw new InvalidDataException(
-                $"the file declares a header of {bytes} bytes and is {fileBytes} bytes long. The header must be 2 to {max} bytes long and must fit in the file."
+                Invariant(
+                    $"the file declares a header of {bytes} bytes and is {fileBytes} bytes long. The header must be 2 to {max} bytes long and must fit in the file."
+                )
             );
         return (int)bytes;
     }
@@ -150,7 +156,9 @@ internal static class SafetensorsReader
             var number = json.GetInt64();
             if (number < 0)
                 throw new InvalidDataException(
-                    $"'{what}' contains the negative number {number}; expected 0 or more."
+                    Invariant(
+                        $"'{what}' contains the negative number {number}; expected 0 or more."
+                    )
                 );
             numbers.Add(number);
         }
@@ -177,22 +185,30 @@ internal static class SafetensorsReader
         {
             if (entry.Begin != place || entry.End < entry.Begin || entry.End > bytes)
                 throw new InvalidDataException(
-                    $"Tensor '{entry.Name}' has invalid offsets: it spans bytes {entry.Begin} to {entry.End}. It must start at byte {place}, because tensors are stored back to back. It must end by byte {bytes}, where the data ends."
+                    Invariant(
+                        $"Tensor '{entry.Name}' has invalid offsets: it spans bytes {entry.Begin} to {entry.End}. It must start at byte {place}, because tensors are stored back to back. It must end by byte {bytes}, where the data ends."
+                    )
                 );
             place = entry.End;
             var size = entry.Bytes();
             if (size != entry.End - entry.Begin)
                 throw new InvalidDataException(
-                    $"According to its offsets, tensor '{entry.Name}' takes {entry.End - entry.Begin} bytes, but its type and shape require {size?.ToString() ?? "more than the maximum size"}."
+                    Invariant(
+                        $"According to its offsets, tensor '{entry.Name}' takes {entry.End - entry.Begin} bytes, but its type and shape require {size?.ToString(CultureInfo.InvariantCulture) ?? "more than the maximum size"}."
+                    )
                 );
             if (size > Array.MaxLength)
                 throw new InvalidDataException(
-                    $"'{entry.Name}' takes {size} bytes, but at most {Array.MaxLength} can be read."
+                    Invariant(
+                        $"'{entry.Name}' takes {size} bytes, but at most {Array.MaxLength} can be read."
+                    )
                 );
         }
         if (place != bytes)
             throw new InvalidDataException(
-                $"the header declares {place} bytes of tensor data, but {bytes} bytes follow the header."
+                Invariant(
+                    $"the header declares {place} bytes of tensor data, but {bytes} bytes follow the header."
+                )
             );
     }
 }

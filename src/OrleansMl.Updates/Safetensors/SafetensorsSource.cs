@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Microsoft.Win32.SafeHandles;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Safetensors;
 
@@ -134,7 +135,7 @@ public sealed class SafetensorsSource : IDisposable
             var read = RandomAccess.Read(file, into, place);
             if (read == 0)
                 throw new EndOfStreamException(
-                    $"The file ends at byte {place}; expected {into.Length} more bytes."
+                    Invariant($"The file ends at byte {place}; expected {into.Length} more bytes.")
                 );
             into = into[read..];
             place += read;

@@ -4,6 +4,7 @@ using System.Globalization;
 using Microsoft.Win32.SafeHandles;
 using OrleansMl.Updates.Codecs;
 using OrleansMl.Updates.Safetensors;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Secure;
 
@@ -34,7 +35,9 @@ public sealed class MaskedUpdate : IDisposable
             && length == elements
                 ? ring
                 : throw new InvalidDataException(
-                    $"The round uses secure aggregation, so the update must hold a single masked array: expected only '{Ring}' {type} [{elements}], got {string.Join(", ", source.Header.Entries.Select(static e => $"'{e.Name}' {e.Type} [{string.Join(", ", e.Shape)}]"))}."
+                    Invariant(
+                        $"The round uses secure aggregation, so the update must hold a single masked array: expected only '{Ring}' {type} [{elements}], got {string.Join(", ", source.Header.Entries.Select(static e => $"'{e.Name}' {e.Type} [{string.Join(", ", e.Shape)}]"))}."
+                    )
                 );
         var metadata = source.Header.Metadata;
         if (metadata.Keys.FirstOrDefault(static key => key != StepsKey) is { } said)

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Security.Cryptography;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Secure;
 
@@ -25,7 +26,9 @@ public sealed class NeighbourGraph
             throw new ArgumentOutOfRangeException(
                 nameof(degree),
                 degree,
-                $"the number of neighbours per device must be {count - 1} (all other devices), or a positive even number less than {count - 1}"
+                Invariant(
+                    $"the number of neighbours per device must be {count - 1} (all other devices), or a positive even number less than {count - 1}"
+                )
             );
         Degree = degree;
         _neighbours = new int[count][];

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Numerics;
 using OrleansMl.Contracts.Federated;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Secure;
 
@@ -33,7 +34,9 @@ public sealed class RingQuantizer
             throw new ArgumentOutOfRangeException(
                 nameof(range),
                 range,
-                $"the value range is too small or too large for {levels} quantization levels. The quantization step would be 2^{-ScaleBits}; expected a step size from 2^-60 to 2^60"
+                Invariant(
+                    $"the value range is too small or too large for {levels} quantization levels. The quantization step would be 2^{-ScaleBits}; expected a step size from 2^-60 to 2^60"
+                )
             );
         _range = range;
         _scale = Math.ScaleB(1, ScaleBits);
@@ -80,10 +83,14 @@ public sealed class RingQuantizer
         var fits = LargestWeight(clients, noise);
         if (maxWeight > fits)
             throw new ArgumentException(
-                $"Secure aggregation's {RingBits}-bit integers can't hold the sum of {clients} updates. Each update has {Levels} quantization levels and an aggregation weight of up to {maxWeight}. With these settings, "
+                Invariant(
+                    $"Secure aggregation's {RingBits}-bit integers can't hold the sum of {clients} updates. Each update has {Levels} quantization levels and an aggregation weight of up to {maxWeight}. With these settings, "
+                )
                     + (
                         fits > 0
-                            ? $"the largest weight that avoids overflow is {fits}. Lower work.max_examples or secure.levels. Alternatively, set ring_bits: 64."
+                            ? Invariant(
+                                $"the largest weight that avoids overflow is {fits}. Lower work.max_examples or secure.levels. Alternatively, set ring_bits: 64."
+                            )
                             : "the sum overflows even with equal weights. Lower secure.levels, or set ring_bits: 64."
                     ),
                 nameof(maxWeight)
@@ -106,7 +113,7 @@ public sealed class RingQuantizer
             double value = values[i];
             if (!double.IsFinite(value))
                 throw new ArgumentException(
-                    $"The value at index {i} is {value}; expected a finite number.",
+                    Invariant($"The value at index {i} is {value}; expected a finite number."),
                     nameof(values)
                 );
             var level = Math.Round(Math.Clamp(value, -_range, _range) * _scale);

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Numerics;
 using System.Numerics.Tensors;
 using System.Runtime.InteropServices;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Secure;
 
@@ -42,7 +43,9 @@ public sealed class RingSum
     {
         if (update.Length % _width != 0 || offset < 0 || offset + update.Length / _width > Elements)
             throw new ArgumentException(
-                $"An update does not fit the array in which secure aggregation sums the updates. The update has {update.Length} bytes and starts at element {offset}. Its size must be a multiple of {_width} bytes. The update must not extend beyond the array's {Elements} elements.",
+                Invariant(
+                    $"An update does not fit the array in which secure aggregation sums the updates. The update has {update.Length} bytes and starts at element {offset}. Its size must be a multiple of {_width} bytes. The update must not extend beyond the array's {Elements} elements."
+                ),
                 nameof(update)
             );
         var ring = _ring.AsSpan((int)(offset * _width), update.Length);

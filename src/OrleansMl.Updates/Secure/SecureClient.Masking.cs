@@ -2,6 +2,7 @@ using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using OrleansMl.Updates.Noise;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Secure;
 
@@ -32,7 +33,9 @@ public sealed partial class SecureClient
         var neighbours = Neighbours.Read(Earlier(SecureStep.Shares));
         if (devices.Length < neighbours.Threshold)
             throw new SecureFailedException(
-                $"Only {devices.Length} of this device's neighbours remain in {_group.Name}, but {neighbours.Threshold} are required for secure aggregation. The device will therefore not send its update."
+                Invariant(
+                    $"Only {devices.Length} of this device's neighbours remain in {_group.Name}, but {neighbours.Threshold} are required for secure aggregation. The device will therefore not send its update."
+                )
             );
         var ring = new byte[(values.Length + 1L) * (quantizer.RingBits / 8)];
         var masks = Masks(devices, neighbours);

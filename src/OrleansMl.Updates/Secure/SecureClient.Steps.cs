@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Secure;
 
@@ -65,7 +66,9 @@ public sealed partial class SecureClient
             || survivors.Any(device => device != _device && Array.BinarySearch(known, device) < 0)
         )
             throw new SecureFailedException(
-                $"The server sent an invalid list of the devices that remain in {_group.Name}. The list has {survivors.Length} entries. It must have more than {threshold} entries, including one for this device. Every listed device must also have sent its keys."
+                Invariant(
+                    $"The server sent an invalid list of the devices that remain in {_group.Name}. The list has {survivors.Length} entries. It must have more than {threshold} entries, including one for this device. Every listed device must also have sent its keys."
+                )
             );
         _responses[(int)SecureStep.Consistency] = answer.ToArray();
         return SecurePacket.Write(Prove(SecureStatements.Survivors(_context, survivors)));

@@ -1,3 +1,5 @@
+using static System.FormattableString;
+
 namespace OrleansMl.Updates.Secure;
 
 public sealed partial class SecureClient
@@ -24,7 +26,9 @@ public sealed partial class SecureClient
             || survivors.Concat(gone).Any(device => Array.BinarySearch(known, device) < 0)
         )
             throw new SecureFailedException(
-                $"This device will not reveal its secret shares, because the server's list of neighbours in {_group.Name} is invalid. The list has {survivors.Length} active neighbours and {gone.Length} that dropped out. The list must have at least {neighbours.Threshold} active neighbours. It must not name an unknown device, or mark the same device as both active and dropped out."
+                Invariant(
+                    $"This device will not reveal its secret shares, because the server's list of neighbours in {_group.Name} is invalid. The list has {survivors.Length} active neighbours and {gone.Length} that dropped out. The list must have at least {neighbours.Threshold} active neighbours. It must not name an unknown device, or mark the same device as both active and dropped out."
+                )
             );
         const int width = SealedShares.NonceBytes + SealedShares.Bytes;
         var rows = received.Rows("shares", known.Length, width).Span;
@@ -83,7 +87,9 @@ public sealed partial class SecureClient
                 right++;
         if (right < threshold)
             throw new SecureFailedException(
-                $"This device will not reveal its secret shares, because too few other devices confirmed the list of participants in {_group.Name}. Expected at least {threshold} valid signatures, got {right}."
+                Invariant(
+                    $"This device will not reveal its secret shares, because too few other devices confirmed the list of participants in {_group.Name}. Expected at least {threshold} valid signatures, got {right}."
+                )
             );
         return (
             [.. survivors.Where(device => device != _device)],
@@ -114,7 +120,9 @@ public sealed partial class SecureClient
             || Array.BinarySearch(neighbours.Devices, _device) >= 0
         )
             throw new SecureFailedException(
-                $"The server sent invalid secure aggregation settings for {_group.Name}: {count} neighbours and a threshold of {neighbours.Threshold}. A device needs at least {SecureGroup.Least - 1} neighbours. The threshold must be between {min} and the number of neighbours."
+                Invariant(
+                    $"The server sent invalid secure aggregation settings for {_group.Name}: {count} neighbours and a threshold of {neighbours.Threshold}. A device needs at least {SecureGroup.Least - 1} neighbours. The threshold must be between {min} and the number of neighbours."
+                )
             );
         if (!_group.Active)
             return;
@@ -128,7 +136,9 @@ public sealed partial class SecureClient
                 )
             )
                 throw new SecureFailedException(
-                    $"The keys of device {neighbours.Devices[i]} in {_group.Name} are not signed by that device."
+                    Invariant(
+                        $"The keys of device {neighbours.Devices[i]} in {_group.Name} are not signed by that device."
+                    )
                 );
     }
 
@@ -157,7 +167,9 @@ public sealed partial class SecureClient
             Array.BinarySearch(Devices, device) is >= 0 and var place
                 ? place
                 : throw new InvalidDataException(
-                    $"Device {device} is not a neighbour of this device in secure aggregation."
+                    Invariant(
+                        $"Device {device} is not a neighbour of this device in secure aggregation."
+                    )
                 );
     }
 }

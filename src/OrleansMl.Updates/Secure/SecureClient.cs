@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using OrleansMl.Core.Federated.Secure;
 using OrleansMl.Updates.Noise;
 using OrleansMl.Updates.Safetensors;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Secure;
 
@@ -57,7 +58,9 @@ public sealed partial class SecureClient : IDisposable
         ArgumentNullException.ThrowIfNull(group);
         if (group.Active && identity?.ProofBytes != group.ProofBytes)
             throw new ArgumentException(
-                $"{group.Name} uses secure aggregation in 'active' mode, so the device must prove its identity. Pass an IDeviceIdentity whose identity proofs are {group.ProofBytes} bytes long.",
+                Invariant(
+                    $"{group.Name} uses secure aggregation in 'active' mode, so the device must prove its identity. Pass an IDeviceIdentity whose identity proofs are {group.ProofBytes} bytes long."
+                ),
                 nameof(identity)
             );
         _group = group;

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Updates.Safetensors;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Secure;
 
@@ -45,7 +46,9 @@ internal sealed class SecurePacket(SafetensorsFile file)
             || w != width
         )
             throw new InvalidDataException(
-                $"The array '{name}' has type {tensor.Type} and shape [{string.Join(", ", tensor.Shape)}]; expected type U8 and shape [{rows}, {width}]."
+                Invariant(
+                    $"The array '{name}' has type {tensor.Type} and shape [{string.Join(", ", tensor.Shape)}]; expected type U8 and shape [{rows}, {width}]."
+                )
             );
         return tensor.Data;
     }
@@ -73,7 +76,9 @@ internal sealed class SecurePacket(SafetensorsFile file)
         for (var i = 1; i < devices.Length; i++)
             if (devices[i] <= devices[i - 1])
                 throw new InvalidDataException(
-                    $"'{name}' lists device {devices[i]} after device {devices[i - 1]}; expected device numbers in increasing order."
+                    Invariant(
+                        $"'{name}' lists device {devices[i]} after device {devices[i - 1]}; expected device numbers in increasing order."
+                    )
                 );
         return devices;
     }

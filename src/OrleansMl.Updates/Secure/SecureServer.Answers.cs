@@ -1,4 +1,5 @@
 using OrleansMl.Updates.Safetensors;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Secure;
 
@@ -19,7 +20,9 @@ public sealed partial class SecureServer
             return null;
         if (!HasMessage(_steps[place - 1], device))
             throw new SecureFailedException(
-                $"Device {device} is excluded from {_group.Name} because it missed the protocol step '{_steps[place - 1]}'."
+                Invariant(
+                    $"Device {device} is excluded from {_group.Name} because it missed the protocol step '{_steps[place - 1]}'."
+                )
             );
         var own = _roster!.IndexOf(device);
         return step switch

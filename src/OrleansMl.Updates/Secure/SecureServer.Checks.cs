@@ -1,3 +1,5 @@
+using static System.FormattableString;
+
 namespace OrleansMl.Updates.Secure;
 
 public sealed partial class SecureServer
@@ -33,7 +35,9 @@ public sealed partial class SecureServer
                         || !HasMessage(SecureStep.Shares, of)
                     )
                         throw new InvalidDataException(
-                            $"Device {device} claims to hold a secret share from device {of}, but it never received one."
+                            Invariant(
+                                $"Device {device} claims to hold a secret share from device {of}, but it never received one."
+                            )
                         );
                 }
                 break;
@@ -46,6 +50,6 @@ public sealed partial class SecureServer
             return;
         var proof = packet.Rows("proof", 1, _group.ProofBytes);
         if (_proofs?.Verify(device, statement, proof.Span) == false)
-            throw new InvalidDataException($"Device {device}'s signature is invalid.");
+            throw new InvalidDataException(Invariant($"Device {device}'s signature is invalid."));
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Secure;
 
@@ -111,7 +112,9 @@ public sealed partial class SecureServer
                 return secret;
         }
         throw new SecureFailedException(
-            $"Secure aggregation cannot unmask the sum of the updates in {_group.Name}. The server received shares of device {device}'s secret from {count} neighbours, but some of the shares are invalid."
+            Invariant(
+                $"Secure aggregation cannot unmask the sum of the updates in {_group.Name}. The server received shares of device {device}'s secret from {count} neighbours, but some of the shares are invalid."
+            )
         );
     }
 
@@ -148,7 +151,9 @@ public sealed partial class SecureServer
         var threshold = _roster!.Limits.Threshold;
         foreach (var device in _messages[(int)SecureStep.Shares].Keys.Order())
             if (counts.GetValueOrDefault(device) < threshold)
-                return $"{_group.Name}: only {counts.GetValueOrDefault(device)} of device {device}'s neighbours sent their secret shares, but {threshold} are required. The sum cannot be unmasked.";
+                return Invariant(
+                    $"{_group.Name}: only {counts.GetValueOrDefault(device)} of device {device}'s neighbours sent their secret shares, but {threshold} are required. The sum cannot be unmasked."
+                );
         return null;
     }
 

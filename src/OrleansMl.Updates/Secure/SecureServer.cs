@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using OrleansMl.Core.Federated.Secure;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Secure;
 
@@ -186,7 +187,9 @@ public sealed partial class SecureServer : IDisposable
         };
         return devices.Length >= min
             ? null
-            : $"{_group.Name}: only {devices.Length} devices remain after the step {step}, but at least {min} are required. No updates were revealed.";
+            : Invariant(
+                $"{_group.Name}: only {devices.Length} devices remain after the step {step}, but at least {min} are required. No updates were revealed."
+            );
     }
 
     private Dictionary<long, SecurePacket> Packets(SecureStep step) =>

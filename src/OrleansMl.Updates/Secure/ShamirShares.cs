@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.Intrinsics;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Secure;
 
@@ -82,7 +83,7 @@ public static class ShamirShares
                 var distance = place ^ (holders[j] + 1);
                 if (distance == 0)
                     throw new ArgumentException(
-                        $"Secret share holder {holders[i]} is listed twice.",
+                        Invariant($"Secret share holder {holders[i]} is listed twice."),
                         nameof(holders)
                     );
                 exponent -= BinaryField16.LogarithmOf(distance);

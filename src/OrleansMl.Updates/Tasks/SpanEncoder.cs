@@ -2,6 +2,7 @@ using System.Text;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Updates.Tokenizers;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Tasks;
 
@@ -81,7 +82,9 @@ internal sealed class SpanEncoder(TokenEncoding encoding, TextTokenizer tokenize
         {
             if (FindProblem(span, i == 0 ? 0 : spans[i - 1].End, text) is { } problem)
                 throw new InvalidInputException(
-                    $"the span from {span.Start} to {span.End} in '{encoding.Columns[1]}' {problem}"
+                    Invariant(
+                        $"the span from {span.Start} to {span.End} in '{encoding.Columns[1]}' {problem}"
+                    )
                 );
         }
 
@@ -92,7 +95,9 @@ internal sealed class SpanEncoder(TokenEncoding encoding, TextTokenizer tokenize
     {
         const string Unit = "Offsets count Unicode code points, and the end is exclusive.";
         if (span.Start < 0 || span.End <= span.Start || span.End > text.Length)
-            return $"is empty or outside its text of {text.Length:N0} characters. {Unit}";
+            return Invariant(
+                $"is empty or outside its text of {text.Length:N0} characters. {Unit}"
+            );
         if (span.Start < previousEnd)
             return "overlaps another, but a word can belong to only one entity.";
         if (

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Tokenizers;
 
@@ -24,7 +25,9 @@ internal sealed class AddedTokens
             if (growth > MaxGrowth)
             {
                 throw new FormatException(
-                    $"Normalization lengthens the added tokens by more than {MaxGrowth:N0} characters."
+                    Invariant(
+                        $"Normalization lengthens the added tokens by more than {MaxGrowth:N0} characters."
+                    )
                 );
             }
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Tokenizers;
 
@@ -31,7 +32,9 @@ internal static class Normalizers
         if (length > MaxLength)
         {
             throw new InvalidInputException(
-                $"The text has more than {MaxLength:N0} characters after normalization. Shorten it."
+                Invariant(
+                    $"The text has more than {MaxLength:N0} characters after normalization. Shorten it."
+                )
             );
         }
     }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Tokenizers;
 
@@ -48,7 +49,9 @@ internal sealed partial class TextPattern
             throw TokenizerJson.Unsupported(
                 "pattern",
                 pattern,
-                $"patterns that require at most {MaxRepetitions:N0} repetitions of groups"
+                Invariant(
+                    $"patterns that require at most {MaxRepetitions:N0} repetitions of groups"
+                )
             );
         }
 

@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Tokenizers;
 
@@ -158,7 +159,9 @@ public sealed class TextTokenizer
         var room = maxTokens - template.SpecialTokenCount;
         if (room < 2)
             throw new InvalidInputException(
-                $"The limit of {maxTokens} tokens leaves no room for two texts and {template.SpecialTokenCount} special tokens."
+                Invariant(
+                    $"The limit of {maxTokens} tokens leaves no room for two texts and {template.SpecialTokenCount} special tokens."
+                )
             );
 
         var left = IdsOf(_prompt, first, room);
@@ -205,7 +208,9 @@ public sealed class TextTokenizer
         catch (RegexMatchTimeoutException error)
         {
             throw new InvalidInputException(
-                $"The tokenizer's pattern '{error.Pattern}' timed out on a text of {text.Length:N0} characters.",
+                Invariant(
+                    $"The tokenizer's pattern '{error.Pattern}' timed out on a text of {text.Length:N0} characters."
+                ),
                 error
             );
         }
@@ -251,7 +256,9 @@ public sealed class TextTokenizer
             if (isLast)
             {
                 throw new InvalidInputException(
-                    $"A text of {text.Length:N0} characters has only {tokens.Count} tokens in its first {MaxCharacters:N0}, which is as far as the tokenizer reads. Shorten it."
+                    Invariant(
+                        $"A text of {text.Length:N0} characters has only {tokens.Count} tokens in its first {MaxCharacters:N0}, which is as far as the tokenizer reads. Shorten it."
+                    )
                 );
             }
         }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Tokenizers;
 
@@ -47,7 +48,7 @@ internal sealed class TokenTemplate
                     and var type
             )
             {
-                throw TokenizerJson.Unsupported("template's type_id", $"{type}", "0");
+                throw TokenizerJson.Unsupported("template's type_id", Invariant($"{type}"), "0");
             }
 
             if (special is { } token)

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Tokenizers;
 
@@ -16,7 +17,9 @@ internal static class TokenizerDeadline
     {
         if (Environment.TickCount64 > s_end)
             throw new InvalidInputException(
-                $"The tokenizer needs more than {Limit.TotalSeconds} s for a text. Shorten the text, or simplify the patterns in tokenizer.json."
+                Invariant(
+                    $"The tokenizer needs more than {Limit.TotalSeconds} s for a text. Shorten the text, or simplify the patterns in tokenizer.json."
+                )
             );
     }
 }

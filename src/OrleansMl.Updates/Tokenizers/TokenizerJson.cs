@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Tokenizers;
 
@@ -38,7 +39,9 @@ internal static class TokenizerJson
         var first = items.Take(limit + 1).ToList();
         return first.Count <= limit
             ? first
-            : throw new FormatException($"Expected at most {limit:N0} {name}, got more.");
+            : throw new FormatException(
+                Invariant($"Expected at most {limit:N0} {name}, got more.")
+            );
     }
 
     private static IEnumerable<JsonElement> Flatten(JsonElement? component, string list) =>

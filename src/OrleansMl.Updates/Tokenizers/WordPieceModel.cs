@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.ML.Tokenizers;
 using OrleansMl.Contracts;
+using static System.FormattableString;
 
 namespace OrleansMl.Updates.Tokenizers;
 
@@ -47,7 +48,9 @@ internal sealed class WordPieceModel : SubwordModel
         else if (word.Length > MaxSplitLength)
         {
             throw new InvalidInputException(
-                $"Expected words of at most {MaxSplitLength:N0} characters, got one of {word.Length:N0}. To read it as unknown, lower max_input_chars_per_word in tokenizer.json."
+                Invariant(
+                    $"Expected words of at most {MaxSplitLength:N0} characters, got one of {word.Length:N0}. To read it as unknown, lower max_input_chars_per_word in tokenizer.json."
+                )
             );
         }
         else

@@ -55,8 +55,8 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
-    [Fact(Explicit = true, Timeout = 600_000)]
-    public async Task A_rolling_upgrade_with_a_rollback_loses_no_prediction_task_or_firing()
+    [Fact(Explicit = true, Timeout = 840_000)]
+    public async Task A_rolling_upgrade_with_a_rollback_loses_no_prediction_row_task_or_firing()
     {
         var previous = ClusterFixture.PreviousRelease;
         Assert.SkipWhen(previous is null, "Run scripts/soak upgrade --from DIR.");
@@ -82,6 +82,8 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
     {
         var client = cluster.Client;
         var previousVersion = (await client.StatusAsync(cancellationToken)).Silos[0].Version;
+        var fares = new GrowingDataset(cluster, output);
+        await fares.BeginOnOldSilosAsync();
         await using var predictions = CallStream.Predict(client, cluster.UndisturbedVersion);
         foreach (var name in Schedules)
             await client.Schedules.SetAsync(name, Schedule, cancellationToken: cancellationToken);
@@ -102,6 +104,8 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
             await ReplaceAsync(silo, ClusterScript.Root, cancellationToken);
         }
 
+        await fares.AppendOnNewSilosAsync();
+
         // Rolling back the run's silo interrupts an attempt that the new release started.
         var rolledBack = ClusterFixture.SiloOf(await client.Runs.GetAsync(run, cancellationToken));
         await ReplaceAsync(rolledBack, previous, cancellationToken);
@@ -111,7 +115,12 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
             silo => silo.Status == "Active" && silo.Version == previousVersion
         );
         var lateRun = await cluster.SubmitAsync("after-rollback");
-        await ReplaceAsync(rolledBack, ClusterScript.Root, cancellationToken);
+        foreach (var silo in Silos.Where(silo => silo != rolledBack))
+            await ReplaceAsync(silo, previous, cancellationToken);
+        await fares.TrainAfterRollbackAsync();
+
+        foreach (var silo in Silos)
+            await ReplaceAsync(silo, ClusterScript.Root, cancellationToken);
 
         Assert.True((await client.StatusAsync(cancellationToken)).Upgrading);
         Assert.False((await client.FinishUpgradeAsync(cancellationToken)).Upgrading);
@@ -119,6 +128,7 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
         output.WriteLine($"{finishedAt:T} the upgrade is finished");
 
         await Assert.MultipleAsync(
+            fares.TrainAfterFinishAsync,
             async () =>
                 AssertOutlasted("run", await AssertRunAsync(run, cancellationToken), lastDrainAt),
             () => AssertRunAsync(lateRun, cancellationToken),

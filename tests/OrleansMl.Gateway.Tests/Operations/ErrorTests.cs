@@ -65,6 +65,19 @@ public sealed class ErrorTests(GatewayCluster cluster)
     }
 
     [Fact]
+    public void A_stack_trace_that_a_message_quotes_is_left_out()
+    {
+        var cause = Assert.Throws<IOException>(void () => throw new IOException("The link broke."));
+
+        var result = ErrorResult.Of(new UnavailableException($"The call was rejected: {cause}"));
+
+        Assert.Equal(
+            "The call was rejected: System.IO.IOException: The link broke.",
+            result.Body.Error
+        );
+    }
+
+    [Fact]
     public async Task A_silo_that_is_cut_off_rejects_requests_but_stays_live()
     {
         await using var gateway = await TestGateway.StartAsync(cluster, _ => { });

@@ -277,6 +277,29 @@ public sealed class ModelWatchGrainTests
     }
 
     [Fact]
+    public async Task Logged_calls_that_can_never_be_stored_do_not_stay_in_the_buffer()
+    {
+        await using var watched = await WatchedCluster.StartAsync(
+            WatchedCluster.Policy with
+            {
+                Payloads = new PayloadPolicy { Sample = 1 },
+            }
+        );
+        var payloads = watched.Services(0).GetRequiredService<PayloadLog>();
+        await watched.CallAsync(Digits);
+        await watched.ReportAsync();
+        watched.Port.Fault = new FormatException("a bad value");
+        await payloads.FlushAsync(all: true, GrainCluster.Cancel);
+
+        watched.Port.Fault = null;
+        await watched.CallAsync([1, 2, 3]);
+        await watched.ReportAsync();
+        await payloads.FlushAsync(all: true, GrainCluster.Cancel);
+
+        Assert.Equal([3], watched.Port.Batches.Select(batch => batch.Rows));
+    }
+
+    [Fact]
     public async Task A_full_payload_dataset_starts_over_and_its_oldest_versions_are_deleted()
     {
         await using var watched = await WatchedCluster.StartAsync(

@@ -80,6 +80,72 @@ public sealed class QualityTests
     }
 
     [Fact]
+    public async Task An_early_outcome_is_joined_only_if_some_silo_has_its_row()
+    {
+        await using var watched = await StartAsync(Policy, silos: 2);
+        for (var silo = 0; silo < 2; silo++)
+        {
+            var response = await watched
+                .Services(silo)
+                .GetRequiredService<ModelPredictor>()
+                .PredictAsync(
+                    new InferenceCall("churn", ""),
+                    TestModels.Request(0.2f, 0.8f),
+                    GrainCluster.Cancel
+                );
+            var id = response.PredictionId!.Value;
+            var neverIssued = new PredictionId(
+                id.Version,
+                id.Experiment,
+                id.Milliseconds,
+                ~id.Number
+            );
+            var outcome = new OutcomeReport { Prediction = id, Label = "yes" };
+
+            var result = await FeedbackAsync(
+                watched,
+                outcome with
+                {
+                    Row = 1,
+                },
+                outcome,
+                outcome with
+                {
+                    Prediction = neverIssued,
+                },
+                outcome
+            );
+
+            Assert.Equal(
+                (1, 1, 2),
+                (result.Quality!.Joined, result.Quality.Repeated, result.Quality.Unknown)
+            );
+        }
+
+        Assert.Equal(0, watched.Cluster.Quality.Kept);
+        await FlushAsync(watched, silo: 0);
+        await FlushAsync(watched, silo: 1);
+        Assert.Equal(
+            2,
+            (await watched.Watch.GetAsync(GrainCluster.Cancel)).Quality[0].Total.Outcomes
+        );
+    }
+
+    [Fact]
+    public async Task A_prediction_that_can_never_be_stored_is_dropped_alone()
+    {
+        await using var watched = await StartAsync(Policy);
+        var ids = await CallAsync(watched, "", [.. Enumerable.Repeat(0.8f, 9)]);
+        watched.Cluster.Quality.Unwritable = $"{ids[3]}";
+
+        await FlushAsync(watched);
+
+        Assert.Equal(8, watched.Cluster.Quality.Kept);
+        Assert.Equal(1, (await TellAsync(watched, "yes", ids)).Unknown);
+        Assert.NotNull(watched.Services().GetRequiredService<PredictionLosses>().Problem);
+    }
+
+    [Fact]
     public async Task Predictions_beyond_the_queue_limit_are_stored_and_one_bad_outcome_fails_no_other()
     {
         await using var watched = await StartAsync(Policy, options => options.QueuedCalls = 4);
@@ -240,11 +306,13 @@ public sealed class QualityTests
 
     private static async Task<WatchedCluster> StartAsync(
         WatchPolicy policy,
-        Action<WatchOptions>? configure = null
+        Action<WatchOptions>? configure = null,
+        int silos = 1
     )
     {
         var watched = await WatchedCluster.StartAsync(
             policy,
+            silos,
             signature: TestModels.Signature with
             {
                 Task = "classification",
@@ -293,8 +361,8 @@ public sealed class QualityTests
         return ids;
     }
 
-    private static Task FlushAsync(WatchedCluster watched) =>
-        watched.Services().GetRequiredService<PredictionLog>().FlushAsync(GrainCluster.Cancel);
+    private static Task FlushAsync(WatchedCluster watched, int silo = 0) =>
+        watched.Services(silo).GetRequiredService<PredictionLog>().FlushAsync(GrainCluster.Cancel);
 
     private static async Task<JoinResult> TellAsync(
         WatchedCluster watched,

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Orleans;
 using Orleans.Hosting;
+using OrleansMl.Client.Typed;
 using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Silo.Tests.Applications;
@@ -47,6 +48,28 @@ public sealed class AppSetupTests
             81,
             app.Services.GetRequiredService<IOptions<PredictorOptions>>().Value.SessionLimit
         );
+    }
+
+    [Fact]
+    public async Task Training_before_the_silo_has_started_fails_at_once()
+    {
+        var data = Directory.CreateTempSubdirectory("oml-app-");
+        await using (var app = Build([$"OrleansMl:DataDirectory={data.FullName}"]))
+        {
+            var error = await Assert.ThrowsAsync<InvalidOperationException>(() =>
+                app
+                    .Services.GetRequiredService<OrleansMlContext>()
+                    .TrainAsync(
+                        [new { Km = 1.0, Fare = 3.0 }],
+                        trip => trip.Fare,
+                        "fares",
+                        cancellationToken: TestContext.Current.CancellationToken
+                    )
+            );
+
+            Assert.Contains("startup task", error.Message);
+        }
+        data.Delete(recursive: true);
     }
 
     [Fact]

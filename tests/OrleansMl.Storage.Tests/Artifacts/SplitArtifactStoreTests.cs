@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Protobuf;
 using OrleansMl.Storage.Artifacts;
 using OrleansMl.Storage.Artifacts.Splitting;
@@ -95,8 +94,6 @@ public sealed class SplitArtifactStoreTests(PostgresServer postgres, AzuriteServ
         var folder = silo.GetRequiredService<LocalArtifactStore>().Root;
         Assert.Empty(Directory.GetFiles(folder, "*", SearchOption.AllDirectories));
     }
-
-    
 
     [Fact]
     public async Task A_damaged_part_fails_the_read_until_a_model_with_that_part_is_stored_again()

@@ -44,6 +44,27 @@ public abstract class OrleansContract(DatabaseProvider provider, PostgresServer 
     }
 
     [Fact]
+    public async Task The_message_of_a_failed_read_or_write_has_the_cause_but_no_stack_trace()
+    {
+        await using var silo = await StartAsync("a");
+        await silo.Grain("g").SetAsync("one", Token);
+        await RunAsync("ALTER TABLE OrleansStorage RENAME TO elsewhere");
+
+        var write = await Assert.ThrowsAsync<OrleansException>(() =>
+            silo.Grain("g").SetAsync("two", Token)
+        );
+        var read = await Assert.ThrowsAsync<OrleansException>(() =>
+            silo.Grain("h").GetAsync(Token)
+        );
+
+        foreach (var error in new[] { write, read })
+        {
+            Assert.Contains("OrleansStorage", error.Message, StringComparison.OrdinalIgnoreCase);
+            Assert.DoesNotContain("   at ", error.Message, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
     public async Task Of_two_first_writes_of_one_state_one_is_inconsistent()
     {
         await using var silo = await StartAsync("a");

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Classification;
@@ -15,7 +16,6 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
 {
     private const int Seconds = 3_600;
     private static readonly DateTimeOffset Then = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
-    private static readonly DateTimeOffset Never = DateTimeOffset.MaxValue;
 
     private TaskEvaluator _evaluator = new ClassificationEvaluator();
 
@@ -49,7 +49,7 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
     [Fact]
     public async Task An_outcome_waits_for_a_recent_prediction_and_counts_when_it_arrives()
     {
-        var early = await JoinAsync(0, Then, True("a"), True("a"));
+        var early = await JoinEarlyAsync(True("a"), True("a"));
         Assert.Equal((1, 1), (early.Joined, early.Repeated));
         Assert.Empty(await Store.ReadAsync("churn", 0, Seconds, Token));
 
@@ -60,8 +60,8 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
             1,
             Assert.Single(await Store.ReadAsync("churn", 0, Seconds, Token)).Tally.Rows
         );
-        Assert.Equal(1, (await JoinAsync(0, Then, True("a"))).Repeated);
-        Assert.Equal(1, (await JoinAsync(0, Then, True("b"))).Joined);
+        Assert.Equal(1, (await JoinEarlyAsync(True("a"))).Repeated);
+        Assert.Equal(1, (await JoinEarlyAsync(True("b"))).Joined);
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
                     IEnumerable<Task> (_) =>
                         [
                             AddAsync([.. ids.Select(id => Predicted(id))]),
-                            JoinAsync(0, Then, [.. ids.Select(id => True(id))]),
+                            JoinEarlyAsync([.. ids.Select(id => True(id))]),
                         ]
                 )
         );
@@ -150,7 +150,7 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
     {
         await AddAsync(Predicted("a"));
 
-        Assert.Equal(1, (await JoinAsync(0, Then, True("a", row: 1))).Unknown);
+        Assert.Equal(1, (await JoinAsync(0, True("a", row: 1))).Unknown);
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
     {
         const string Id = "1-7-0-1";
         _evaluator = new RankingEvaluator();
-        await JoinAsync(0, Then, True(Id, 2, "1"));
+        await JoinEarlyAsync(True(Id, 2, "1"));
         await AddAsync(Scored(Id));
 
         var click = Assert.Single(await Store.ReadAsync("churn", 0, Seconds, Token));
@@ -239,16 +239,19 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
     private Task<int> AddAsync(params LoggedPrediction[] predictions) =>
         Store.AddAsync(Context(0), predictions, Token);
 
-    private Task<OrleansMl.Contracts.Serving.Traffic.JoinResult> JoinAsync(
-        long begin,
-        params GroundTruthOutcome[] outcomes
-    ) => JoinAsync(begin, Never, outcomes);
+    private Task<JoinResult> JoinEarlyAsync(params GroundTruthOutcome[] outcomes) =>
+        JoinAsync(0, [.. outcomes.Select(outcome => outcome with { IsEarly = true })]);
 
-    private Task<OrleansMl.Contracts.Serving.Traffic.JoinResult> JoinAsync(
-        long begin,
-        DateTimeOffset young,
-        params GroundTruthOutcome[] outcomes
-    ) => Store.JoinAsync(Context(begin), outcomes, young, Token);
+    private async Task<JoinResult> JoinAsync(long begin, params GroundTruthOutcome[] outcomes)
+    {
+        var statuses = await Store.JoinAsync(Context(begin), outcomes, Token);
+        return new()
+        {
+            Joined = statuses.Count(status => status is JoinStatus.Joined),
+            Repeated = statuses.Count(status => status is JoinStatus.Repeated),
+            Unknown = statuses.Count(status => status is JoinStatus.Unknown),
+        };
+    }
 
     private static LoggedPrediction Predicted(
         string id,

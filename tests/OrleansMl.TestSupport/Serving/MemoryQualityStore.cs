@@ -1,4 +1,3 @@
-using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.TestSupport.Operations;
@@ -20,6 +19,9 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
         MetricSums
     > _experiments = [];
 
+    /// <summary>The ID of a prediction that fails every write that includes it.</summary>
+    public string? Unwritable { get; set; }
+
     public int Kept
     {
         get
@@ -35,6 +37,9 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
         CancellationToken cancellationToken
     )
     {
+        if (predictions.Any(prediction => prediction.Id == Unwritable))
+            throw new FormatException($"injected: {Unwritable} is unwritable");
+
         var model = context.Model;
         var joined = 0;
         await ApplyAsync(
@@ -58,47 +63,18 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
         return joined;
     }
 
-    public async Task<JoinResult> JoinAsync(
+    public async Task<JoinStatus[]> JoinAsync(
         JoinContext context,
         IReadOnlyList<GroundTruthOutcome> outcomes,
-        DateTimeOffset young,
         CancellationToken cancellationToken
     )
     {
-        var model = context.Model;
-        var (joined, repeated, unknown) = (0, 0, 0);
+        JoinStatus[] statuses = [];
         await ApplyAsync(
-            model,
-            () =>
-            {
-                foreach (var outcome in outcomes)
-                {
-                    var key = (model, outcome.Id, outcome.Row);
-                    var (prediction, known) = _rows.GetValueOrDefault(key, Nothing);
-                    if (known is not null)
-                        repeated++;
-                    else if (prediction is not null && Count(context, prediction, outcome))
-                        joined++;
-                    else if (
-                        prediction is null
-                        && outcome.At >= young
-                        && _rows.GetValueOrDefault((model, outcome.Id, 0))?.Prediction is null
-                    )
-                    {
-                        _rows[key] = new Pair(null, outcome);
-                        joined++;
-                    }
-                    else
-                        unknown++;
-                }
-            }
+            context.Model,
+            () => statuses = [.. outcomes.Select(outcome => Join(context, outcome))]
         );
-        return new JoinResult
-        {
-            Joined = joined,
-            Repeated = repeated,
-            Unknown = unknown,
-        };
+        return statuses;
     }
 
     public Task<IReadOnlyList<QualityWindow>> ReadAsync(
@@ -192,6 +168,21 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
                 return Task.CompletedTask;
             }
         );
+
+    private JoinStatus Join(JoinContext context, GroundTruthOutcome outcome)
+    {
+        var key = (context.Model, outcome.Id, outcome.Row);
+        var (prediction, known) = _rows.GetValueOrDefault(key, Nothing);
+        if (known is not null)
+            return JoinStatus.Repeated;
+        if (prediction is not null)
+            return Count(context, prediction, outcome) ? JoinStatus.Joined : JoinStatus.Unknown;
+        if (!outcome.IsEarly)
+            return JoinStatus.Unknown;
+
+        _rows[key] = new Pair(null, outcome);
+        return JoinStatus.Joined;
+    }
 
     private bool Count(JoinContext context, LoggedPrediction prediction, GroundTruthOutcome outcome)
     {

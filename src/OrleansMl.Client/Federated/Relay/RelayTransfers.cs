@@ -4,6 +4,7 @@ using System.Net.Http.Headers;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Federated;
 
@@ -35,7 +36,9 @@ internal sealed class RelayTransfers(RelayRequest request, CancellationToken can
             return RelayResponse.Error(
                 HttpStatusCode.RequestedRangeNotSatisfiable,
                 NotSatisfiable,
-                $"The range starts at {start}, but the file has {first.TotalBytes} bytes."
+                Invariant(
+                    $"The range starts at {start}, but the file has {first.TotalBytes} bytes."
+                )
             );
 
         var response = new RelayResponse(
@@ -83,7 +86,9 @@ internal sealed class RelayTransfers(RelayRequest request, CancellationToken can
                 && read < content.Length
             )
                 throw new InvalidInputException(
-                    $"The request body is incomplete: it ends at byte {offset + read} instead of {end}."
+                    Invariant(
+                        $"The request body is incomplete: it ends at byte {offset + read} instead of {end}."
+                    )
                 );
 
             var chunk = new UpdatePart
@@ -103,7 +108,9 @@ internal sealed class RelayTransfers(RelayRequest request, CancellationToken can
                     .Error(
                         HttpStatusCode.RequestedRangeNotSatisfiable,
                         NotSatisfiable,
-                        $"{upload.Received} bytes of the update have been received. Resume from that offset."
+                        Invariant(
+                            $"{upload.Received} bytes of the update have been received. Resume from that offset."
+                        )
                     )
                     .With(Received, upload.Received);
             if (upload.Received != offset || (offset == end && !isPart))
@@ -127,7 +134,7 @@ internal sealed class RelayTransfers(RelayRequest request, CancellationToken can
             await all.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
             if (all.Length > limit)
                 throw new InvalidInputException(
-                    $"Expected a request body of at most {limit} bytes, got more."
+                    Invariant($"Expected a request body of at most {limit} bytes, got more.")
                 );
         }
         return all.ToArray();

@@ -2,6 +2,7 @@ using System.Numerics;
 using System.Numerics.Tensors;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Federated.Training;
 
@@ -266,7 +267,7 @@ internal static class DenseKernels
     {
         if (values != expected)
             throw new ArgumentException(
-                $"Expected a matrix of {expected} values, got {values}.",
+                Invariant($"Expected a matrix of {expected} values, got {values}."),
                 nameof(values)
             );
     }

@@ -1,5 +1,6 @@
 using System.Numerics.Tensors;
 using OrleansMl.Contracts.Federated;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Federated.Training;
 
@@ -61,7 +62,9 @@ internal static class DenseLosses
     {
         if (examples.Outputs != outputs.Length)
             throw new ArgumentException(
-                $"The examples have {examples.Outputs} target values each, but the model returns {outputs.Length} values per example.",
+                Invariant(
+                    $"The examples have {examples.Outputs} target values each, but the model returns {outputs.Length} values per example."
+                ),
                 nameof(examples)
             );
         TensorPrimitives.Subtract(outputs, examples.TargetsOf(example), gradient);
@@ -81,7 +84,9 @@ internal static class DenseLosses
         return (uint)expected < (uint)classes
             ? expected
             : throw new ArgumentException(
-                $"Example {example} has the class {expected}, but the model's classes are 0 to {classes - 1}.",
+                Invariant(
+                    $"Example {example} has the class {expected}, but the model's classes are 0 to {classes - 1}."
+                ),
                 nameof(examples)
             );
     }

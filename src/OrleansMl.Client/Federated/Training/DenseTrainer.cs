@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Federated;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Federated.Training;
 
@@ -23,7 +24,9 @@ internal sealed class DenseTrainer
             );
         if (examples.Width != _network.Inputs)
             throw new ArgumentException(
-                $"The examples have {examples.Width} values each, but the model expects {_network.Inputs}.",
+                Invariant(
+                    $"The examples have {examples.Width} values each, but the model expects {_network.Inputs}."
+                ),
                 nameof(examples)
             );
         _batch = new DenseBatch(_network, Math.Min(maxAtOnce, examples.Count));

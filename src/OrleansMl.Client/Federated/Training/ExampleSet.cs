@@ -1,3 +1,5 @@
+using static System.FormattableString;
+
 namespace OrleansMl.Client.Federated.Training;
 
 /// <summary>A device's own training examples, which are held in memory and never leave the device.</summary>
@@ -34,7 +36,9 @@ public sealed class ExampleSet
     {
         if (outputs < 1 || targets.Length % outputs != 0)
             throw new ArgumentException(
-                $"The number of target values ({targets.Length}) is not a multiple of the number of outputs ({outputs}).",
+                Invariant(
+                    $"The number of target values ({targets.Length}) is not a multiple of the number of outputs ({outputs})."
+                ),
                 nameof(targets)
             );
         _targets = targets;
@@ -45,7 +49,9 @@ public sealed class ExampleSet
     {
         if (width < 1 || count < 1 || inputs.Length != (long)width * count)
             throw new ArgumentException(
-                $"Expected {(long)width * count} input values ({count} examples with {width} values each), got {inputs.Length}.",
+                Invariant(
+                    $"Expected {(long)width * count} input values ({count} examples with {width} values each), got {inputs.Length}."
+                ),
                 nameof(inputs)
             );
         _inputs = inputs;

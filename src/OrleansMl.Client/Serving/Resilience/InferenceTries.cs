@@ -7,6 +7,7 @@ using Polly.CircuitBreaker;
 using Polly.Hedging;
 using Polly.Retry;
 using Polly.Timeout;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving.Resilience;
 
@@ -83,7 +84,9 @@ internal sealed partial class InferenceTries
             throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.Timeout,
-                $"{call} timed out after {call.Timeout.TotalSeconds:0.###} s ({Retries.Count(call.Tries)}). Last error: {call.LastFailure}.",
+                Invariant(
+                    $"{call} timed out after {call.Timeout.TotalSeconds:0.###} s ({Retries.Count(call.Tries)}). Last error: {call.LastFailure}."
+                ),
                 innerException: e
             );
         }
@@ -312,7 +315,7 @@ internal sealed partial class InferenceTries
         {
             TimeoutRejectedException => "timed out",
             BrokenCircuitException => "skipped after recent failures (circuit breaker open)",
-            OrleansMlException { Status: { } status } e => $"{(int)status} {e.Message}",
+            OrleansMlException { Status: { } status } e => Invariant($"{(int)status} {e.Message}"),
             _ => exception.Message,
         };
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Contracts.Serving;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving.Transports;
 
@@ -112,7 +113,9 @@ internal static class BinaryResponse
             return InferenceResponseJson.ReadTensor(name, datatype, [.. shape], json[elements]);
         if (size < 0 || size > tensors.Length || shape is null)
             throw new FormatException(
-                $"the output '{name}' is incomplete: its shape or some of its data is missing. The response declares {size} bytes for this output and has {tensors.Length} bytes left to read."
+                Invariant(
+                    $"the output '{name}' is incomplete: its shape or some of its data is missing. The response declares {size} bytes for this output and has {tensors.Length} bytes left to read."
+                )
             );
         var data = tensors[..(int)size];
         tensors = tensors[(int)size..];

@@ -7,6 +7,7 @@ using OrleansMl.Client.Serving.Resilience;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving.Transports;
 
@@ -177,7 +178,9 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
             throw TooLarge();
         if (head > response.Content.Headers.ContentLength)
             throw new FormatException(
-                $"The response header {InferenceRequestContent.HeaderLength} declares {head} bytes of JSON, but the body has only {response.Content.Headers.ContentLength} bytes."
+                Invariant(
+                    $"The response header {InferenceRequestContent.HeaderLength} declares {head} bytes of JSON, but the body has only {response.Content.Headers.ContentLength} bytes."
+                )
             );
         var json = ArrayPool<byte>.Shared.Rent(head);
         try
@@ -190,7 +193,9 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
             );
             if (got < head)
                 throw new FormatException(
-                    $"The response header {InferenceRequestContent.HeaderLength} declares {head} bytes of JSON, but the body has only {got} bytes."
+                    Invariant(
+                        $"The response header {InferenceRequestContent.HeaderLength} declares {head} bytes of JSON, but the body has only {got} bytes."
+                    )
                 );
             // A separate buffer keeps the first tensor's elements aligned.
             var tensors = await ReadAsync(
@@ -249,7 +254,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
             var read = await body.ReadAsync(buffer.AsMemory(length, max), cancellationToken);
             if (read == 0 && known is not null)
                 throw new EndOfStreamException(
-                    $"the response ended after {length} of {known} bytes"
+                    Invariant($"the response ended after {length} of {known} bytes")
                 );
             if (read == 0)
                 break;
@@ -262,7 +267,9 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
         new(
             HttpStatusCode.OK,
             OrleansMlErrorCodes.UnexpectedAnswer,
-            $"the response is larger than {nameof(OrleansMlClientOptions.MaxResponseBytes)} allows ({_options.MaxResponseBytes} bytes)."
+            Invariant(
+                $"the response is larger than {nameof(OrleansMlClientOptions.MaxResponseBytes)} allows ({_options.MaxResponseBytes} bytes)."
+            )
         );
 
     private static async Task<ModelDescription> ReadDescriptionAsync(

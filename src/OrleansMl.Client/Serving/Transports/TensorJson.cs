@@ -4,6 +4,7 @@ using System.Text.Json;
 using OrleansMl.Client.Serving.Typed;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving.Transports;
 
@@ -92,6 +93,8 @@ internal static class TensorJson
         T.IsFinite(value)
             ? value
             : throw new InvalidInputException(
-                $"tensor '{tensor.Name}' contains {value}: models accept only finite numbers."
+                Invariant(
+                    $"tensor '{tensor.Name}' contains {value}: models accept only finite numbers."
+                )
             );
 }

@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Updates.Values;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving.Typed;
 
@@ -146,7 +147,9 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
             catch (OverflowException error)
             {
                 throw new InvalidInputException(
-                    $"{_members[i % _members.Length].Place} of row {i / _members.Length} is {Cells.ToText(value!)}, which is not a valid value for the input {ModelText.Of(_input)}.",
+                    Invariant(
+                        $"{_members[i % _members.Length].Place} of row {i / _members.Length} is {Cells.ToText(value!)}, which is not a valid value for the input {ModelText.Of(_input)}."
+                    ),
                     error
                 );
             }
@@ -206,7 +209,9 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
             ? null
             : value
                 ?? throw new InvalidInputException(
-                    $"{member.Place} of row {row} is null, but the model {_model} accepts no missing value for '{_input.Name}'. A model accepts them only in columns that had some in training."
+                    Invariant(
+                        $"{member.Place} of row {row} is null, but the model {_model} accepts no missing value for '{_input.Name}'. A model accepts them only in columns that had some in training."
+                    )
                 );
     }
 

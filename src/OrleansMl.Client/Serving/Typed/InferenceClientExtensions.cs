@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving.Typed;
 
@@ -79,7 +80,9 @@ public static class InferenceClientExtensions
         ArgumentNullException.ThrowIfNull(response);
         return response.Outputs.FirstOrDefault(o => o.Name == name)
             ?? throw new InvalidInputException(
-                $"'{response.Model}@{response.Version}' returned no output '{name}'; its outputs are {string.Join(", ", response.Outputs.Select(o => o.Name))}."
+                Invariant(
+                    $"'{response.Model}@{response.Version}' returned no output '{name}'; its outputs are {string.Join(", ", response.Outputs.Select(o => o.Name))}."
+                )
             );
     }
 }

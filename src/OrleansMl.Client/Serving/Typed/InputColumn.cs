@@ -2,6 +2,7 @@ using System.Buffers;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving.Typed;
 
@@ -31,17 +32,20 @@ internal sealed class InputColumn<TRow, TValue>(
         for (var i = 0; i < rows.Length; i++)
         {
             var value =
-                get(rows[i]) ?? throw new InvalidInputException($"{_place} of row {i} is null.");
+                get(rows[i])
+                ?? throw new InvalidInputException(Invariant($"{_place} of row {i} is null."));
             var mine = RowShape.Of(
                 tensor,
                 property.Shape,
                 _value.Dimensions(value),
                 _value.Count(value),
-                $"{_place} of row {i}"
+                Invariant($"{_place} of row {i}")
             );
             if (row is not null && !row.AsSpan().SequenceEqual(mine))
                 throw new InvalidInputException(
-                    $"{_place} of row {i} has the shape [{string.Join(',', mine)}], but the preceding rows have [{string.Join(',', row)}]. All rows in a call must have the same shape."
+                    Invariant(
+                        $"{_place} of row {i} has the shape [{string.Join(',', mine)}], but the preceding rows have [{string.Join(',', row)}]. All rows in a call must have the same shape."
+                    )
                 );
             row = mine;
             _value.Write(value, buffer);

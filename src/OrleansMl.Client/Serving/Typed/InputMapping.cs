@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Updates.Values;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving.Typed;
 
@@ -87,7 +88,7 @@ internal sealed class InputMapping<TRow>
 
     public IReadOnlyList<TensorSignature> Tensors => _inputs;
 
-    private string Name => $"'{_model.Model}@{_model.Version}'";
+    private string Name => Invariant($"'{_model.Model}@{_model.Version}'");
 
     /// <summary>Checks whether another version would read the tensors that this mapping builds in the same way.</summary>
     public bool Fits(InputMapping<TRow> other) =>
@@ -121,7 +122,7 @@ internal sealed class InputMapping<TRow>
         for (var row = 0; row < rows.Count; row++)
         {
             if (rows[row] is null)
-                throw new InvalidInputException($"Row {row} is null.");
+                throw new InvalidInputException(Invariant($"Row {row} is null."));
             foreach (var leak in _leaks)
                 notes?.Add(row, leak, leak);
         }
@@ -131,7 +132,9 @@ internal sealed class InputMapping<TRow>
             var max = input.Shape.Count == 0 ? 1 : input.Shape[0];
             if (rows.Count != max)
                 throw new InvalidInputException(
-                    $"'{_model.Model}@{_model.Version}' requires exactly {max} {(max == 1 ? "row" : "rows")} per request, but the request has {rows.Count}. The required row count is fixed by the shape of the model's input {ModelText.Of(input)}."
+                    Invariant(
+                        $"'{_model.Model}@{_model.Version}' requires exactly {max} {(max == 1 ? "row" : "rows")} per request, but the request has {rows.Count}. The required row count is fixed by the shape of the model's input {ModelText.Of(input)}."
+                    )
                 );
         }
 

@@ -2,6 +2,7 @@ using System.Numerics;
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving.Typed;
 
@@ -69,7 +70,9 @@ internal static class NumberTensor
                 : T.CreateSaturating(converted[i]) != values[i];
             if (isLost)
                 throw new InvalidInputException(
-                    $"The value {values[i]} (element {i}) is not a valid {tensor.Datatype} value for the input {ModelText.Of(tensor)}."
+                    Invariant(
+                        $"The value {values[i]} (element {i}) is not a valid {tensor.Datatype} value for the input {ModelText.Of(tensor)}."
+                    )
                 );
         }
         return MemoryMarshal.AsBytes(converted.AsSpan()).ToArray();

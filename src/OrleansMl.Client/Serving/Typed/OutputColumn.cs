@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving.Typed;
 
@@ -26,7 +27,9 @@ internal sealed class OutputColumn<TValue>(TypedProperty property) : OutputColum
             || (_value.IsScalar && TensorData.Elements(row) != 1)
         )
             throw new InvalidOperationException(
-                $"To fill the C# property {property.Place}, the model must return {rows} rows of {property.Datatype}{(_value.IsScalar ? " with one element per row" : "")}. However, the model's output '{tensor.Name}' is {tensor.Datatype}[{string.Join(',', tensor.Shape)}]."
+                Invariant(
+                    $"To fill the C# property {property.Place}, the model must return {rows} rows of {property.Datatype}{(_value.IsScalar ? " with one element per row" : "")}. However, the model's output '{tensor.Name}' is {tensor.Datatype}[{string.Join(',', tensor.Shape)}]."
+                )
             );
         var values = new TValue[rows];
         var at = 0;

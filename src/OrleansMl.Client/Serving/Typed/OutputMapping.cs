@@ -3,6 +3,7 @@ using System.Linq.Expressions;
 using System.Reflection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving.Typed;
 
@@ -44,7 +45,9 @@ internal sealed class OutputMapping<TRow>
             var tensor =
                 response.Outputs.FirstOrDefault(o => o.Name == name)
                 ?? throw new InvalidOperationException(
-                    $"The model '{response.Model}@{response.Version}' returned no output '{name}' for the property {property.Place}."
+                    Invariant(
+                        $"The model '{response.Model}@{response.Version}' returned no output '{name}' for the property {property.Place}."
+                    )
                 );
             columns[i] = (OutputColumn)
                 Activator.CreateInstance(

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving.Typed;
 
@@ -30,7 +31,9 @@ internal static class RowShape
             || row.Zip(wanted).Any(d => d.Second >= 0 && d.First != d.Second)
         )
             throw new InvalidInputException(
-                $"{place} has {count} elements{((own ?? given) is { } shape ? $" (shape [{string.Join(',', shape)}])" : "")} and does not fit the input {tensor.Name} {tensor.Datatype}[{string.Join(',', tensor.Shape)}]. The property holds one row, so its shape must match the dimensions that follow the batch dimension{(row is null ? ". The value's shape cannot be inferred, so specify [Tensor(Shape = …)] or use a multidimensional array" : "")}."
+                Invariant(
+                    $"{place} has {count} elements{((own ?? given) is { } shape ? $" (shape [{string.Join(',', shape)}])" : "")} and does not fit the input {tensor.Name} {tensor.Datatype}[{string.Join(',', tensor.Shape)}]. The property holds one row, so its shape must match the dimensions that follow the batch dimension{(row is null ? ". The value's shape cannot be inferred, so specify [Tensor(Shape = …)] or use a multidimensional array" : "")}."
+                )
             );
         return row;
     }

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving.Typed;
 
@@ -50,7 +51,9 @@ public sealed class SignedRequest
     {
         if (_model.Inputs.FirstOrDefault(i => !_inputs.ContainsKey(i.Name)) is { } missing)
             throw new InvalidInputException(
-                $"the input {ModelText.Of(missing)} of '{_model.Model}@{_model.Version}' was given no values."
+                Invariant(
+                    $"the input {ModelText.Of(missing)} of '{_model.Model}@{_model.Version}' was given no values."
+                )
             );
         return new InferenceRequest
         {
@@ -68,7 +71,9 @@ public sealed class SignedRequest
         var open = tensor.Shape.Any(d => d < 0);
         if (known == 0 || count % known != 0 || (!open && count != known))
             throw new InvalidInputException(
-                $"The input {ModelText.Of(tensor)} needs {(open ? "a multiple of " : "")}{known} values, got {count}."
+                Invariant(
+                    $"The input {ModelText.Of(tensor)} needs {(open ? "a multiple of " : "")}{known} values, got {count}."
+                )
             );
         _inputs[tensor.Name] = TensorData.Make(
             tensor.Name,
@@ -82,7 +87,9 @@ public sealed class SignedRequest
     private TensorSignature Find(string input) =>
         _model.Inputs.FirstOrDefault(i => i.Name == input)
         ?? throw new InvalidInputException(
-            $"'{_model.Model}@{_model.Version}' has no input '{input}'. The model's inputs are {ModelText.Of(_model.Inputs)}."
+            Invariant(
+                $"'{_model.Model}@{_model.Version}' has no input '{input}'. The model's inputs are {ModelText.Of(_model.Inputs)}."
+            )
         );
 
     private static InvalidInputException Rejected(TensorSignature tensor, string got) =>

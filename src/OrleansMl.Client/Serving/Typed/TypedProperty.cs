@@ -4,6 +4,7 @@ using OrleansMl.Client.Rows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving.Typed;
 
@@ -98,7 +99,7 @@ internal sealed record TypedProperty(
         string verb
     )
     {
-        var name = $"'{model.Model}@{model.Version}'";
+        var name = Invariant($"'{model.Model}@{model.Version}'");
         var tensor =
             Find(tensors)
             ?? throw new InvalidInputException(

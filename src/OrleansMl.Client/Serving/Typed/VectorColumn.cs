@@ -2,6 +2,7 @@ using OrleansMl.Client.Rows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving.Typed;
 
@@ -17,11 +18,15 @@ internal sealed class VectorColumn<TRow>(TensorSignature input, RowMember member
         {
             var vector = Cells.ToVector(
                 member.Get(rows[row]!)
-                    ?? throw new InvalidInputException($"{member.Place} of row {row} is null.")
+                    ?? throw new InvalidInputException(
+                        Invariant($"{member.Place} of row {row} is null.")
+                    )
             );
             if (vector.Length != length)
                 throw new InvalidInputException(
-                    $"{member.Place} of row {row} has {vector.Length} elements, but the input {ModelText.Of(input)} takes {length}."
+                    Invariant(
+                        $"{member.Place} of row {row} has {vector.Length} elements, but the input {ModelText.Of(input)} takes {length}."
+                    )
                 );
             vector.CopyTo(values, row * length);
         }

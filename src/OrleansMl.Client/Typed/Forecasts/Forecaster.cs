@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Forecasts;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Typed.Forecasts;
 
@@ -18,7 +19,9 @@ internal sealed class Forecaster<TRow>(IClusterCalls cluster, Predictor<TRow, do
     {
         if (model.Signature?.Horizon is null)
             throw new InvalidInputException(
-                $"The model '{model.Model}@{model.Version}' is not a forecast. Train it with TrainForecasterAsync."
+                Invariant(
+                    $"The model '{model.Model}@{model.Version}' is not a forecast. Train it with TrainForecasterAsync."
+                )
             );
     }
 

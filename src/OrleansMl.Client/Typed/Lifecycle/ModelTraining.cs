@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Typed.Lifecycle;
 
@@ -63,12 +64,14 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
     private static string Explain(TrainingOutcome outcome, int version, string reason) =>
         outcome switch
         {
-            TrainingOutcome.Promoted => $"Version {version} went live: {reason}.",
-            TrainingOutcome.Unchanged =>
-                $"Nothing was trained, because version {version} has the same rows and options.",
-            TrainingOutcome.Rejected =>
-                $"Version {version} was rejected: {reason}. The option {nameof(TrainingRequest.AlwaysPromote)} skips the comparison.",
-            _ => $"Version {version} is not served yet: {reason}.",
+            TrainingOutcome.Promoted => Invariant($"Version {version} went live: {reason}."),
+            TrainingOutcome.Unchanged => Invariant(
+                $"Nothing was trained, because version {version} has the same rows and options."
+            ),
+            TrainingOutcome.Rejected => Invariant(
+                $"Version {version} was rejected: {reason}. The option {nameof(TrainingRequest.AlwaysPromote)} skips the comparison."
+            ),
+            _ => Invariant($"Version {version} is not served yet: {reason}."),
         };
 
     private string WriteDocument(string dataset) =>
@@ -251,7 +254,7 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
 
         var served = await FindServedAsync(warnings);
         if (served is not null && served != version)
-            reason += $" Version {served} serves the predictions.";
+            reason += Invariant($" Version {served} serves the predictions.");
         if (!isPromoted || served < version)
             warnings.Add(reason);
 

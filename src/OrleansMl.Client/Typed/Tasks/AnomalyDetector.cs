@@ -4,6 +4,7 @@ using OrleansMl.Client.Serving;
 using OrleansMl.Client.Serving.Typed;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Typed.Tasks;
 
@@ -21,7 +22,9 @@ internal sealed class AnomalyDetector<TRow>(Predictor<TRow, bool> predictor)
     {
         if (model.Signature?.Objective is not TaskTypes.Anomaly)
             throw new InvalidInputException(
-                $"The model '{model.Model}@{model.Version}' is not an anomaly detector. Train it with TrainAnomalyDetectorAsync."
+                Invariant(
+                    $"The model '{model.Model}@{model.Version}' is not an anomaly detector. Train it with TrainAnomalyDetectorAsync."
+                )
             );
     }
 

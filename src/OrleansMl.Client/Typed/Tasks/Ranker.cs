@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using OrleansMl.Client.Rows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using static System.FormattableString;
 
 namespace OrleansMl.Client.Typed.Tasks;
 
@@ -18,7 +19,9 @@ internal sealed class Ranker<TRow>(Predictor<TRow, double> predictor) : IRanker<
             || model.Signature?.ClassLabels.Count > 0
         )
             throw new InvalidInputException(
-                $"The model '{model.Model}@{model.Version}' predicts classes: expected a score to rank by. Train it with TrainRankerAsync."
+                Invariant(
+                    $"The model '{model.Model}@{model.Version}' predicts classes: expected a score to rank by. Train it with TrainRankerAsync."
+                )
             );
     }
 

@@ -8,8 +8,8 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 public sealed record JoinResult
 {
     /// <summary>
-    /// The number of outcomes joined with their predictions. An outcome can arrive just before its prediction is stored. It is then
-    /// counted here, and joined a few seconds later.
+    /// The number of outcomes joined with their predictions. This includes those whose predicted row a silo is about to store, which
+    /// reach the live quality a moment later.
     /// </summary>
     [Id(0)]
     public int Joined { get; init; }

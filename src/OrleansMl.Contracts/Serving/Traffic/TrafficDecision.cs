@@ -27,4 +27,8 @@ public sealed record TrafficDecision
     /// <summary>The caller who made the decision, or <c>canary</c> for an automatic decision.</summary>
     [Id(4)]
     public string By { get; init; } = "";
+
+    /// <summary>The canary's new version; null without a canary, and in decisions of release 0.7.0 or earlier.</summary>
+    [Id(5)]
+    public int? Candidate { get; init; }
 }

@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using Orleans.Runtime.Messaging;
+using static System.FormattableString;
 
 namespace OrleansMl.Contracts.Trust.Tls;
 
@@ -68,7 +69,9 @@ public sealed partial class TlsConnectionMiddleware(
                     rejection
                     ?? (
                         error is OperationCanceledException
-                            ? $"the peer did not finish the handshake within {HandshakeTimeout.TotalSeconds} s"
+                            ? Invariant(
+                                $"the peer did not finish the handshake within {HandshakeTimeout.TotalSeconds} s"
+                            )
                             : error.Message
                     );
                 LogRejected(isServer ? "from" : "to", context.RemoteEndPoint?.ToString(), reason);

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace OrleansMl.Core.Datasets.PersonalData;
 
 /// <summary>Validates account, card and identity numbers. Each method takes letters and digits without separators.</summary>
@@ -56,7 +58,8 @@ internal static class Checksums
 
     /// <summary>Checks the letter of a Spanish DNI.</summary>
     public static bool IsDni(ReadOnlySpan<char> text) =>
-        "TRWAGMYFPDXBNJZSQVHLCKE"[int.Parse(text[..8], provider: null) % 23] == text[8];
+        "TRWAGMYFPDXBNJZSQVHLCKE"[int.Parse(text[..8], CultureInfo.InvariantCulture) % 23]
+        == text[8];
 
     /// <summary>Checks both check digits of a Brazilian CPF.</summary>
     public static bool IsCpf(ReadOnlySpan<char> digits)

@@ -121,7 +121,7 @@ internal sealed class ExpressionText(string text, string what, int maxDepth)
             double.TryParse(
                 number,
                 NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent,
-                null,
+                CultureInfo.InvariantCulture,
                 out var value
             ) && double.IsFinite(value)
             ? (number, value)

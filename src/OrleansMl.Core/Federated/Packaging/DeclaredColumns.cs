@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets.Arrays;
@@ -324,7 +325,8 @@ internal sealed class DeclaredColumns
             FeatureType.Binary => ColumnKind.Boolean,
             not FeatureType.Tags
                 when classes.All(label =>
-                    long.TryParse(label, out var number) && $"{number}" == label
+                    long.TryParse(label, CultureInfo.InvariantCulture, out var number)
+                    && $"{number}" == label
                 ) => ColumnKind.Integer,
             _ => ColumnKind.Text,
         };

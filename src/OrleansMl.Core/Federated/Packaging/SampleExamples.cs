@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Serving;
@@ -271,7 +272,11 @@ public sealed class SampleExamples(PackagePlan plan, int rows, int tokens)
             ?
             [
                 .. values.SelectMany(value =>
-                    BitConverter.GetBytes(value.Length == 0 ? long.MinValue : long.Parse(value))
+                    BitConverter.GetBytes(
+                        value.Length == 0
+                            ? long.MinValue
+                            : long.Parse(value, CultureInfo.InvariantCulture)
+                    )
                 ),
             ]
             : TensorValues.OfTexts(values);

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Monitoring.Descriptors;
 using OrleansMl.Core.Tensors;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Monitoring.Distance;
 
@@ -31,7 +32,9 @@ public sealed record DistancePlan(
 
     /// <summary>Equal for plans that give the same detector.</summary>
     public string Key =>
-        $"{Dataset.Id}|{Dataset.CreatedAt:O}|{Split}|{FalsePositiveRate:R}|{string.Join('|', Inputs.Select(input => $"{input.Signature.Name}={input.Signature.Column}"))}";
+        Invariant(
+            $"{Dataset.Id}|{Dataset.CreatedAt:O}|{Split}|{FalsePositiveRate:R}|{string.Join('|', Inputs.Select(input => $"{input.Signature.Name}={input.Signature.Column}"))}"
+        );
 
     /// <summary>Returns the plan, or null if the policy wants none or nothing can be compared. Adds what is left out to the problems.</summary>
     internal static DistancePlan? Of(

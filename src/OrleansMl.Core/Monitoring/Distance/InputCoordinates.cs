@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Tensors;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Monitoring.Distance;
 
@@ -29,7 +30,7 @@ internal abstract class InputCoordinates(string name)
         if (tensor.Datatype == "FP32")
         {
             var number = (float)TensorElement.Number(tensor.Datatype, tensor.Data.Span, row);
-            return float.IsNaN(number) ? null : $"{number}";
+            return float.IsNaN(number) ? null : Invariant($"{number}");
         }
         return CategoryCoordinates.Values(tensor).ElementAt(row);
     }

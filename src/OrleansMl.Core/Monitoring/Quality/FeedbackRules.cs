@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Serving.Traffic;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
@@ -40,10 +41,12 @@ public static class FeedbackRules
         var oldest = now - TimeSpan.FromSeconds(policy.FeedbackWindowSeconds);
         for (var i = 0; i < outcomes.Count; i++)
         {
-            var entry = Check(outcomes[i], $"outcomes[{i}]", policy, experiment, now);
+            var entry = Check(outcomes[i], Invariant($"outcomes[{i}]"), policy, experiment, now);
             if (entry.Version > latestVersion)
                 throw new NotFoundException(
-                    $"outcomes[{i}]: version {entry.Version} does not exist; the latest is {latestVersion}."
+                    Invariant(
+                        $"outcomes[{i}]: version {entry.Version} does not exist; the latest is {latestVersion}."
+                    )
                 );
             if (entry.PredictedAt < oldest)
             {
@@ -52,7 +55,7 @@ public static class FeedbackRules
             }
             if (outcomes[i].Value is not null)
                 entries.Add(entry);
-            if (ReadGroundTruth(outcomes[i], $"outcomes[{i}]") is { } truth)
+            if (ReadGroundTruth(outcomes[i], Invariant($"outcomes[{i}]")) is { } truth)
                 truths.Add(truth);
         }
         return new CheckedFeedback(entries, truths, late);
@@ -76,18 +79,22 @@ public static class FeedbackRules
         var value = outcome.Value ?? 0;
         if (!double.IsFinite(value))
             throw new InvalidInputException(
-                $"{place}.value: expected a finite number, got {value}."
+                Invariant($"{place}.value: expected a finite number, got {value}.")
             );
         if (policy.Outcome == OutcomeKind.Binary && value is not (0 or 1))
             throw new InvalidInputException(
-                $"{place}.value: expected 0 or 1, got {value}. This model's outcomes are configured as binary. To report other numbers, set the serving policy's traffic.outcome to 'number'."
+                Invariant(
+                    $"{place}.value: expected 0 or 1, got {value}. This model's outcomes are configured as binary. To report other numbers, set the serving policy's traffic.outcome to 'number'."
+                )
             );
         CheckText(outcome.Id, MaxIdLength, $"{place}.id");
         if (outcome.Prediction is { IsNone: false } prediction)
         {
             if (outcome.Version is { } other && other != prediction.Version)
                 throw new InvalidInputException(
-                    $"{place}: the outcome specifies model version {other}, but prediction {prediction} was made by a different version."
+                    Invariant(
+                        $"{place}: the outcome specifies model version {other}, but prediction {prediction} was made by a different version."
+                    )
                 );
             var at = DateTimeOffset.FromUnixTimeMilliseconds(prediction.Milliseconds);
             if (prediction.Experiment > experiment || at > now + ClockSkew)
@@ -96,7 +103,11 @@ public static class FeedbackRules
                 );
             return new FeedbackEntry(
                 outcome.Id
-                    ?? (outcome.Row == 0 ? prediction.ToString() : $"{prediction}/{outcome.Row}"),
+                    ?? (
+                        outcome.Row == 0
+                            ? prediction.ToString()
+                            : Invariant($"{prediction}/{outcome.Row}")
+                    ),
                 prediction.Version,
                 prediction.Experiment,
                 value,
@@ -110,7 +121,7 @@ public static class FeedbackRules
         return version >= 1
             ? new FeedbackEntry(id, version, experiment, value, now)
             : throw new InvalidInputException(
-                $"{place}.version: expected an integer of at least 1, got {version}."
+                Invariant($"{place}.version: expected an integer of at least 1, got {version}.")
             );
     }
 
@@ -126,7 +137,9 @@ public static class FeedbackRules
             )
         )
             throw new InvalidInputException(
-                $"{place}: expected 1 to {max} characters without NUL (U+0000), got a string of {text.Length} characters."
+                Invariant(
+                    $"{place}: expected 1 to {max} characters without NUL (U+0000), got a string of {text.Length} characters."
+                )
             );
     }
 
@@ -150,11 +163,13 @@ public static class FeedbackRules
         CheckText(outcome.Label, MaxLabelLength, $"{place}.label");
         if (outcome.Actual is { } actual && !double.IsFinite(actual))
             throw new InvalidInputException(
-                $"{place}.actual: expected a finite number, got {actual}."
+                Invariant($"{place}.actual: expected a finite number, got {actual}.")
             );
         if (outcome.Row is < 0 or > MaxRow)
             throw new InvalidInputException(
-                $"{place}.row: expected a row index from 0 to {MaxRow}, got {outcome.Row}."
+                Invariant(
+                    $"{place}.row: expected a row index from 0 to {MaxRow}, got {outcome.Row}."
+                )
             );
         return new GroundTruthOutcome(
             prediction.ToString(),
@@ -183,9 +198,11 @@ public static class FeedbackRules
         {
             if (span is null || span.Start < 0 || span.End <= span.Start)
                 throw new InvalidInputException(
-                    $"{place}.spans[{index}]: expected 0 <= start < end, got {(span is null ? "null" : $"{span.Start} and {span.End}")}."
+                    Invariant(
+                        $"{place}.spans[{index}]: expected 0 <= start < end, got {(span is null ? "null" : Invariant($"{span.Start} and {span.End}"))}."
+                    )
                 );
-            CheckText(span.Label ?? "", MaxIdLength, $"{place}.spans[{index}].label");
+            CheckText(span.Label ?? "", MaxIdLength, Invariant($"{place}.spans[{index}].label"));
         }
         return JsonSerializer.Serialize(
             spans.Select(span => new object[] { span.Start, span.End, span.Label })

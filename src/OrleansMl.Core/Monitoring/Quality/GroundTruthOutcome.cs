@@ -21,4 +21,7 @@ public sealed record GroundTruthOutcome(
 
     /// <summary>Whether <see cref="Label"/> holds the reported spans as JSON.</summary>
     public bool HasSpans { get; init; }
+
+    /// <summary>Whether a silo has yet to store the predicted row. The outcome is then held until it has.</summary>
+    public bool IsEarly { get; init; }
 }

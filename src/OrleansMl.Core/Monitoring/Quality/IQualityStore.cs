@@ -1,4 +1,3 @@
-using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Core.Monitoring.Quality;
@@ -12,6 +11,7 @@ public interface IQualityStore
     /// <summary>Stores predictions and joins any whose outcomes arrived first. Skips rows that are already stored.</summary>
     /// <param name="predictions">Whole requests.</param>
     /// <returns>How many were joined.</returns>
+    /// <exception cref="Contracts.InvalidInputException">The database rejects one of the rows.</exception>
     Task<int> AddAsync(
         JoinContext context,
         IReadOnlyList<LoggedPrediction> predictions,
@@ -19,11 +19,10 @@ public interface IQualityStore
     );
 
     /// <summary>Joins outcomes with their predictions and adds them to the window and to their experiment in one transaction. Each prediction row is joined once.</summary>
-    /// <param name="young">Predictions made since this time may not be stored yet, so their outcomes are held until they are.</param>
-    Task<JoinResult> JoinAsync(
+    /// <returns>A status for each outcome.</returns>
+    Task<JoinStatus[]> JoinAsync(
         JoinContext context,
         IReadOnlyList<GroundTruthOutcome> outcomes,
-        DateTimeOffset young,
         CancellationToken cancellationToken
     );
 

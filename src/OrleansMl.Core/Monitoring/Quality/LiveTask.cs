@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Evaluators;
@@ -7,6 +8,7 @@ using OrleansMl.Core.Training.Tasks.Classification;
 using OrleansMl.Core.Training.Tasks.OwnLosses;
 using OrleansMl.Core.Training.Tasks.Regression;
 using OrleansMl.Updates.Values;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
@@ -41,7 +43,9 @@ public sealed class LiveTask(ModelVersionSnapshot version)
             Evaluator is not ClassificationEvaluator
             && truth.AsNumber() is > MaxNumber or < -MaxNumber
         )
-            return $"Row {outcome.Row} of prediction {outcome.Id}: expected a number between {-MaxNumber} and {MaxNumber}, got {truth.AsNumber()}.";
+            return Invariant(
+                $"Row {outcome.Row} of prediction {outcome.Id}: expected a number between {-MaxNumber} and {MaxNumber}, got {truth.AsNumber()}."
+            );
 
         var isNoClass =
             Evaluator is ClassificationEvaluator
@@ -51,7 +55,9 @@ public sealed class LiveTask(ModelVersionSnapshot version)
 
         var text = truth.AsText() ?? "";
         return Unsupported
-            ?? $"Row {outcome.Row} of prediction {outcome.Id}: expected {Evaluator.ExpectedTruth}, got '{(text.Length > MaxQuoted ? $"{text[..MaxQuoted]}…" : text)}'.";
+            ?? Invariant(
+                $"Row {outcome.Row} of prediction {outcome.Id}: expected {Evaluator.ExpectedTruth}, got '{(text.Length > MaxQuoted ? $"{text[..MaxQuoted]}…" : text)}'."
+            );
     }
 
     /// <summary>Returns why the version has no such live metric, or null.</summary>
@@ -61,7 +67,7 @@ public sealed class LiveTask(ModelVersionSnapshot version)
         if (steps > 0 && QualityText.ParseStep(name) is { Step: var step })
             return step >= 1 && step <= steps
                 ? null
-                : $"expected a step from 1 to {steps} for {version.Id}, got '{name}'.";
+                : Invariant($"expected a step from 1 to {steps} for {version.Id}, got '{name}'.");
 
         var names = QualityMeasures.NamesOf(Evaluator).ToList();
 
@@ -87,7 +93,7 @@ public sealed class LiveTask(ModelVersionSnapshot version)
         var classes = version.Signature.ClassLabels;
         return classes.Count == 0
             || classes.Any(name =>
-                double.TryParse(name, out _)
+                double.TryParse(name, CultureInfo.InvariantCulture, out _)
                 || (number is 0 or 1 && BooleanText.Read(name) is not null)
             );
     }

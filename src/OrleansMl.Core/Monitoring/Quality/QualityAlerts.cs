@@ -1,6 +1,8 @@
+using System.Globalization;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Training.Evaluators;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
@@ -61,8 +63,8 @@ public static class QualityAlerts
                     version,
                     feature: null,
                     Value(rule, pooled, version, baseline),
-                    $"{rule.Name}/{version}",
-                    $"{rule.Name}.{version}.q{closed}"
+                    Invariant($"{rule.Name}/{version}"),
+                    Invariant($"{rule.Name}.{version}.q{closed}")
                 );
             }
         }
@@ -90,6 +92,6 @@ public static class QualityAlerts
     private static int? Baseline(AlertRule rule, IReadOnlyDictionary<string, int> aliases) =>
         rule.Baseline is not { } named ? null
         : aliases.TryGetValue(named, out var aliased) ? aliased
-        : int.TryParse(named, out var number) ? number
+        : int.TryParse(named, CultureInfo.InvariantCulture, out var number) ? number
         : null;
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Training.Evaluators;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
@@ -129,7 +130,7 @@ public sealed record QualityChange(
         {
             EvaluationUnit.Query => row.Outcome?.Query,
             EvaluationUnit.Series => row.Prediction.Value.Unit,
-            _ => $"{row.Prediction.Row}",
+            _ => Invariant($"{row.Prediction.Row}"),
         };
 
     private static MetricSums SumUnit(TaskEvaluator evaluator, List<JoinedRow> rows)

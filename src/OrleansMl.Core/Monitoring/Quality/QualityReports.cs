@@ -29,7 +29,10 @@ public static class QualityReports
                         Version = group.Key,
                         Aliases =
                         [
-                            .. aliases.Where(a => a.Value == group.Key).Select(a => a.Key).Order(),
+                            .. aliases
+                                .Where(a => a.Value == group.Key)
+                                .Select(a => a.Key)
+                                .Order(StringComparer.Ordinal),
                         ],
                     }
                 ),

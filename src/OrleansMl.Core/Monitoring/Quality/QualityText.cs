@@ -1,8 +1,10 @@
+using System.Globalization;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks.Forecasts;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
@@ -17,7 +19,7 @@ public static class QualityText
             || metric == ForecastTask.Mase.Name
             || metric == ForecastTask.Coverage.Name
         )
-        && int.TryParse(suffix, out var step)
+        && int.TryParse(suffix, CultureInfo.InvariantCulture, out var step)
             ? (metric, step)
             : null;
 
@@ -47,11 +49,16 @@ public static class QualityText
         report
             .TaskMetrics.Where(metric => IsOfStep(metric.Name))
             .Select(metric => (Name: ParseStep(metric.Name)!.Value, metric.Value))
-            .GroupBy(each => each.Name.Metric, each => $"{each.Name.Step}: {each.Value:0.###}")
+            .GroupBy(
+                each => each.Name.Metric,
+                each => Invariant($"{each.Name.Step}: {each.Value:0.###}")
+            )
             .Select(steps => $"{steps.Key} by step: {string.Join(", ", steps)}");
 
     public static string Describe(ArmStatistics arm) =>
-        $"Version {arm.Version} has ground truth for {Plurals.Count(arm.GroundTruthOutcomes ?? 0, "row")}"
+        Invariant(
+            $"Version {arm.Version} has ground truth for {Plurals.Count(arm.GroundTruthOutcomes ?? 0, "row")}"
+        )
         + (
             arm.Quality is { } metric
                 ? $": {metric.Name} {FormatValue(metric)}."
@@ -59,5 +66,7 @@ public static class QualityText
         );
 
     private static string FormatValue(double value, double? low, double? high) =>
-        low is null ? $"{value:0.####}" : $"{value:0.####} ({low:0.####} to {high:0.####})";
+        low is null
+            ? Invariant($"{value:0.####}")
+            : Invariant($"{value:0.####} ({low:0.####} to {high:0.####})");
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Traffic;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
@@ -24,7 +25,9 @@ public static class TableQueries
     /// <summary>Returns why a grade cannot be assigned to a query, or null.</summary>
     internal static string? Check(GroundTruthOutcome outcome) =>
         outcome.Query is null && IsOfTable(outcome)
-            ? $"Row {outcome.Row} of prediction {outcome.Id} belongs to a table, which can hold several queries: expected its query in the field 'query', got none."
+            ? Invariant(
+                $"Row {outcome.Row} of prediction {outcome.Id} belongs to a table, which can hold several queries: expected its query in the field 'query', got none."
+            )
             : null;
 
     /// <summary>Returns a warning if more queries span batches than those that a sorted table has at the batches' ends; otherwise null.</summary>
@@ -39,7 +42,9 @@ public static class TableQueries
                 .GroupBy(outcome => outcome.Query)
                 .Count(query => CountBatches(query) > 1);
             if (divided >= CountBatches(table))
-                return $"{divided:N0} queries span several prediction IDs, and each part counts as a query of its own, which distorts NDCG. Sort the table by its query before you score it.";
+                return Invariant(
+                    $"{divided:N0} queries span several prediction IDs, and each part counts as a query of its own, which distorts NDCG. Sort the table by its query before you score it."
+                );
         }
 
         return null;

@@ -143,7 +143,9 @@ internal sealed class TemplateExpressions(TemplateLexer tokens)
         var name = tokens.Take();
         if (!tokens.TryTake("("))
         {
-            object key = long.TryParse(name, out var index) ? index : name;
+            object key = long.TryParse(name, CultureInfo.InvariantCulture, out var index)
+                ? index
+                : name;
             return scope => Item(scope, owner(scope), key);
         }
 
@@ -210,7 +212,7 @@ internal sealed class TemplateExpressions(TemplateLexer tokens)
                 var literal = joined.ToString();
                 return _ => literal;
             case [>= '0' and <= '9', ..]:
-                var number = long.TryParse(token, out var integer)
+                var number = long.TryParse(token, CultureInfo.InvariantCulture, out var integer)
                     ? (object)integer
                     : double.Parse(token, CultureInfo.InvariantCulture);
                 return _ => number;

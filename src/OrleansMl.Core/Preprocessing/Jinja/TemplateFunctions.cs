@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using static OrleansMl.Core.Preprocessing.Jinja.TemplateValues;
@@ -41,7 +42,11 @@ internal static class TemplateFunctions
             ),
             "string" or "safe" => ToText(value),
             "int" => value as long?
-                ?? (long.TryParse(ToText(value), out var integer) ? integer : 0),
+                ?? (
+                    long.TryParse(ToText(value), CultureInfo.InvariantCulture, out var integer)
+                        ? integer
+                        : 0
+                ),
             "list" => ToItems(scope, value),
             "items" => value == Undefined ? [] : (Items)Call(scope, name, value, arguments)!,
             "first" => Item(scope, value as string ?? (object)ToItems(scope, value), 0L),

@@ -1,4 +1,6 @@
+using System.Globalization;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Reports.Robustness;
 
@@ -34,7 +36,7 @@ internal static class ColumnElements
             { Texts: { } texts } => texts[row],
             { Booleans: { } booleans } => booleans[row] ? "true" : "false",
             { Integers: { } integers } => $"{integers[row]}",
-            _ => double.IsNaN(column.Numbers![row]) ? null : $"{column.Numbers[row]:R}",
+            _ => double.IsNaN(column.Numbers![row]) ? null : Invariant($"{column.Numbers[row]:R}"),
         };
 
     /// <summary>Sets a single value that <see cref="Text"/> returned.</summary>
@@ -48,9 +50,9 @@ internal static class ColumnElements
         else if (column.Booleans is { } booleans)
             booleans[row] = value == "true";
         else if (column.Integers is { } integers)
-            integers[row] = long.Parse(value);
+            integers[row] = long.Parse(value, CultureInfo.InvariantCulture);
         else
-            column.Numbers![row] = double.Parse(value);
+            column.Numbers![row] = double.Parse(value, CultureInfo.InvariantCulture);
     }
 
     /// <summary>Splits a text at white space.</summary>

@@ -1,3 +1,5 @@
+using static System.FormattableString;
+
 namespace OrleansMl.Core.Scoring.Schedules;
 
 /// <summary>Derives job IDs for schedules. Each scheduled time has one ID, regardless of submitter or retries.</summary>
@@ -5,7 +7,7 @@ public static class FiringIds
 {
     /// <summary>Builds a job ID from the schedule's name and the UTC due time.</summary>
     public static string Id(string schedule, DateTimeOffset due) =>
-        $"{schedule}-{due.UtcDateTime:yyyyMMdd}t{due.UtcDateTime:HHmmss}z";
+        Invariant($"{schedule}-{due.UtcDateTime:yyyyMMdd}t{due.UtcDateTime:HHmmss}z");
 
     /// <summary>Returns the submitter recorded for a schedule's jobs.</summary>
     public static string Submitter(string schedule) => $"schedule/{schedule}";

@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Privacy;
@@ -328,5 +329,5 @@ public static class ColumnChooser
         }
     }
 
-    private static string Count(long value) => value.ToString("N0");
+    private static string Count(long value) => value.ToString("N0", CultureInfo.InvariantCulture);
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 
@@ -57,10 +58,11 @@ internal static class ColumnSummary
     private static string Shorten(string text) =>
         Line(text.Length <= MaxCharacters ? text : text[..(MaxCharacters - 1)] + "…");
 
-    private static string Number(double? value) => value?.ToString("G6") ?? "?";
+    private static string Number(double? value) =>
+        value?.ToString("G6", CultureInfo.InvariantCulture) ?? "?";
 
     private static string Date(double? value) =>
         value is { } microseconds ? DatasetDates.Format((long)microseconds) : "?";
 
-    private static string Count(long value) => value.ToString("N0");
+    private static string Count(long value) => value.ToString("N0", CultureInfo.InvariantCulture);
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
@@ -142,5 +143,5 @@ public static class TrainingTemplate
 
     private static bool IsPlain(string text) => new ScalarNode(1, 1, text, Quoted: false).IsText;
 
-    private static string Count(long value) => value.ToString("N0");
+    private static string Count(long value) => value.ToString("N0", CultureInfo.InvariantCulture);
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Training.Leakage;
 
@@ -62,7 +63,7 @@ internal sealed record InputView(
                 $"the {name} of {subject}",
                 parts,
                 IsOrdered: false,
-                row => $"{parts[row]}"
+                row => Invariant($"{parts[row]}")
             );
         }
     }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Training.Leakage;
 
@@ -51,7 +52,7 @@ internal sealed class RowSample(IReadOnlyList<DatasetColumn> columns)
             ColumnKind.Text => Texts(column)[row] ?? "",
             ColumnKind.Boolean => CategoryText.Of(column, value != 0),
             ColumnKind.Date => DatasetDates.Format((long)value),
-            _ => $"{value}",
+            _ => Invariant($"{value}"),
         };
         return $"'{string.Concat(text.EnumerateRunes().Take(MaxLength)).ReplaceLineEndings(" ")}'";
     }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Training.Leakage;
 
@@ -20,7 +21,7 @@ internal static partial class TextViews
             $"the first number in {InputView.SubjectOf(column)}",
             numbers,
             IsOrdered: true,
-            row => $"{numbers[row]}"
+            row => Invariant($"{numbers[row]}")
         );
     }
 

@@ -192,14 +192,17 @@ public static class BaselineNotes
         if (column.Minimum is not null || column.Values.Count < 3)
             return false;
         var numbers = column
-            .Values.Where(v => double.TryParse(v.Value, NumberStyles.Float, null, out _))
+            .Values.Where(v =>
+                double.TryParse(v.Value, NumberStyles.Float, CultureInfo.InvariantCulture, out _)
+            )
             .Sum(v => v.Count);
         return numbers > MostlyNumbers * column.Values.Sum(v => v.Count);
     }
 
-    private static string Count(long value) => value.ToString("N0");
+    private static string Count(long value) => value.ToString("N0", CultureInfo.InvariantCulture);
 
-    private static string Percent(double share) => $"{(share * 100).ToString("0.#")} %";
+    private static string Percent(double share) =>
+        $"{(share * 100).ToString("0.#", CultureInfo.InvariantCulture)} %";
 
     /// <summary>One output's scores on held-out and training rows.</summary>
     private sealed class Scores(HeadPlan head, Evaluation judge, Evaluation train, int heads)
@@ -245,6 +248,8 @@ public static class BaselineNotes
             $"The model predicts '{head.Name}' better than a baseline that always predicts {prediction} ({Metric} {FormatMetric(judge.Metrics)}, baseline {FormatMetric(judge.Baseline)}). However, {Count(judge.Examples)} {judge.Split} rows are too few for the difference to be statistically significant.";
 
         private string FormatMetric(IReadOnlyDictionary<string, double> metrics) =>
-            metrics.TryGetValue(Metric, out var value) ? value.ToString("0.####") : "unknown";
+            metrics.TryGetValue(Metric, out var value)
+                ? value.ToString("0.####", CultureInfo.InvariantCulture)
+                : "unknown";
     }
 }

@@ -6,6 +6,7 @@ using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics.Intervals;
 using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Training.Tasks.Classification;
+using static System.FormattableString;
 
 namespace OrleansMl.Core.Training.Metrics;
 
@@ -94,7 +95,7 @@ public sealed class ModelMetrics
     {
         if (!_units.TryGetValue(group, out var unit))
         {
-            unit = $"{group}";
+            unit = Invariant($"{group}");
             _units[group] = unit;
         }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using OrleansMl.Contracts;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Conll;
 
@@ -19,7 +20,7 @@ internal sealed class ConllLines(TextReader text, string name, int longest) : ID
     public long Line { get; private set; }
 
     /// <summary>The current line's position, for messages.</summary>
-    public string Place => $"{name}, line {Line}";
+    public string Place => Invariant($"{name}, line {Line}");
 
     /// <summary>Returns the next line, which is empty between sentences and documents; null at the end.</summary>
     /// <exception cref="InvalidInputException">The sentence is too long.</exception>
@@ -63,7 +64,9 @@ internal sealed class ConllLines(TextReader text, string name, int longest) : ID
             _line.Append(letter);
             if (++_sentence > longest)
                 throw new InvalidInputException(
-                    $"{Place}: a sentence exceeds the limit of {longest} characters (Data:{nameof(DataOptions.MaxRecordLength)}). Separate sentences with blank lines."
+                    Invariant(
+                        $"{Place}: a sentence exceeds the limit of {longest} characters (Data:{nameof(DataOptions.MaxRecordLength)}). Separate sentences with blank lines."
+                    )
                 );
         }
     }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Updates.Tasks;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Conll;
 
@@ -41,7 +42,9 @@ internal sealed class ConllSentences(
                 BlankWords++;
             else if (word is not { Tag.Length: > 0 })
                 throw new InvalidInputException(
-                    $"{lines.Place}: expected a word and its tag among {layout.Fields} fields, separated by spaces or tabs, got '{line[..Math.Min(line.Length, 40)]}'."
+                    Invariant(
+                        $"{lines.Place}: expected a word and its tag among {layout.Fields} fields, separated by spaces or tabs, got '{line[..Math.Min(line.Length, 40)]}'."
+                    )
                 );
             else
             {

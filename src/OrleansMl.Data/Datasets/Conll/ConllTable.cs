@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Data.Datasets.Tables;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Conll;
 
@@ -69,7 +70,9 @@ internal sealed class ConllTable : IForeignTable
 
     private static IEnumerable<string> Describe(ConllLayout layout, ConllSentences read)
     {
-        yield return $"read as CoNLL: '{TaggedWords.Text}' joins the words in field {layout.Word + 1} with spaces, and '{TaggedWords.Spans}' has the spans that field {layout.Tag + 1} tags";
+        yield return Invariant(
+            $"read as CoNLL: '{TaggedWords.Text}' joins the words in field {layout.Word + 1} with spaces, and '{TaggedWords.Spans}' has the spans that field {layout.Tag + 1} tags"
+        );
         if (layout.OtherTags.Count > 0)
             yield return $"the tags in field {string.Join(" and ", layout.OtherTags.Select(field => field + 1))} were skipped";
         if (read.Comments > 0)

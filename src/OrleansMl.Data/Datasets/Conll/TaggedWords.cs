@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Updates.Tasks;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Conll;
 
@@ -45,7 +46,9 @@ internal sealed class TaggedWords(string file)
 
         if (_tags.Count > MaxTags)
             throw new InvalidInputException(
-                $"{file}: expected a tag for each word, but the tags have more than {MaxTags:N0} different values."
+                Invariant(
+                    $"{file}: expected a tag for each word, but the tags have more than {MaxTags:N0} different values."
+                )
             );
     }
 
@@ -68,5 +71,5 @@ internal sealed class TaggedWords(string file)
 
     private static string Name(IReadOnlyList<string> values) =>
         string.Join(", ", values.Take(MaxNamed).Select(value => $"'{value}'"))
-        + (values.Count > MaxNamed ? $" and {values.Count - MaxNamed:N0} more" : "");
+        + (values.Count > MaxNamed ? Invariant($" and {values.Count - MaxNamed:N0} more") : "");
 }

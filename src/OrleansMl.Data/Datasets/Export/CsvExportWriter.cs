@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Images;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Export;
 
@@ -52,7 +53,7 @@ internal sealed class CsvExportWriter : IExportWriter
     /// <summary>Returns a column's names in the header: <c>NAME_0</c>, <c>NAME_1</c> and so on for a vector.</summary>
     public static IEnumerable<string> NamesOf(DatasetColumn column) =>
         column.Kind is ColumnKind.Vector
-            ? Enumerable.Range(0, column.Shape[0]).Select(i => $"{column.Name}_{i}")
+            ? Enumerable.Range(0, column.Shape[0]).Select(i => Invariant($"{column.Name}_{i}"))
             : [column.Name];
 
     public void Write(int rows, IReadOnlyList<ColumnBatch> columns)

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Export;
 
@@ -60,7 +61,9 @@ internal sealed class ExportSelection
                     is { Kind: ColumnKind.Vector, Shape: [<= CsvExportWriter.MaxVectorLength] };
             if (!fits)
                 throw new InvalidInputException(
-                    $"{dataset.Id} cannot be exported as CSV: column '{column.Name}' is of type {DatasetSchemas.Describe(column)}, and CSV holds only single values and vectors of up to {CsvExportWriter.MaxVectorLength:N0} elements. Export it as Parquet."
+                    Invariant(
+                        $"{dataset.Id} cannot be exported as CSV: column '{column.Name}' is of type {DatasetSchemas.Describe(column)}, and CSV holds only single values and vectors of up to {CsvExportWriter.MaxVectorLength:N0} elements. Export it as Parquet."
+                    )
                 );
 
             foreach (var name in CsvExportWriter.NamesOf(column))

@@ -5,6 +5,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Data.Datasets.Tables;
 using OrleansMl.Data.Datasets.Tables.Cells;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Export;
 
@@ -59,7 +60,9 @@ internal sealed class ExportedCsvSource : IRowSource
                     letters += records[i].Length;
                     if (!TryStore(records, i, buffer.Columns[i], rows))
                         throw new InvalidInputException(
-                            $"{_file.Name}, line {records.Line}, column '{Schema[i].Name}': expected a value of type {Schema[i].Kind}, got '{CellPlace.Shorten(records[i])}'. Values must be written the way 'oml dataset export' writes them. To import this file as ordinary CSV instead, use the format 'csv'."
+                            Invariant(
+                                $"{_file.Name}, line {records.Line}, column '{Schema[i].Name}': expected a value of type {Schema[i].Kind}, got '{CellPlace.Shorten(records[i])}'. Values must be written the way 'oml dataset export' writes them. To import this file as ordinary CSV instead, use the format 'csv'."
+                            )
                         );
                 }
                 lines[rows++] = records.Line;
@@ -102,7 +105,9 @@ internal sealed class ExportedCsvSource : IRowSource
         {
             if (records.Count != names.Length)
                 throw new InvalidInputException(
-                    $"{_file.Name}, line {records.Line}: expected {names.Length} fields as in the header, got {records.Count}."
+                    Invariant(
+                        $"{_file.Name}, line {records.Line}: expected {names.Length} fields as in the header, got {records.Count}."
+                    )
                 );
 
             for (var i = 0; i < names.Length; i++)

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Data.Datasets.Workbooks;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Images;
 
@@ -83,7 +84,9 @@ internal sealed class ImageArchive : IDisposable
     {
         if (Files.Count > limits.MaxArchiveFiles)
             throw new InvalidInputException(
-                $"{Name}: expected at most {limits.MaxArchiveFiles:N0} files (Data:{nameof(limits.MaxArchiveFiles)}), got {Files.Count:N0}. Import some of them, and append the others."
+                Invariant(
+                    $"{Name}: expected at most {limits.MaxArchiveFiles:N0} files (Data:{nameof(limits.MaxArchiveFiles)}), got {Files.Count:N0}. Import some of them, and append the others."
+                )
             );
         if (Files.Any(file => file.Entry.IsEncrypted))
             throw new InvalidInputException(
@@ -93,7 +96,9 @@ internal sealed class ImageArchive : IDisposable
         var expanded = Files.Sum(file => (double)unchecked((ulong)file.Entry.Length));
         if (expanded > Math.Max(AlwaysAllowedBytes, (double)bytes * limits.MaxArchiveExpansion))
             throw new InvalidInputException(
-                $"{Name}: the archive expands from {bytes:N0} to {expanded:N0} bytes, but the limit is {limits.MaxArchiveExpansion} times its size (Data:{nameof(limits.MaxArchiveExpansion)}). Unpack it, and import the folder."
+                Invariant(
+                    $"{Name}: the archive expands from {bytes:N0} to {expanded:N0} bytes, but the limit is {limits.MaxArchiveExpansion} times its size (Data:{nameof(limits.MaxArchiveExpansion)}). Unpack it, and import the folder."
+                )
             );
     }
 }

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Preprocessing;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Images;
 
@@ -130,14 +131,19 @@ internal sealed class ImageCollector(
         if (bytes <= limits.MaxBytesPerValue)
             return true;
         Reject(
-            $"{place} has {bytes:N0} bytes; the limit is {limits.MaxBytesPerValue:N0} (Data:{nameof(limits.MaxBytesPerValue)})."
+            Invariant(
+                $"{place} has {bytes:N0} bytes; the limit is {limits.MaxBytesPerValue:N0} (Data:{nameof(limits.MaxBytesPerValue)})."
+            )
         );
         return false;
     }
 
     private void Store(ReadOnlySpan<byte> file, string name, string hash)
     {
-        _writer ??= new ImagePackWriter(Path.Combine(directory, $"{_packs++}.pack"), File.Create);
+        _writer ??= new ImagePackWriter(
+            Path.Combine(directory, Invariant($"{_packs++}.pack")),
+            File.Create
+        );
         _writer.Add(file, name, hash);
         stored.Add(hash);
 

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Images;
 
@@ -73,8 +74,8 @@ internal sealed class ImagePathSource(
                 for (var row = 0; row < batch.Rows; row++)
                 {
                     var place = batch.Lines is { } lines
-                        ? $"{batch.File}, line {lines[row]}"
-                        : $"Row {first + row}";
+                        ? Invariant($"{batch.File}, line {lines[row]}")
+                        : Invariant($"Row {first + row}");
                     var path = values.Texts![row];
                     values.Texts[row] = string.IsNullOrWhiteSpace(path)
                         ? null

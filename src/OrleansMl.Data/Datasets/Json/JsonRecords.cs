@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using OrleansMl.Contracts;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Json;
 
@@ -84,7 +85,9 @@ internal sealed class JsonRecords(TextReader text, string name, int longest) : I
                 var first = (int)reader.TokenStartIndex;
                 if (reader.TokenType != JsonTokenType.StartObject)
                     throw new InvalidInputException(
-                        $"{name}, line {LineAt(first)}: expected an array of objects or one object per line, got {Describe(reader.TokenType)}. Write each row as an object whose keys are the column names."
+                        Invariant(
+                            $"{name}, line {LineAt(first)}: expected an array of objects or one object per line, got {Describe(reader.TokenType)}. Write each row as an object whose keys are the column names."
+                        )
                     );
                 if (!reader.TrySkip())
                 {
@@ -106,7 +109,7 @@ internal sealed class JsonRecords(TextReader text, string name, int longest) : I
                 ? "JSON has no Infinity, although Python writes it. Write null for a missing value."
                 : e.Message.Split(" LineNumber:")[0];
             throw new InvalidInputException(
-                $"{name}, line {e.LineNumber + 1}: invalid JSON ({cause})",
+                Invariant($"{name}, line {e.LineNumber + 1}: invalid JSON ({cause})"),
                 e
             );
         }
@@ -134,7 +137,9 @@ internal sealed class JsonRecords(TextReader text, string name, int longest) : I
         {
             if (_end > longest)
                 throw new InvalidInputException(
-                    $"{name}, line {LineAt(0)}: a JSON object exceeds the limit of {longest} bytes (Data:{nameof(DataOptions.MaxRecordLength)})."
+                    Invariant(
+                        $"{name}, line {LineAt(0)}: a JSON object exceeds the limit of {longest} bytes (Data:{nameof(DataOptions.MaxRecordLength)})."
+                    )
                 );
             Array.Resize(ref _buffer, 2 * _buffer.Length);
         }

@@ -5,6 +5,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Data.Datasets.Tables;
 using OrleansMl.Updates.Tasks;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Json;
 
@@ -51,10 +52,14 @@ internal sealed class JsonTable : IForeignTable
                         order.Add(value.Name);
                     if (!_nested.ContainsKey(value.Name) && FindProblem(value) is { } problem)
                         _nested[value.Name] =
-                            problem is Nested ? problem : $"line {records.Line} has {problem}";
+                            problem is Nested
+                                ? problem
+                                : Invariant($"line {records.Line} has {problem}");
                     if (order.Count > options.MaxColumns)
                         throw new InvalidInputException(
-                            $"{name}: expected at most {options.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), but the objects have more distinct keys than that."
+                            Invariant(
+                                $"{name}: expected at most {options.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), but the objects have more distinct keys than that."
+                            )
                         );
                 }
         Names = [.. order.Where(n => !_nested.ContainsKey(n))];
@@ -118,7 +123,7 @@ internal sealed class JsonTable : IForeignTable
                 if (layout is null)
                     break;
 
-                layout.Inspect(root, $"{name}, line {records.Line}");
+                layout.Inspect(root, Invariant($"{name}, line {records.Line}"));
             }
         }
 
@@ -193,7 +198,7 @@ internal sealed class JsonTable : IForeignTable
         var rank = cell.Length == 0 ? 0 : cell.Shape.Length;
         _ranks[name] = Math.Max(known, rank);
         return known > 0 && rank > 0 && known != rank
-            ? $"{rank} dimensions instead of {known}"
+            ? Invariant($"{rank} dimensions instead of {known}")
             : null;
     }
 

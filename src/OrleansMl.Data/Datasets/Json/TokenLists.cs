@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using OrleansMl.Contracts;
 using OrleansMl.Data.Datasets.Conll;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Json;
 
@@ -106,7 +107,9 @@ internal sealed class TokenLists : ITaskLayout
             tags.Select(tag =>
                 NameOf(tag)
                 ?? throw new InvalidInputException(
-                    $"{place}: expected a name or a number from 0 to {_tagNames.Count - 1} in '{TagKey}', got {tag.GetRawText()}."
+                    Invariant(
+                        $"{place}: expected a name or a number from 0 to {_tagNames.Count - 1} in '{TagKey}', got {tag.GetRawText()}."
+                    )
                 )
             )
         );

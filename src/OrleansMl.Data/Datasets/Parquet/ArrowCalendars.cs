@@ -3,6 +3,7 @@ using Apache.Arrow.Types;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Calendars;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Parquet;
 
@@ -70,7 +71,7 @@ internal static class ArrowCalendars
                 $"{WriteDay(DayOfFirstWeek + (7 * week))}/{WriteDay(DayOfFirstWeek + (7 * week) + 6)}",
             "M" => month => WriteInYear(month, 12, "-00"),
             ['Q', '-', ..] => quarter => WriteInYear(quarter, 4, "Q#"),
-            ['Y' or 'A', '-', ..] => year => $"{EpochYear + year}",
+            ['Y' or 'A', '-', ..] => year => Invariant($"{EpochYear + year}"),
             _ => null,
         };
 
@@ -80,6 +81,6 @@ internal static class ArrowCalendars
     private static string WriteInYear(long ordinal, int perYear, string format)
     {
         var (year, period) = Math.DivRem(ordinal + (EpochYear * perYear), perYear);
-        return $"{year}{(period + 1).ToString(format, CultureInfo.InvariantCulture)}";
+        return Invariant($"{year}{(period + 1).ToString(format, CultureInfo.InvariantCulture)}");
     }
 }

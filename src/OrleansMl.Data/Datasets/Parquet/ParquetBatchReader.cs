@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Data.Datasets.Images;
 using ParquetSharp;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Parquet;
 
@@ -81,7 +82,9 @@ internal sealed class ParquetBatchReader : IDisposable
                 _left = _group.MetaData.NumRows;
                 if (_left < 0)
                     throw new InvalidInputException(
-                        $"{_file.Name}: the Parquet file is corrupt. A row group declares a negative number of rows ({_left})."
+                        Invariant(
+                            $"{_file.Name}: the Parquet file is corrupt. A row group declares a negative number of rows ({_left})."
+                        )
                     );
                 _readers =
                 [
@@ -177,7 +180,9 @@ internal sealed class ParquetBatchReader : IDisposable
                 throw CreateError(
                     _columns[index],
                     row,
-                    $"has more than {_options.MaxTextLength} characters (Data:{nameof(DataOptions.MaxTextLength)})"
+                    Invariant(
+                        $"has more than {_options.MaxTextLength} characters (Data:{nameof(DataOptions.MaxTextLength)})"
+                    )
                 );
 
             _buffer.Columns[index].Texts![row] = text is "" ? null : text;
@@ -194,7 +199,7 @@ internal sealed class ParquetBatchReader : IDisposable
                 _readers[index]!,
                 _pathReaders[index],
                 images,
-                $"{_file.Name}, row {RowsRead + row + 1}, column '{name}'"
+                Invariant($"{_file.Name}, row {RowsRead + row + 1}, column '{name}'")
             );
     }
 
@@ -348,10 +353,16 @@ internal sealed class ParquetBatchReader : IDisposable
                     throw CreateError(
                         column,
                         row,
-                        $"has a list of {(repetitions[i] == 0 ? "fewer" : "more")} than {width} numbers"
+                        Invariant(
+                            $"has a list of {(repetitions[i] == 0 ? "fewer" : "more")} than {width} numbers"
+                        )
                     );
                 if (definitions[i] != column.MaxDefinitionLevel)
-                    throw CreateError(column, row, $"is missing some of its {width} numbers");
+                    throw CreateError(
+                        column,
+                        row,
+                        Invariant($"is missing some of its {width} numbers")
+                    );
             }
             for (var i = 0; i < there; i++)
             {
@@ -362,7 +373,7 @@ internal sealed class ParquetBatchReader : IDisposable
                     throw CreateError(
                         column,
                         (read + i) / width,
-                        $"has a list that contains {value}"
+                        Invariant($"has a list that contains {value}")
                     );
                 if (
                     column.Column.Datatype is TensorColumns.Integers
@@ -395,19 +406,23 @@ internal sealed class ParquetBatchReader : IDisposable
 
     private string DescribeUnreadable(ReadOnlySpan<byte> utf8) =>
         Utf8.IsValid(utf8)
-            ? $"has a string of {utf8.Length} bytes, which exceeds the limit of {_options.MaxTextLength} (Data:{nameof(DataOptions.MaxTextLength)})"
+            ? Invariant(
+                $"has a string of {utf8.Length} bytes, which exceeds the limit of {_options.MaxTextLength} (Data:{nameof(DataOptions.MaxTextLength)})"
+            )
             : $"has {utf8.Length} bytes that are not valid UTF-8";
 
     private static unsafe ReadOnlySpan<byte> Bytes(IntPtr pointer, int length) =>
         new((void*)pointer, length);
 
     private UnreadColumnException CreateError(ParquetColumn column, int row, string what) =>
-        new(column.Column.Name, $"row {RowsRead + row + 1} {what}");
+        new(column.Column.Name, Invariant($"row {RowsRead + row + 1} {what}"));
 
     private int Advance(long read) =>
         read > 0
             ? (int)read
             : throw new InvalidInputException(
-                $"{_file.Name}: the Parquet footer declares {Rows} rows, but the file contains fewer."
+                Invariant(
+                    $"{_file.Name}: the Parquet footer declares {Rows} rows, but the file contains fewer."
+                )
             );
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Numerics;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Data.Datasets.Tables.Cells;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Parquet;
 
@@ -142,7 +143,7 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
         else if (value >= 0 && value < names.Count)
             StoreText(names[(int)value], row);
         else
-            StoreOdd($"the unnamed class {value}", row);
+            StoreOdd(Invariant($"the unnamed class {value}"), row);
     }
 
     // Text preserves every digit; a lossy number is used only on request.
@@ -155,7 +156,7 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
         else
             throw new UnreadColumnException(
                 column.Column.Name,
-                $"{value} does not fit in a 64-bit integer"
+                Invariant($"{value} does not fit in a 64-bit integer")
             );
     }
 

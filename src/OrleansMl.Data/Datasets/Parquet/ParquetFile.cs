@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
 using ParquetSharp;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Parquet;
 
@@ -78,7 +79,9 @@ internal sealed class ParquetFile : IDisposable
         var columns = leaves.GroupBy(l => l.Path[0]).ToList();
         if (columns.Count > _options.MaxColumns)
             throw new InvalidInputException(
-                $"{Name}: expected at most {_options.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), got {columns.Count}."
+                Invariant(
+                    $"{Name}: expected at most {_options.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), got {columns.Count}."
+                )
             );
         var found = new List<ParquetColumn>();
         var features = new HuggingFaceFeatures(Reader.FileMetaData.KeyValueMetadata);
@@ -152,11 +155,13 @@ internal sealed class ParquetFile : IDisposable
             return columns;
 
         if (index.Length != Reader.FileMetaData.NumRows)
-            _leftOut[index.Name] =
-                $"it is a pandas index of {index.Length} values, but the file has {Reader.FileMetaData.NumRows} rows";
+            _leftOut[index.Name] = Invariant(
+                $"it is a pandas index of {index.Length} values, but the file has {Reader.FileMetaData.NumRows} rows"
+            );
         else if (columns.Count >= _options.MaxColumns)
-            _leftOut[index.Name] =
-                $"it is a pandas index, and the file already has the maximum of {_options.MaxColumns} columns";
+            _leftOut[index.Name] = Invariant(
+                $"it is a pandas index, and the file already has the maximum of {_options.MaxColumns} columns"
+            );
         else
             columns.Add(index.ToColumn());
         return columns;
@@ -191,7 +196,9 @@ internal sealed class ParquetFile : IDisposable
             if (rank == 1 && type.Kind is not ColumnKind.Boolean && LengthOf(ordinal) is { } length)
             {
                 if ((long)length * sizeof(float) > _options.MaxBytesPerValue)
-                    return $"its lists of {length} numbers take more than {_options.MaxBytesPerValue} bytes (Data:{nameof(DataOptions.MaxBytesPerValue)})";
+                    return Invariant(
+                        $"its lists of {length} numbers take more than {_options.MaxBytesPerValue} bytes (Data:{nameof(DataOptions.MaxBytesPerValue)})"
+                    );
                 column = column with { Kind = ColumnKind.Vector, Shape = [length] };
             }
         }

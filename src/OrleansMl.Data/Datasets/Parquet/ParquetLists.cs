@@ -1,6 +1,7 @@
 using OrleansMl.Core.Datasets.Arrays;
 using ParquetSharp;
 using ParquetSharp.Schema;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Parquet;
 
@@ -84,7 +85,9 @@ internal sealed class ParquetLists
 
         if (_builder.Length == _maxElements)
             _builder.Reject(
-                $"more than {_maxElements:N0} elements (Data:{nameof(DataOptions.MaxBytesPerValue)})"
+                Invariant(
+                    $"more than {_maxElements:N0} elements (Data:{nameof(DataOptions.MaxBytesPerValue)})"
+                )
             );
         else if (definition == _present)
             _add(_value++);

@@ -3,6 +3,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Data.Datasets.Images;
 using OrleansMl.Data.Datasets.Tables;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Parquet;
 
@@ -45,7 +46,9 @@ internal sealed class ParquetSource : IRowSource
         [
             .. _plan.Notes,
             .. _odd.Select(o =>
-                $"'{o.Key}': {o.Value.Values} values such as {o.Value.First} are treated as missing"
+                Invariant(
+                    $"'{o.Key}': {o.Value.Values} values such as {o.Value.First} are treated as missing"
+                )
             ),
             .. _roundedLists.Select(first =>
                 $"warning: the lists in '{first.Key}' have integers that were rounded (first in {first.Value}), because vectors are stored as 32-bit floats, which skip integers beyond 16,777,216; if they are IDs, import them as integers into a column of the type tensor"
@@ -80,7 +83,7 @@ internal sealed class ParquetSource : IRowSource
                 yield return new SourceBatch(rows, buffer.Columns, _splits[f]) { File = file.Name };
             }
             foreach (var (column, row) in reader.RoundedLists)
-                _roundedLists.TryAdd(column, $"{file.Name}, row {row}");
+                _roundedLists.TryAdd(column, Invariant($"{file.Name}, row {row}"));
             foreach (var (column, values, first) in reader.Odd)
                 _odd[column] = _odd.TryGetValue(column, out var before)
                     ? (before.Values + values, before.First)

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Data.Datasets.Json;
 using ParquetSharp;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Parquet;
 
@@ -60,7 +61,7 @@ internal sealed class ParquetTaskColumns(
 
         string[] sources = [lists.WordKey, lists.TagKey];
         foreach (var (row, record) in ParquetRecords.Read(file.Path, OrdinalsOf(sources)).Index())
-            lists.Inspect(record, $"{file.Name}, row {row + 1}");
+            lists.Inspect(record, Invariant($"{file.Name}, row {row + 1}"));
 
         Notes = lists.Notes;
         found.Add(

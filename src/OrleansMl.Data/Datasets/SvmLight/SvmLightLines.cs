@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Data.Datasets.Tables;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.SvmLight;
 
@@ -75,7 +76,7 @@ internal sealed class SvmLightLines(TextReader text, string name, int longest) :
         )
             throw Expected("a feature such as 3:0.5", field);
         if (index > MaxIndex)
-            throw Expected($"a feature index of at most {MaxIndex:N0}", field);
+            throw Expected(Invariant($"a feature index of at most {MaxIndex:N0}"), field);
 
         // LETOR 4.0 writes NULL for a missing value.
         if (
@@ -83,7 +84,7 @@ internal sealed class SvmLightLines(TextReader text, string name, int longest) :
                 index,
                 value is "NULL" or "nan"
                     ? ""
-                    : RequireNumber(value, $"a number for feature {index}")
+                    : RequireNumber(value, Invariant($"a number for feature {index}"))
             )
         )
             throw Expected("each feature once", field);
@@ -96,6 +97,8 @@ internal sealed class SvmLightLines(TextReader text, string name, int longest) :
 
     private InvalidInputException Expected(string expected, string got) =>
         new(
-            $"{name}, line {Line}: expected {expected} in the SVMlight format, got '{got[..Math.Min(got.Length, MaxQuotedLength)]}'."
+            Invariant(
+                $"{name}, line {Line}: expected {expected} in the SVMlight format, got '{got[..Math.Min(got.Length, MaxQuotedLength)]}'."
+            )
         );
 }

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Data.Datasets.Tables;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.SvmLight;
 
@@ -40,7 +41,7 @@ internal sealed partial class SvmLightTable : IForeignTable
         [
             "label",
             .. _hasQueries ? ["qid"] : Array.Empty<string>(),
-            .. Enumerable.Range(_first, _last - _first + 1).Select(index => $"f{index}"),
+            .. Enumerable.Range(_first, _last - _first + 1).Select(index => Invariant($"f{index}")),
             .. _hasComments ? ["comment"] : Array.Empty<string>(),
         ];
     }
@@ -49,7 +50,9 @@ internal sealed partial class SvmLightTable : IForeignTable
 
     public IEnumerable<string> Notes =>
         [
-            $"read as SVMlight: the features are the columns f{_first} to f{_last}, and an omitted feature is 0",
+            Invariant(
+                $"read as SVMlight: the features are the columns f{_first} to f{_last}, and an omitted feature is 0"
+            ),
         ];
 
     /// <summary>Recognizes a file whose first line has a label, and then a query or a feature.</summary>

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Calendars;
 using OrleansMl.Data.Datasets.Tables.Cells;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -225,16 +226,18 @@ internal sealed class ColumnDecisions
     private string? TextInstead(ColumnTypeEvidence evidence, bool hasDecimals)
     {
         if (evidence.OtherSign is { } other)
-            return $"because it mixes {evidence.Sign} with other currencies or units ('{other.Text}', line {other.Line})";
+            return Invariant(
+                $"because it mixes {evidence.Sign} with other currencies or units ('{other.Text}', line {other.Line})"
+            );
         if (hasDecimals)
             return null;
         if (evidence.LeadingZeros is { } zeros)
-            return $"because {zeros.Text} (line {zeros.Line}) has a leading zero";
+            return Invariant($"because {zeros.Text} (line {zeros.Line}) has a leading zero");
         if (evidence.PhoneNumber is { } phone)
         {
             // Sorted amounts start with their large positive values. The note omits the value, which is personal data.
             _ambiguities.RequireWhole();
-            return $"because line {phone.Line} looks like a phone number";
+            return Invariant($"because line {phone.Line} looks like a phone number");
         }
         return evidence.HasLongNumbers ? "because its numbers do not fit in 64 bits" : null;
     }
@@ -324,9 +327,11 @@ internal sealed class ColumnDecisions
                 : evidence.AreLists
                     ? $"because it is not declared as lists of numbers (--column {name}=tensor)"
                 : numbers * 2 > evidence.Values && evidence.NoNumber is { } word
-                    ? $"because '{word.Text}' (line {word.Line}) is not a number"
+                    ? Invariant($"because '{word.Text}' (line {word.Line}) is not a number")
                 : evidence.Measured * 2 > evidence.Values && evidence.OtherUnit is { } other
-                    ? $"because its numbers have different units ('{other.Text}', line {other.Line})"
+                    ? Invariant(
+                        $"because its numbers have different units ('{other.Text}', line {other.Line})"
+                    )
                 : null,
         };
     }

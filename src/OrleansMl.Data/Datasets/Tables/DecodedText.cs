@@ -1,6 +1,7 @@
 using System.Text;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -106,8 +107,9 @@ internal sealed class DecodedText : TextReader
     private InvalidInputException CreateError(int at, string got, Exception? inner)
     {
         var place = Math.Max(0, _offset + at);
-        var message =
-            $"{_file.Name}: expected text in {_form.Name}, got {got}, near byte {place} (line {LineOf(place)}). Fix the file, or specify its encoding (encoding=…).";
+        var message = Invariant(
+            $"{_file.Name}: expected text in {_form.Name}, got {got}, near byte {place} (line {LineOf(place)}). Fix the file, or specify its encoding (encoding=…)."
+        );
         return inner is null
             ? new InvalidInputException(message)
             : new InvalidInputException(message, inner);

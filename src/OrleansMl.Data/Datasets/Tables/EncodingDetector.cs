@@ -1,6 +1,7 @@
 using System.Text;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -44,11 +45,15 @@ internal static class EncodingDetector
         var isCut = letters.IsCut && letters.FirstBad is 0xC2 or 0xC3;
         if (letters.Good * 10 > letters.Bad || isCut)
             throw new InvalidInputException(
-                $"{name}: the file looks like UTF-8 but has the invalid byte 0x{letters.FirstBad:X2} at offset {letters.FirstBadAt} (line {letters.FirstBadLine}). Fix that byte. If the file is not UTF-8, specify its encoding (encoding=…)."
+                Invariant(
+                    $"{name}: the file looks like UTF-8 but has the invalid byte 0x{letters.FirstBad:X2} at offset {letters.FirstBadAt} (line {letters.FirstBadLine}). Fix that byte. If the file is not UTF-8, specify its encoding (encoding=…)."
+                )
             );
         if (!letters.FitsWindows1252)
             throw new InvalidInputException(
-                $"{name}: the encoding is neither UTF-8 nor Windows-1252 (the first invalid byte is 0x{letters.FirstBad:X2} in line {letters.FirstBadLine}). Specify the encoding, for example encoding=windows-1250, windows-1251, ibm850, macintosh, shift_jis or gb18030."
+                Invariant(
+                    $"{name}: the encoding is neither UTF-8 nor Windows-1252 (the first invalid byte is 0x{letters.FirstBad:X2} in line {letters.FirstBadLine}). Specify the encoding, for example encoding=windows-1250, windows-1251, ibm850, macintosh, shift_jis or gb18030."
+                )
             );
         return new DetectedEncoding("windows-1252", Strict(Windows1252), 0, IsSettled: true);
     }

@@ -205,7 +205,9 @@ internal sealed class HeaderFinder
     {
         var numbers = new List<long>();
         foreach (var cell in record.Cells.Where(IsValue))
-            if (long.TryParse(cell, NumberStyles.None, null, out var number))
+            if (
+                long.TryParse(cell, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            )
                 numbers.Add(number);
             else
                 return false;

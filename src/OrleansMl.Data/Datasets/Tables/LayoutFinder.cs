@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Data.Datasets.Tables.Cells;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -20,7 +21,7 @@ internal static class LayoutFinder
     {
         if (options.SkipLines is < 0)
             throw new InvalidInputException(
-                $"The option 'skip-lines' must be 0 or more, got {options.SkipLines}."
+                Invariant($"The option 'skip-lines' must be 0 or more, got {options.SkipLines}.")
             );
         var foreign = FileFormats.Open(file, options, limits);
         if (foreign?.Names is { } known)
@@ -132,7 +133,9 @@ internal static class LayoutFinder
                     : given.Count;
             if (given.Count > width || given.Any(string.IsNullOrWhiteSpace))
                 throw new InvalidInputException(
-                    $"{file}: the option 'names' takes up to {width} names, one per column. Got {given.Count}{(given.Any(string.IsNullOrWhiteSpace) ? ", including an empty name" : "")}."
+                    Invariant(
+                        $"{file}: the option 'names' takes up to {width} names, one per column. Got {given.Count}{(given.Any(string.IsNullOrWhiteSpace) ? ", including an empty name" : "")}."
+                    )
                 );
             CheckDiffer(file, 0, [.. given]);
             return [.. given, .. new string?[width - given.Count]];
@@ -140,7 +143,7 @@ internal static class LayoutFinder
         if (finder.Header < 0)
         {
             var width = records.Skip(finder.FirstRow).Max(r => r.Cells.Length);
-            return [.. Enumerable.Range(1, width).Select(c => $"column_{c}")];
+            return [.. Enumerable.Range(1, width).Select(c => Invariant($"column_{c}"))];
         }
         var header = records[finder.Header];
         string?[] names =
@@ -158,7 +161,9 @@ internal static class LayoutFinder
         for (var i = 0; i < names.Length; i++)
             if (names[i] is { } name && !seen.TryAdd(name, i))
                 throw new InvalidInputException(
-                    $"{file}{(line > 0 ? $", line {line}" : "")}: columns {seen[name] + 1} and {i + 1} are both named '{name}'. Column names must be unique."
+                    Invariant(
+                        $"{file}{(line > 0 ? Invariant($", line {line}") : "")}: columns {seen[name] + 1} and {i + 1} are both named '{name}'. Column names must be unique."
+                    )
                 );
     }
 
@@ -171,15 +176,23 @@ internal static class LayoutFinder
     )
     {
         if (quoteLine is not null)
-            yield return $"quotes were kept as part of the values, because line {quoteLine} has an unescaped one";
+            yield return Invariant(
+                $"quotes were kept as part of the values, because line {quoteLine} has an unescaped one"
+            );
 
         var first = finder.Header < 0 ? finder.FirstRow : finder.Header;
         if (first > 0)
             yield return first == 1
-                ? $"line {records[0].Line} ({Quote(records[0])}) precedes the table and was skipped"
-                : $"lines {records[0].Line} to {records[first - 1].Line} precede the table and were skipped";
+                ? Invariant(
+                    $"line {records[0].Line} ({Quote(records[0])}) precedes the table and was skipped"
+                )
+                : Invariant(
+                    $"lines {records[0].Line} to {records[first - 1].Line} precede the table and were skipped"
+                );
         if (finder.HasUnits)
-            yield return $"line {records[finder.Header + 1].Line} contains units ({Quote(records[finder.Header + 1])}) and was skipped";
+            yield return Invariant(
+                $"line {records[finder.Header + 1].Line} contains units ({Quote(records[finder.Header + 1])}) and was skipped"
+            );
         if (finder.Header < 0 && options.Names is null)
             yield return $"no header was found, so the columns are named {names[0]} to {names[^1]} (set names=… to name them, or header=true if the first line is a header)";
     }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Updates.Values;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -115,12 +116,14 @@ internal sealed class RecordReader : IDisposable
                 case Parsed.Cut when Fill():
                     break;
                 case Parsed.Cut:
-                    problem =
-                        $"{_name}, line {Line}: expected a record of at most {_longest} characters (Data:{nameof(DataOptions.MaxRecordLength)}), got a longer one. Check for an unclosed quote.";
+                    problem = Invariant(
+                        $"{_name}, line {Line}: expected a record of at most {_longest} characters (Data:{nameof(DataOptions.MaxRecordLength)}), got a longer one. Check for an unclosed quote."
+                    );
                     return null;
                 default:
-                    problem =
-                        $"{_name}, line {Line}: a quoted field does not end correctly: expected a delimiter or the end of the line after a closing quote. Check for an unclosed quote. A quote inside a value must be doubled.";
+                    problem = Invariant(
+                        $"{_name}, line {Line}: a quoted field does not end correctly: expected a delimiter or the end of the line after a closing quote. Check for an unclosed quote. A quote inside a value must be doubled."
+                    );
                     return null;
             }
         }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Data.Datasets.Tables.Cells;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -24,23 +25,31 @@ internal sealed class TableAmbiguityErrors(bool isWhole)
         var day = Day(date.DayFirst);
         var month = Day(date.MonthFirst);
         return CreateError(
-            $"{cell.File}, column '{column}': {cell.Text} (line {cell.Line}) is ambiguous: it could be {day} or {month}. Set date-order=dmy if it means {day}, or date-order=mdy if it means {month}."
+            Invariant(
+                $"{cell.File}, column '{column}': {cell.Text} (line {cell.Line}) is ambiguous: it could be {day} or {month}. Set date-order=dmy if it means {day}, or date-order=mdy if it means {month}."
+            )
         );
     }
 
     public Exception Orders(string column, CellPlace day, CellPlace month) =>
         CreateError(
-            $"{day.File}, column '{column}': {day.Text} (line {day.Line}) has the day first, but {month.Text} (line {month.Line}) has the month first. Use one date format, or read the column as text (column {column}=text)."
+            Invariant(
+                $"{day.File}, column '{column}': {day.Text} (line {day.Line}) has the day first, but {month.Text} (line {month.Line}) has the month first. Use one date format, or read the column as text (column {column}=text)."
+            )
         );
 
     public Exception Percent(string column, long with, long without) =>
         CreateError(
-            $"Column '{column}': {with} numbers have a percent sign and {without} do not. Use one format throughout the column. Alternatively, use the option 'column {column}=number' to drop the sign, or 'column {column}=text' to keep the values unchanged."
+            Invariant(
+                $"Column '{column}': {with} numbers have a percent sign and {without} do not. Use one format throughout the column. Alternatively, use the option 'column {column}=number' to drop the sign, or 'column {column}=text' to keep the values unchanged."
+            )
         );
 
     public Exception Unit(string column, string unit, long with, long without) =>
         CreateError(
-            $"Column '{column}': {with} numbers have the unit '{unit}' and {without} values do not. Use one format throughout the column. Alternatively, use the option 'column {column}=number' to drop the unit, or 'column {column}=text' to keep the values unchanged."
+            Invariant(
+                $"Column '{column}': {with} numbers have the unit '{unit}' and {without} values do not. Use one format throughout the column. Alternatively, use the option 'column {column}=number' to drop the unit, or 'column {column}=text' to keep the values unchanged."
+            )
         );
 
     public Exception TypeMismatch(
@@ -51,7 +60,9 @@ internal sealed class TableAmbiguityErrors(bool isWhole)
         string kind
     ) =>
         CreateError(
-            $"{cell.File}, line {cell.Line}, column '{column}': found '{cell.Text}'{(others > 1 ? $" and {others - 1} more invalid {(others == 2 ? "value" : "values")}" : "")} among {values} {kind}. Set missing='{cell.Text}' to treat that value as missing. Alternatively, use the option 'column {column}=text' to read the column as text."
+            Invariant(
+                $"{cell.File}, line {cell.Line}, column '{column}': found '{cell.Text}'{(others > 1 ? Invariant($" and {others - 1} more invalid {(others == 2 ? "value" : "values")}") : "")} among {values} {kind}. Set missing='{cell.Text}' to treat that value as missing. Alternatively, use the option 'column {column}=text' to read the column as text."
+            )
         );
 
     /// <summary>Restarts with a full scan unless one was already done.</summary>

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -126,7 +127,9 @@ internal sealed class TableFile : IDisposable
                 .Any()
         )
             throw new InvalidInputException(
-                $"{Name}, line {Line}: this line repeats the header's names in another order. Import the joined files as separate files instead."
+                Invariant(
+                    $"{Name}, line {Line}: this line repeats the header's names in another order. Import the joined files as separate files instead."
+                )
             );
 
         RepeatedHeaders = (
@@ -208,7 +211,9 @@ internal sealed class TableFile : IDisposable
             count--;
         if (count > _layout.Names.Count || count < _named)
             throw new InvalidInputException(
-                $"{Name}, line {Line}: expected {_named} fields as in the {(_layout.HasHeader ? "header" : "first rows")}, got {count}."
+                Invariant(
+                    $"{Name}, line {Line}: expected {_named} fields as in the {(_layout.HasHeader ? "header" : "first rows")}, got {count}."
+                )
             );
     }
 }

@@ -1,6 +1,8 @@
+using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Data.Datasets.Tables.Cells;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -121,14 +123,18 @@ internal sealed class TableImportSummary(
         foreach (var note in table.Notes())
             yield return note;
         if (Last is ({ } label, var line) && TotalsRow.IsNamed(label))
-            yield return $"line {line} is labeled '{label}' and was imported as a row; delete it from the file if it is a totals row";
+            yield return Invariant(
+                $"line {line} is labeled '{label}' and was imported as a row; delete it from the file if it is a totals row"
+            );
         for (var c = 0; c < readings.Count; c++)
             if (readings[c] is { IsLeftOut: true } && !table.IsUnnamed(c))
                 yield return $"'{table.Names[c]}' was skipped: it holds lists, and the dataset has no such column";
             else if (readings[c].IsLeftOut && table.GetEvidence(c).Values > 0)
-                yield return $"column {c + 1} is an unnamed row index and was skipped";
+                yield return Invariant($"column {c + 1} is an unnamed row index and was skipped");
             else if (!readings[c].IsLeftOut && table.IsUnnamed(c))
-                yield return $"column {c + 1} has no header and was named '{table.Names[c]}'";
+                yield return Invariant(
+                    $"column {c + 1} has no header and was named '{table.Names[c]}'"
+                );
         foreach (var c in kept.Where(c => cells[c].Spaced > 0))
             yield return $"'{table.Names[c]}' has leading or trailing spaces inside quotes {FormatOccurrences(cells[c].Spaced)} ('{cells[c].SpacedText}'); they are kept, but categories and keys ignore them";
         foreach (var c in kept.Where(c => !table.IsPadded && cells[c].Trimmed.Count > 0))
@@ -146,7 +152,7 @@ internal sealed class TableImportSummary(
     private static string FormatOccurrences(long count) =>
         count == 1 ? "once" : $"{Count(count)} times";
 
-    private static string Count(long count) => count.ToString("N0");
+    private static string Count(long count) => count.ToString("N0", CultureInfo.InvariantCulture);
 
     private static bool IsNumeric(ColumnReading reading) =>
         reading.Kind is ColumnKind.Number or ColumnKind.Integer;

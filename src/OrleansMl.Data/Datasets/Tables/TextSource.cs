@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Data.Datasets.Tables.Cells;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -193,7 +194,9 @@ internal sealed class TextSource : IRowSource
                 letters += cell.Length;
                 if (cell.Length > _options.MaxTextLength)
                     throw new InvalidInputException(
-                        $"{file.Name}, line {file.Line}, column '{Schema[c].Name}': expected at most {_options.MaxTextLength} characters (Data:{nameof(DataOptions.MaxTextLength)}), got {cell.Length}."
+                        Invariant(
+                            $"{file.Name}, line {file.Line}, column '{Schema[c].Name}': expected at most {_options.MaxTextLength} characters (Data:{nameof(DataOptions.MaxTextLength)}), got {cell.Length}."
+                        )
                     );
             }
             lines[rows++] = file.Line;
@@ -205,7 +208,9 @@ internal sealed class TextSource : IRowSource
         tensor.ByteLength <= _options.MaxBytesPerValue
             ? tensor.ByteLength
             : throw new InvalidInputException(
-                $"{file.Name}, line {file.Line}, column '{Schema[column].Name}': expected a tensor of at most {_options.MaxBytesPerValue} bytes (Data:{nameof(DataOptions.MaxBytesPerValue)}), got {tensor.ByteLength}."
+                Invariant(
+                    $"{file.Name}, line {file.Line}, column '{Schema[column].Name}': expected a tensor of at most {_options.MaxBytesPerValue} bytes (Data:{nameof(DataOptions.MaxBytesPerValue)}), got {tensor.ByteLength}."
+                )
             );
 
     /// <summary>Returns how a column of lists is read; null for other columns. In CSV, a list may also be a text or tags, so it must be declared.</summary>
@@ -324,7 +329,7 @@ internal sealed class TextSource : IRowSource
             );
         var name = Schema[column].Name;
         var kind = Schema[column].Kind;
-        var place = $"{file.Name}, line {file.Line}, column '{name}'";
+        var place = Invariant($"{file.Name}, line {file.Line}, column '{name}'");
         var text = CellPlace.Shorten(cell);
         if (_cells[_kept[column]].TensorProblem is { } problem)
             return new InvalidInputException(

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Data.Datasets.Tables.Cells;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -101,22 +102,28 @@ internal sealed class TextTable
     private static IEnumerable<string> DescribeSkipped(TableFile file)
     {
         if (file.SumsLine > 0)
-            yield return $"line {file.SumsLine} is a totals row and was skipped, along with all lines after it";
+            yield return Invariant(
+                $"line {file.SumsLine} is a totals row and was skipped, along with all lines after it"
+            );
 
         if (file.RepeatedHeaders is (> 0 and var headers, var first))
             yield return headers == 1
-                ? $"line {first} repeats the header and was skipped"
-                : $"{headers} lines repeat the header and were skipped, the first on line {first}";
+                ? Invariant($"line {first} repeats the header and was skipped")
+                : Invariant(
+                    $"{headers} lines repeat the header and were skipped, the first on line {first}"
+                );
 
         var (count, line) = file.SkippedRows;
         if (count == 1)
-            yield return $"line {line} has no values and was skipped";
+            yield return Invariant($"line {line} has no values and was skipped");
         else if (count > 1)
-            yield return $"{count} rows have no values and were skipped, the first on line {line}";
+            yield return Invariant(
+                $"{count} rows have no values and were skipped, the first on line {line}"
+            );
     }
 
     private static string NameOf(TableLayout layout, int column) =>
-        layout.Names[column] ?? $"column_{column + 1}";
+        layout.Names[column] ?? Invariant($"column_{column + 1}");
 
     private List<string> Union()
     {
@@ -136,7 +143,9 @@ internal sealed class TextTable
         }
         if (names.Count > _limits.MaxColumns)
             throw new InvalidInputException(
-                $"{_files[0].Name}: expected at most {_limits.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), got {names.Count}."
+                Invariant(
+                    $"{_files[0].Name}: expected at most {_limits.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), got {names.Count}."
+                )
             );
         return names;
     }

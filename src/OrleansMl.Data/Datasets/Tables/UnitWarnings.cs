@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Validation;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -19,7 +20,9 @@ internal static class UnitWarnings
     {
         evidence = evidence.WithoutUnit;
         if (evidence is { FirstSigned: { } first, SignConflict: { } other })
-            return $"warning: column '{name}' mixes '{first.Text}' (line {first.Line}) with '{other.Text}' (line {other.Line}). Percent and currency signs are ignored, not converted (10% is read as 10), so use one format throughout the column";
+            return Invariant(
+                $"warning: column '{name}' mixes '{first.Text}' (line {first.Line}) with '{other.Text}' (line {other.Line}). Percent and currency signs are ignored, not converted (10% is read as 10), so use one format throughout the column"
+            );
 
         return FindOtherUnit(evidence, reference) is { } unit
             ? $"warning: {RecordedUnits.Describe(name, unit, reference!.Unit!, referenceName)}"

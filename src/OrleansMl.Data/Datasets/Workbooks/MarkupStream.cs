@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Artifacts;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Workbooks;
 
@@ -16,7 +17,9 @@ internal sealed class MarkupStream(Stream part, string name, int longest) : Forw
         _run = first < 0 ? _run + read : Math.Max(_run + first, read - got.LastIndexOf((byte)'<'));
         if (_run > longest)
             throw new InvalidInputException(
-                $"{name}: a string in the workbook is too long. Only strings of at most {longest} bytes are allowed (Data:{nameof(DataOptions.MaxRecordLength)})."
+                Invariant(
+                    $"{name}: a string in the workbook is too long. Only strings of at most {longest} bytes are allowed (Data:{nameof(DataOptions.MaxRecordLength)})."
+                )
             );
         if (first >= 0)
             _run = read - got.LastIndexOf((byte)'<');

@@ -1,4 +1,6 @@
+using System.Globalization;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Workbooks;
 
@@ -19,14 +21,16 @@ internal sealed class SheetNumbers(SheetFormats formats, bool from1904)
     {
         var format = formats[style];
         if (format == SheetFormat.Number || value < 0 || value >= Days)
-            return new SheetCell(value.ToString("R"), IsNumber: true);
+            return new SheetCell(value.ToString("R", CultureInfo.InvariantCulture), IsNumber: true);
         // Round to milliseconds, since fractional days in a double are inexact.
         var milliseconds = Math.Round(value * MillisecondsPerDay);
         if (format == SheetFormat.Duration || (format == SheetFormat.Time && value < 1))
         {
             var time = TimeSpan.FromMilliseconds(milliseconds);
             return new SheetCell(
-                $"{(long)time.TotalHours:00}:{time.Minutes:00}:{time.Seconds:00}{(time.Milliseconds == 0 ? "" : $".{time.Milliseconds:000}")}"
+                Invariant(
+                    $"{(long)time.TotalHours:00}:{time.Minutes:00}:{time.Seconds:00}{(time.Milliseconds == 0 ? "" : Invariant($".{time.Milliseconds:000}"))}"
+                )
             );
         }
         var offset =

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Xml;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Workbooks;
 
@@ -62,7 +63,9 @@ internal sealed class SheetReader(
     /// <summary>The error for a formula cell without a real result.</summary>
     public InvalidInputException NeverComputed(int column, int row) =>
         new(
-            $"{place}, cell {NameOf(column)}{row}: expected a value, got a formula that was never computed; open the workbook in a spreadsheet program, recalculate and save it, and import it again."
+            Invariant(
+                $"{place}, cell {NameOf(column)}{row}: expected a value, got a formula that was never computed; open the workbook in a spreadsheet program, recalculate and save it, and import it again."
+            )
         );
 
     private bool TryRead()
@@ -84,9 +87,15 @@ internal sealed class SheetReader(
 
     private void ReadRow()
     {
-        var row = int.TryParse(markup.GetAttribute("r"), out var number) ? number : Row + 1;
+        var row = int.TryParse(
+            markup.GetAttribute("r"),
+            CultureInfo.InvariantCulture,
+            out var number
+        )
+            ? number
+            : Row + 1;
         if (row <= Row || row > MaxRows)
-            throw Damaged($"row {row} appears after row {Row}");
+            throw Damaged(Invariant($"row {row} appears after row {Row}"));
         Row = row;
         _cells.Clear();
         _nextColumn = 0;
@@ -104,7 +113,9 @@ internal sealed class SheetReader(
     {
         var column = ColumnOf(markup.GetAttribute("r")) ?? _nextColumn;
         if (column < _nextColumn || column >= MaxColumns)
-            throw Damaged($"cell {NameOf(column)}{Row} appears after column {_nextColumn}");
+            throw Damaged(
+                Invariant($"cell {NameOf(column)}{Row} appears after column {_nextColumn}")
+            );
         _nextColumn = column + 1;
         var cell = ReadValue(column);
         if (cell.Text is not { Length: > 0 })
@@ -117,7 +128,13 @@ internal sealed class SheetReader(
     private SheetCell ReadValue(int column)
     {
         var type = markup.GetAttribute("t");
-        var style = int.TryParse(markup.GetAttribute("s"), out var number) ? number : 0;
+        var style = int.TryParse(
+            markup.GetAttribute("s"),
+            CultureInfo.InvariantCulture,
+            out var number
+        )
+            ? number
+            : 0;
         if (markup.IsEmptyElement)
             return default;
         string? value = null;
@@ -161,7 +178,9 @@ internal sealed class SheetReader(
     private SheetCell Typed(string? type, string value, int style) =>
         type switch
         {
-            "s" => int.TryParse(value, out var text) && text >= 0 && text < texts.Count
+            "s" => int.TryParse(value, CultureInfo.InvariantCulture, out var text)
+            && text >= 0
+            && text < texts.Count
                 ? new SheetCell(texts[text])
                 : throw Damaged(
                     $"a cell refers to shared string {value}, but there are only {texts.Count}"
@@ -173,7 +192,12 @@ internal sealed class SheetReader(
             "d" => new SheetCell(
                 DatasetDates.TryParse(value, out var date) ? DatasetDates.Format(date) : value
             ),
-            _ => double.TryParse(value, NumberStyles.Float, null, out var number)
+            _ => double.TryParse(
+                value,
+                NumberStyles.Float,
+                CultureInfo.InvariantCulture,
+                out var number
+            )
                 ? values.Of(number, style)
                 : new SheetCell(value),
         };
@@ -200,8 +224,16 @@ internal sealed class SheetReader(
             cells.Split(':') is [var from, var to]
             && ColumnOf(from) is { } column
             && column == ColumnOf(to)
-            && int.TryParse(from.AsSpan().TrimStart(Letters), out var first)
-            && int.TryParse(to.AsSpan().TrimStart(Letters), out var last)
+            && int.TryParse(
+                from.AsSpan().TrimStart(Letters),
+                CultureInfo.InvariantCulture,
+                out var first
+            )
+            && int.TryParse(
+                to.AsSpan().TrimStart(Letters),
+                CultureInfo.InvariantCulture,
+                out var last
+            )
         )
             Merged.Add(new MergedRows(column, first, last));
     }

@@ -5,6 +5,7 @@ using DocumentFormat.OpenXml.Spreadsheet;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Data.Datasets.Tables;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Workbooks;
 
@@ -111,7 +112,9 @@ internal sealed class Workbook : IForeignTable
         var bytes = archive.Entries.Sum(e => (decimal)e.Length);
         if (bytes > _options.MaxWorkbookBytes)
             throw new InvalidInputException(
-                $"{_file.Name}: expected a workbook of at most {_options.MaxWorkbookBytes} bytes uncompressed (Data:{nameof(DataOptions.MaxWorkbookBytes)}), got {bytes}; save the sheet as CSV."
+                Invariant(
+                    $"{_file.Name}: expected a workbook of at most {_options.MaxWorkbookBytes} bytes uncompressed (Data:{nameof(DataOptions.MaxWorkbookBytes)}), got {bytes}; save the sheet as CSV."
+                )
             );
     }
 

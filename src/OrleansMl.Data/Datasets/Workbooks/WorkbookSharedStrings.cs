@@ -1,6 +1,7 @@
 using System.Text;
 using System.Xml;
 using OrleansMl.Contracts;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Workbooks;
 
@@ -23,7 +24,9 @@ internal static class WorkbookSharedStrings
             bytes += (2 * text.Length) + 30;
             if (bytes > max)
                 throw new InvalidInputException(
-                    $"{name}: the workbook's strings exceed the memory limit of {max} bytes (Data:{nameof(DataOptions.MaxWorkbookTexts)}). Save the sheet as CSV, which is streamed."
+                    Invariant(
+                        $"{name}: the workbook's strings exceed the memory limit of {max} bytes (Data:{nameof(DataOptions.MaxWorkbookTexts)}). Save the sheet as CSV, which is streamed."
+                    )
                 );
         }
         return texts;

@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
@@ -36,7 +37,7 @@ internal sealed class ArtifactLocator(MlflowCall call)
         var segments = TrackedPath.Normalize(path).Split('/');
         if (
             segments is [Versions, var model, var number, .. var rest]
-            && int.TryParse(number, out var version)
+            && int.TryParse(number, CultureInfo.InvariantCulture, out var version)
         )
             return await FindVersionAsync(model, version, string.Join('/', rest));
 

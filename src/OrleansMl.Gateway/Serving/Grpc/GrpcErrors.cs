@@ -1,3 +1,4 @@
+using System.Globalization;
 using Google.Protobuf;
 using Grpc.AspNetCore.Server;
 using Grpc.Core;
@@ -73,7 +74,7 @@ internal sealed partial class GrpcErrors(
         var trailers = new Metadata { { CodeTrailer, errorResult.Body.Code } };
         if (errorResult.RetryAfterSeconds is { } seconds)
         {
-            trailers.Add(RetryTrailer, seconds.ToString());
+            trailers.Add(RetryTrailer, seconds.ToString(CultureInfo.InvariantCulture));
             trailers.Add(PushbackTrailer, Pushback(seconds));
         }
         return new RpcException(
@@ -158,7 +159,7 @@ internal sealed partial class GrpcErrors(
         var isUnknown = errorResult.Body.Code == ErrorCodes.RouteNotFound;
         headers["grpc-status"] = (
             (int)(isUnknown ? StatusCode.Unimplemented : StatusOf(errorResult))
-        ).ToString();
+        ).ToString(CultureInfo.InvariantCulture);
         headers["grpc-message"] = Uri.EscapeDataString(
             Shorten(
                 isUnknown
@@ -171,13 +172,13 @@ internal sealed partial class GrpcErrors(
             headers.WWWAuthenticate = challenge;
         if (errorResult.RetryAfterSeconds is { } seconds)
         {
-            headers[RetryTrailer] = seconds.ToString();
+            headers[RetryTrailer] = seconds.ToString(CultureInfo.InvariantCulture);
             headers[PushbackTrailer] = Pushback(seconds);
         }
     }
 
     private static string Pushback(int seconds) =>
-        Math.Min(MaxPushback, seconds * 1000L).ToString();
+        Math.Min(MaxPushback, seconds * 1000L).ToString(CultureInfo.InvariantCulture);
 
     private static StatusCode StatusOf(ErrorResult errorResult) =>
         errorResult.Body.Code == ErrorCodes.Timeout

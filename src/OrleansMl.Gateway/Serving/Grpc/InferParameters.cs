@@ -1,3 +1,4 @@
+using System.Globalization;
 using Google.Protobuf.Collections;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
@@ -117,7 +118,7 @@ internal static class InferParameters
         {
             Choice.Int64Param when value.Int64Param >= 0 => value.Int64Param == 0
                 ? null
-                : value.Int64Param.ToString(),
+                : value.Int64Param.ToString(CultureInfo.InvariantCulture),
             Choice.Uint64Param => value.Uint64Param == 0 ? null : value.Uint64Param.ToString(),
             Choice.StringParam when value.StringParam.Length == 0 => null,
             Choice.StringParam

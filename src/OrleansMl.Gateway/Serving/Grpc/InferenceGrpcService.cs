@@ -1,3 +1,4 @@
+using System.Globalization;
 using Google.Protobuf.Collections;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
@@ -82,7 +83,7 @@ internal sealed class InferenceGrpcService(
         {
             Name = version.Name,
             Platform = ModelConfiguration.Platform,
-            Versions = { version.Version.ToString() },
+            Versions = { version.Version.ToString(CultureInfo.InvariantCulture) },
         };
         response.Inputs.AddRange(signature.Inputs.Select(Describe));
         response.Outputs.AddRange(signature.Outputs.Select(Describe));
@@ -176,7 +177,7 @@ internal sealed class InferenceGrpcService(
                 new RepositoryIndexResponse.Types.ModelIndex
                 {
                     Name = entry.Version.Name,
-                    Version = entry.Version.Version.ToString(),
+                    Version = entry.Version.Version.ToString(CultureInfo.InvariantCulture),
                     State = entry.State,
                     Reason = entry.Reason,
                 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Google.Protobuf;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Gateway.Serving.Grpc.Protocol;
@@ -16,7 +17,7 @@ internal static class ModelInferWriter
         var message = new ModelInferResponse
         {
             ModelName = response.Model,
-            ModelVersion = response.Version.ToString(),
+            ModelVersion = response.Version.ToString(CultureInfo.InvariantCulture),
             Id = request.Id,
         };
         if (response.IsCached)

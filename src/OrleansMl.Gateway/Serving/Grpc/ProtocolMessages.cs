@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Gateway.Serving.Grpc.Protocol;
 using OrleansMl.Gateway.Serving.Repository;
@@ -81,7 +82,7 @@ internal static class ProtocolMessages
         var message = new ModelStatistics
         {
             Name = statistics.Version.Name,
-            Version = statistics.Version.Version.ToString(),
+            Version = statistics.Version.Version.ToString(CultureInfo.InvariantCulture),
             LastInference = (ulong)statistics.LastInferenceMilliseconds,
             InferenceCount = (ulong)statistics.InferenceCount,
             ExecutionCount = (ulong)statistics.ExecutionCount,

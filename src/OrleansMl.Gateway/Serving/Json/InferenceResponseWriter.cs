@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Contracts.Serving;
 
@@ -93,7 +94,7 @@ internal static class InferenceResponseWriter
     private static void WriteVersion(Utf8JsonWriter writer, int version)
     {
         Span<byte> digits = stackalloc byte[11];
-        version.TryFormat(digits, out var length);
+        version.TryFormat(digits, out var length, provider: CultureInfo.InvariantCulture);
         writer.WriteString(ModelVersionKey, digits[..length]);
     }
 

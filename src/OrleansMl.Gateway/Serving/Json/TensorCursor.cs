@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
@@ -106,7 +107,7 @@ internal ref struct TensorCursor(ReadOnlySpan<byte> data, string datatype, strin
                 Advance(1);
                 return flag ? "true" : "false";
             default:
-                return NextInteger().ToString();
+                return NextInteger().ToString(CultureInfo.InvariantCulture);
         }
     }
 

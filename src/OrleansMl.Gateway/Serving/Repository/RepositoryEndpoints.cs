@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
@@ -113,7 +114,7 @@ internal static class RepositoryEndpoints
             entries.Select(entry => new RepositoryItem
             {
                 Name = entry.Version.Name,
-                Version = entry.Version.Version.ToString(),
+                Version = entry.Version.Version.ToString(CultureInfo.InvariantCulture),
                 State = entry.State,
                 Reason = entry.Reason,
             })
@@ -246,7 +247,7 @@ internal static class RepositoryEndpoints
         new
         {
             name = of.Version.Name,
-            version = of.Version.Version.ToString(),
+            version = of.Version.Version.ToString(CultureInfo.InvariantCulture),
             last_inference = of.LastInferenceMilliseconds,
             inference_count = of.InferenceCount,
             execution_count = of.ExecutionCount,

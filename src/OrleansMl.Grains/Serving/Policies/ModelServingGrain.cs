@@ -271,7 +271,6 @@ internal sealed partial class ModelServingGrain(
     {
         if (!QualityPolicies.ListMetrics(next).Any() && next.Watch?.Quality is null)
             return [];
-        
 
         var routed = next.Traffic is { } traffic ? TrafficPolicyChecks.Sharing(traffic, model) : [];
         var inUse = model

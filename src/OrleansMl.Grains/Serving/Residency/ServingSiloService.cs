@@ -1,8 +1,10 @@
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Serving.Statistics;
 using OrleansMl.Grains.Scaling;
+using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Acceleration;
@@ -26,6 +28,7 @@ internal sealed class ServingSiloService(
     ILocalSiloDetails details,
     ServingCounters counters,
     WarmSilos warm,
+    PendingPredictions pending,
     GrainRebalancer rebalancer
 ) : GrainService(id, silo, loggers), IServingSiloService
 {
@@ -66,6 +69,12 @@ internal sealed class ServingSiloService(
             }
         );
     }
+
+    public Task<int[]> CountPendingRowsAsync(
+        string model,
+        PredictionId[] ids,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(Array.ConvertAll(ids, id => pending.CountRows(model, id)));
 
     public Task<IReadOnlyList<VersionStatistics>> StatisticsAsync(
         string? model,

@@ -241,6 +241,7 @@ internal sealed partial class ModelTrafficGrain(
                     Kind = kind,
                     Reason = reason,
                     By = by,
+                    Candidate = state.Canary?.Candidate,
                 },
                 .. state.Decisions.Take(MaxDecisions - 1),
             ],

@@ -141,7 +141,15 @@ internal sealed class ProcessTree(int supervisor, string tag, bool isContainer)
     {
         var ids = Directory
             .EnumerateDirectories("/proc")
-            .Select(path => int.TryParse(Path.GetFileName(path.AsSpan()), out var id) ? id : 0)
+            .Select(path =>
+                int.TryParse(
+                    Path.GetFileName(path.AsSpan()),
+                    CultureInfo.InvariantCulture,
+                    out var id
+                )
+                    ? id
+                    : 0
+            )
             .Where(id => id > 0)
             .ToHashSet();
         _older.IntersectWith(ids);

@@ -126,7 +126,6 @@ public sealed class SourceImport(
             ) with
             {
                 Rows = content.Rows,
-                
                 AllowsEmpty = true,
             };
             if (request is not { Files: [], Rows: null })

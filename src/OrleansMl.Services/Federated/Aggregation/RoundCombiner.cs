@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Concurrent;
+using System.Globalization;
 using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Core.Federated.Rounds.Clusters;
 using OrleansMl.Core.Federated.Rounds.FixedPoint;
@@ -64,7 +65,7 @@ public static class RoundCombiner
         {
             if (input.Updates is not { } updates || updates.Elements != elements)
                 throw new ArgumentException(
-                    $"Robust aggregation requires individual updates with {elements} elements each; got {input.Updates?.Elements.ToString() ?? "none"}.",
+                    $"Robust aggregation requires individual updates with {elements} elements each; got {input.Updates?.Elements.ToString(CultureInfo.InvariantCulture) ?? "none"}.",
                     nameof(input)
                 );
             if (strategy.Sums > 1 || noise is not null)

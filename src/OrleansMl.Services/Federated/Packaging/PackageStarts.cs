@@ -45,7 +45,7 @@ internal sealed class PackageStarts(
                 ),
             cancellationToken
         );
-        
+
         return (start, pinned, plan);
     }
 

@@ -121,7 +121,7 @@ public sealed class FederatedSubmission(
                 ? known!.Evaluation?.Dataset
                 : await DatasetAsync(document.Dataset, cancellationToken);
         var spec = document.Resolve(start, dataset, by, compared);
-        
+
         if (strategies is not null)
             spec = spec with { Strategy = strategies.Resolve(spec.Strategy) };
         foreach (var model in ClusterNames.Of(spec.Model))

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -44,7 +45,10 @@ public sealed class ModelPredictor(
     )
     {
         var snapshot = await routes.GetAsync(call.Model, cancellationToken);
-        if (int.TryParse(call.Reference, out var version) && version > snapshot.Model.LatestVersion)
+        if (
+            int.TryParse(call.Reference, CultureInfo.InvariantCulture, out var version)
+            && version > snapshot.Model.LatestVersion
+        )
             snapshot = await routes.IncludeAsync(snapshot, version, cancellationToken);
         return traffic.Route(call, snapshot);
     }

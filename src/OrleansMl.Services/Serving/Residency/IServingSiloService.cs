@@ -1,6 +1,7 @@
 using Orleans.Services;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Services.Serving.Residency;
 
@@ -27,6 +28,14 @@ internal interface IServingSiloService : IGrainService
     /// <summary>Reports the silo's state. Loaded versions are omitted if the caller's revision is current.</summary>
     [Alias("Report")]
     Task<ServingReport> ReportAsync(long known, CancellationToken cancellationToken);
+
+    /// <summary>Returns the number of rows of each prediction that the silo has yet to store, and 0 for the others.</summary>
+    [Alias("CountPendingRows")]
+    Task<int[]> CountPendingRowsAsync(
+        string model,
+        PredictionId[] ids,
+        CancellationToken cancellationToken
+    );
 
     [Alias("Statistics")]
     Task<IReadOnlyList<VersionStatistics>> StatisticsAsync(

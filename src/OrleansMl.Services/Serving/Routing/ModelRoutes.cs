@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
@@ -101,7 +102,7 @@ public sealed partial class ModelRoutes(
     {
         var exists =
             reference is "" or "latest"
-            || int.TryParse(reference, out _)
+            || int.TryParse(reference, CultureInfo.InvariantCulture, out _)
             || model.Aliases.ContainsKey(reference);
         return exists && NumberOf(model, reference) is var version && model.IsServable(version)
             ? version
@@ -118,14 +119,14 @@ public sealed partial class ModelRoutes(
             return model.Aliases.GetValueOrDefault("champion", model.LatestVersion);
         if (reference == "latest")
             return model.LatestVersion;
-        if (int.TryParse(reference, out var number))
+        if (int.TryParse(reference, CultureInfo.InvariantCulture, out var number))
             return number;
         if (model.RowClasses?.Resolve(reference) is { } earlier)
             return earlier;
         return model.Aliases.TryGetValue(reference, out var aliased)
             ? aliased
             : throw new NotFoundException(
-                $"Model '{model.Name}' has no version or alias '{reference}'. Available aliases: {(model.Aliases.Count == 0 ? "none" : string.Join(", ", model.Aliases.Keys.Order()))}."
+                $"Model '{model.Name}' has no version or alias '{reference}'. Available aliases: {(model.Aliases.Count == 0 ? "none" : string.Join(", ", model.Aliases.Keys.Order(StringComparer.Ordinal)))}."
             );
     }
 

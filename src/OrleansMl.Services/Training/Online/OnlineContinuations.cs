@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Online;
@@ -50,8 +49,6 @@ public sealed class OnlineContinuations(
         return new(Continues: true, $"The run continues from {candidate}.{needs}");
     }
 
-    
-
     internal async Task<ContinuationPlan> PlanAsync(
         TrainingRunId run,
         TrainingRunSpec spec,
@@ -59,8 +56,6 @@ public sealed class OnlineContinuations(
         CancellationToken cancellationToken
     )
     {
-        
-
         var version = await grains
             .GetGrain<IModelVersionGrain>($"{id}")
             .GetAsync(cancellationToken);

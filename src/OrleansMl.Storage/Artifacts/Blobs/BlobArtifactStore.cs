@@ -5,6 +5,7 @@ using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
 using Azure.Storage.Blobs.Specialized;
 using OrleansMl.Storage.Entra;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Artifacts.Blobs;
 
@@ -158,10 +159,12 @@ internal sealed class BlobArtifactStore(
         {
             AuthenticationFailedException failed =>
                 $"Microsoft Entra ID issued no token: {EntraCredentials.Describe(failed)} Check Storage:Entra.",
-            RequestFailedException { Status: 401 or 403 } denied =>
-                $"the server returned {denied.Status} {denied.ErrorCode}. Check the credentials and the account's firewall. An Entra identity needs the role {BlobClients.Role}.",
-            RequestFailedException { Status: > 0 } failed =>
-                $"the server returned {failed.Status} {failed.ErrorCode}. Check that the container exists.",
+            RequestFailedException { Status: 401 or 403 } denied => Invariant(
+                $"the server returned {denied.Status} {denied.ErrorCode}. Check the credentials and the account's firewall. An Entra identity needs the role {BlobClients.Role}."
+            ),
+            RequestFailedException { Status: > 0 } failed => Invariant(
+                $"the server returned {failed.Status} {failed.ErrorCode}. Check that the container exists."
+            ),
             var other => $"{other.Message} Check the account's address.",
         };
 

@@ -1,7 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Storage.Artifacts.Splitting;
 
@@ -32,8 +31,7 @@ internal sealed class SplitArtifactStore(
 
     public async Task<ArtifactInfo> PutModelAsync(Stream file, CancellationToken cancellationToken)
     {
-        if ( await ArtifactLayout.SplitAsync(file, PutPartAsync, cancellationToken) is { } layout
-        )
+        if (await ArtifactLayout.SplitAsync(file, PutPartAsync, cancellationToken) is { } layout)
             return await layouts.PutAsync(layout, cancellationToken);
 
         file.Position = 0;

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Features.Syntax;
 
@@ -32,7 +33,7 @@ internal static partial class SqlLexer
         var match = Unquoted().Match(sql, position);
         if (!match.Success)
             throw new SqlExpressionException(
-                $"unexpected '{sql[position]}' at character {position + 1}"
+                Invariant($"unexpected '{sql[position]}' at character {position + 1}")
             );
         if (match.Groups["separator"].Success)
             throw new SqlExpressionException(
@@ -70,7 +71,7 @@ internal static partial class SqlLexer
         }
 
         throw new SqlExpressionException(
-            $"the opening {sql[start]} at character {start + 1} is not closed"
+            Invariant($"the opening {sql[start]} at character {start + 1} is not closed")
         );
     }
 

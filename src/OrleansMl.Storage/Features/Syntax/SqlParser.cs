@@ -1,3 +1,5 @@
+using static System.FormattableString;
+
 namespace OrleansMl.Storage.Features.Syntax;
 
 /// <summary>Parses a scalar SQL expression with DuckDB's operator precedence.</summary>
@@ -40,7 +42,7 @@ internal sealed class SqlParser
     {
         if (sql.Length > MaxLength)
             throw new SqlExpressionException(
-                $"expected at most {MaxLength:N0} characters, got {sql.Length:N0}"
+                Invariant($"expected at most {MaxLength:N0} characters, got {sql.Length:N0}")
             );
 
         var parser = new SqlParser(sql);
@@ -329,6 +331,8 @@ internal sealed class SqlParser
         new(
             Current.Kind is SqlTokenKind.End
                 ? $"expected {expected}, got the end of the expression"
-                : $"expected {expected}, got {SqlExpressionException.Show(Current.Text)} at character {Current.Position + 1}"
+                : Invariant(
+                    $"expected {expected}, got {SqlExpressionException.Show(Current.Text)} at character {Current.Position + 1}"
+                )
         );
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Storage.Features.Syntax;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Features.Translation;
 
@@ -240,7 +241,7 @@ internal static class Casts
             (SqlType.Timestamp, long time) => SqlValueText.FormatTimestamp(time),
             (SqlType.Date or SqlType.DateOrTimestamp, long time) => DatasetDates.Format(time),
             (SqlType.Decimal, double number) => number.ToString(
-                $"F{source.Scale}",
+                Invariant($"F{source.Scale}"),
                 CultureInfo.InvariantCulture
             ),
             (_, double number) => SqlValueText.Format(number),

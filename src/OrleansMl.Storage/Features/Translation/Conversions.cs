@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Storage.Features.Syntax;
 
 namespace OrleansMl.Storage.Features.Translation;
@@ -127,7 +128,10 @@ internal static class Conversions
 
     private static bool IsIntegerText(TypedSql value) =>
         value.Has(SqlTraits.IntegerText)
-        || (value.Has(SqlTraits.StringLiteral) && long.TryParse((string)value.Value!, out _));
+        || (
+            value.Has(SqlTraits.StringLiteral)
+            && long.TryParse((string)value.Value!, CultureInfo.InvariantCulture, out _)
+        );
 
     private static bool IsNumericText(TypedSql value) =>
         value.Has(SqlTraits.StringLiteral | SqlTraits.NumericText | SqlTraits.IntegerText);

@@ -1,4 +1,5 @@
 using OrleansMl.Storage.Features.Syntax;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Features.Translation;
 
@@ -51,7 +52,9 @@ internal static class Decimals
         return Math.Abs(rounded) < Math.Pow(10, precision - scale)
             ? rounded
             : throw new SqlExpressionException(
-                $"{SqlValueText.Format(value)} does not fit DECIMAL({precision}, {scale})"
+                Invariant(
+                    $"{SqlValueText.Format(value)} does not fit DECIMAL({precision}, {scale})"
+                )
             );
     }
 

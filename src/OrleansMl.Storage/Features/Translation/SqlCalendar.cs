@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Storage.Features.Syntax;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Features.Translation;
 
@@ -92,7 +93,7 @@ internal static class SqlCalendar
         if (year is < 1 or > 9999)
             throw OutOfRange();
         if (month is < 1 or > 12 || day < 1 || day > DateTime.DaysInMonth((int)year, (int)month))
-            throw new SqlExpressionException($"{year}-{month}-{day} is not a date");
+            throw new SqlExpressionException(Invariant($"{year}-{month}-{day} is not a date"));
 
         return DatasetDates.Of(new DateTime((int)year, (int)month, (int)day));
     }

@@ -1,3 +1,5 @@
+using static System.FormattableString;
+
 namespace OrleansMl.Storage.Features.Translation;
 
 /// <summary>Collects the columns and callbacks that translated expressions refer to. Users' names never reach SQLite.</summary>
@@ -10,13 +12,13 @@ internal sealed class SqliteWriter
     public List<SqlCallback> Callbacks { get; } = [];
 
     /// <summary>A name that the lexer cannot produce, so users cannot call a callback.</summary>
-    public static string CallbackName(int index) => $"#{index}";
+    public static string CallbackName(int index) => Invariant($"#{index}");
 
     public string NameOf(int column)
     {
         if (!Columns.Contains(column))
             Columns.Add(column);
-        return $"c{Columns.IndexOf(column)}";
+        return Invariant($"c{Columns.IndexOf(column)}");
     }
 
     public string NameOf(SqlCallback callback)

@@ -1,4 +1,5 @@
 using OrleansMl.Storage.Features.Syntax;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Features.Translation;
 
@@ -161,7 +162,7 @@ internal static class TextFunctions
         return text.Length + growth <= MaxReplacedLength
             ? text.Replace(search, replacement, StringComparison.Ordinal)
             : throw new SqlExpressionException(
-                $"replace() would return more than {MaxReplacedLength:N0} characters"
+                Invariant($"replace() would return more than {MaxReplacedLength:N0} characters")
             );
     }
 

@@ -1,4 +1,5 @@
 using OrleansMl.Storage.Features.Syntax;
+using static System.FormattableString;
 
 namespace OrleansMl.Storage.Features.Translation;
 
@@ -17,7 +18,9 @@ internal static class TextSearch
 
     public static SqlExpressionException TooSlow(long text, long pattern) =>
         new(
-            $"searching {text:N0} characters for a pattern of {pattern:N0} would take too long; shorten one of them"
+            Invariant(
+                $"searching {text:N0} characters for a pattern of {pattern:N0} would take too long; shorten one of them"
+            )
         );
 
     public static bool IsShort(TypedSql pattern) =>
@@ -53,7 +56,9 @@ internal static class TextSearch
                     value.Length <= length
                         ? value
                         : throw new SqlExpressionException(
-                            $"expected a computed pattern of at most {length:N0} characters, got {value.Length:N0}"
+                            Invariant(
+                                $"expected a computed pattern of at most {length:N0} characters, got {value.Length:N0}"
+                            )
                         )
             ),
         ];

@@ -7,8 +7,13 @@ namespace OrleansMl.Storage.Operations.Failovers;
 /// a failover would reach the new primary before the next probe does, although they follow from lost state.
 /// </summary>
 /// <param name="setting">An assignment for SET, or null.</param>
+/// <param name="searchPath">Null to accept any schema.</param>
 /// <param name="ledger">Null to accept any database.</param>
-internal sealed class SessionInitializer(string? setting, CommitLedger? ledger)
+internal sealed class SessionInitializer(
+    string? setting,
+    SearchPath? searchPath,
+    CommitLedger? ledger
+)
 {
     private const string SelectProcess = "SELECT pg_backend_pid()";
 
@@ -28,6 +33,13 @@ internal sealed class SessionInitializer(string? setting, CommitLedger? ledger)
             set.ExecuteNonQuery();
         }
 
+        if (searchPath is not null)
+        {
+            using var query = searchPath.CreateQuery(connection);
+            using var result = query.ExecuteReader();
+            searchPath.Require(result, mustExist: false);
+        }
+
         if (ledger is not null)
         {
             using var check = DatabasePositionReader.CreateCheck(connection, ledger.List());
@@ -42,6 +54,13 @@ internal sealed class SessionInitializer(string? setting, CommitLedger? ledger)
 
         if (setting is not null)
             await connection.RunAsync($"SET {setting}", CancellationToken.None);
+
+        if (searchPath is not null)
+        {
+            await using var query = searchPath.CreateQuery(connection);
+            await using var result = await query.ExecuteReaderAsync(CancellationToken.None);
+            searchPath.Require(result, mustExist: false);
+        }
 
         if (ledger is not null)
         {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Orleans.Runtime;
 using OrleansMl.Client;
 using OrleansMl.Client.Serving;
 using OrleansMl.Client.Typed;
@@ -71,7 +72,11 @@ internal sealed class EntryPointCalls(EntryPointSilo silo, string model, Cancell
 
     private async Task<SecondRow> CallTypedAsync()
     {
-        var calls = new InProcessCalls(Grains, new(silo.Get<InClusterPredictions>));
+        var calls = new InProcessCalls(
+            Grains,
+            new(silo.Get<InClusterPredictions>),
+            new(silo.Get<ISiloStatusOracle>)
+        );
         return Of(await calls.InferAsync(model, Request, InferenceCallOptions.Default, token));
     }
 

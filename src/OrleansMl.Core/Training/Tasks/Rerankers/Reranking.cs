@@ -5,6 +5,7 @@ using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Objectives;
+using static System.FormattableString;
 using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 
 namespace OrleansMl.Core.Training.Tasks.Rerankers;
@@ -81,6 +82,6 @@ public sealed record Reranking(string Tensor, string Name) : Objective(Tensor)
             weight: row[1],
             logit: row[2],
             relevance: row[3],
-            query: $"{row[4]} {row[5]}"
+            query: Invariant($"{row[4]} {row[5]}")
         );
 }

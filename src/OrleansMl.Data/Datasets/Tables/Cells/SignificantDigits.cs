@@ -1,4 +1,5 @@
 using System.Globalization;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
@@ -18,7 +19,10 @@ internal static class SignificantDigits
         var digits = Of(text);
         return digits.Length <= AlwaysKept
             || AreShortest(text, value)
-            || digits == Of(value.ToString($"E{digits.Length - 1}", CultureInfo.InvariantCulture));
+            || digits
+                == Of(
+                    value.ToString(Invariant($"E{digits.Length - 1}"), CultureInfo.InvariantCulture)
+                );
     }
 
     private static string Of(ReadOnlySpan<char> text)

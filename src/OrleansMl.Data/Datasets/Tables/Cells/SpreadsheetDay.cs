@@ -1,4 +1,5 @@
 using System.Globalization;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
@@ -44,7 +45,12 @@ internal static class SpreadsheetDay
 
     /// <summary>Parses a possible serial date, whose fraction is the time of day.</summary>
     public static bool TryRead(ReadOnlySpan<char> cell, out double day) =>
-        double.TryParse(cell, NumberStyles.AllowDecimalPoint, null, out day);
+        double.TryParse(
+            cell,
+            NumberStyles.AllowDecimalPoint,
+            CultureInfo.InvariantCulture,
+            out day
+        );
 
     /// <summary>Checks whether a serial date is in the range typical of current data.</summary>
     public static bool IsRecent(double day) => day is >= FirstRecentDay and <= LastRecentDay;
@@ -58,6 +64,8 @@ internal static class SpreadsheetDay
             evidence is { AreRecentDays: true, HasMoreWords: true }
             || DayNames.Any(d => name.Contains(d, StringComparison.OrdinalIgnoreCase))
         )
-            ? $"but {day} may be a spreadsheet serial date for {DateTime.FromOADate(day):d MMMM yyyy} (format it as a date in the spreadsheet and save the file again)"
+            ? Invariant(
+                $"but {day} may be a spreadsheet serial date for {DateTime.FromOADate(day):d MMMM yyyy} (format it as a date in the spreadsheet and save the file again)"
+            )
             : null;
 }

@@ -1,0 +1,14 @@
+namespace OrleansMl.Core.Monitoring.Quality;
+
+/// <summary>What became of one outcome.</summary>
+public enum JoinStatus
+{
+    /// <summary>Its row already had an outcome.</summary>
+    Repeated,
+
+    /// <summary>Its row is not stored, or cannot be scored against it.</summary>
+    Unknown,
+
+    /// <summary>It was counted, or will be when its prediction is stored.</summary>
+    Joined,
+}
