@@ -1,0 +1,161 @@
+using OrleansMl.Client.Federated;
+using OrleansMl.Client.Federated.Training;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Models;
+
+namespace OrleansMl.Silo.Tests.Compatibility;
+
+/// <summary>Holds behavior of release 0.7.0 that programs rely on: what a federated job does when it names no strategy.</summary>
+[Collection(nameof(CompatibilitySilo))]
+public sealed class FederatedDefaultsTests(CompatibilitySilo silo)
+{
+    // The default size of a cohort.
+    private const int Devices = 10;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_job_submitted_as_a_FederatedSpec_runs_FedAvg()
+    {
+        // Server momentum and averaging over rounds would first show in the weights that the third round starts from.
+        const int Rounds = 3;
+        const string Job = "from-spec";
+        await silo.TrainParcelsAsync();
+        await silo
+            .Grains.GetGrain<IFederatedJobGrain>(Job)
+            .SubmitAsync(
+                new FederatedSpec
+                {
+                    Config = "",
+                    Name = Job,
+                    Model = new() { Start = new ModelVersionId("late", 1), RegisterAs = Job },
+                    Stop = new() { Rounds = Rounds },
+                },
+                Token
+            );
+        var devices = await Task.WhenAll(Enumerable.Range(0, Devices).Select(_ => OpenAsync(Job)));
+
+        var random = new Random(3);
+        double[]? mean = null;
+        for (var round = 1; round <= Rounds; round++)
+        {
+            var updates = new List<(int Examples, float[] Start, float[] End)>();
+            foreach (var device in devices)
+                await TakePartAsync(device, Job, round, Train);
+
+            if (mean is not null)
+                Assert.All(
+                    updates,
+                    update =>
+                        Assert.Equal(
+                            mean,
+                            update.Start.Select(weight => (double)weight),
+                            (expected, actual) => Math.Abs(expected - actual) < 1e-5
+                        )
+                );
+            mean =
+            [
+                .. updates[0]
+                    .End.Select(
+                        (_, i) =>
+                            updates.Sum(update => (double)update.Examples * update.End[i])
+                            / updates.Sum(update => update.Examples)
+                    ),
+            ];
+
+            Task<LocalUpdate> Train(LocalTask task, CancellationToken cancellationToken)
+            {
+                var weights = task.Weights.Values;
+                var update = (Examples: random.Next(1, 1_000), Start: weights.ToArray());
+                for (var i = 0; i < weights.Length; i++)
+                    weights[i] += random.NextSingle();
+                updates.Add((update.Examples, update.Start, [.. weights]));
+                return Task.FromResult(new LocalUpdate { Examples = update.Examples });
+            }
+        }
+
+        Assert.Equal(Rounds, (await EndAsync(Job)).Count);
+    }
+
+    [Theory]
+    [InlineData("from-version", "start: late@1")]
+    [InlineData(
+        "from-config",
+        $"config: '{{ model: from-config, {CompatibilitySilo.ParcelTask}, trainer: {{ max_steps: 1 }} }}'"
+    )]
+    public async Task Devices_with_their_own_training_code_or_the_dense_trainer_take_part_in_a_job_that_names_no_strategy(
+        string job,
+        string start
+    )
+    {
+        await silo.TrainParcelsAsync();
+        await silo.Client.Federated.SubmitAsync(
+            $$"""
+            name: {{job}}
+            model: { {{start}}, register_as: {{job}} }
+            cohort: { size: 2, quorum: 2 }
+            stop: { rounds: 1 }
+            """,
+            Token
+        );
+        var parcels = Parcel.Draw(new Random(4), 30);
+        var dense = new ManagedTraining(
+            new ExampleSet(
+                parcels.SelectMany(parcel => new float[] { parcel.Km, parcel.Grams }).ToArray(),
+                width: 2,
+                parcels.Select(parcel => parcel.IsLate ? 1 : 0).ToArray()
+            )
+        );
+
+        await TakePartAsync(await OpenAsync(job), job, round: 1, dense.TrainAsync);
+        await TakePartAsync(await OpenAsync(job), job, round: 1, TrainWithOwnCode);
+
+        var round = Assert.Single(await EndAsync(job));
+        Assert.Equal((RoundPhase.Done, 2, 2), (round.Phase, round.Accepted, round.Result!.Updates));
+        Assert.True(round.Result.UpdateNorm > 0);
+
+        static Task<LocalUpdate> TrainWithOwnCode(LocalTask task, CancellationToken cancellation)
+        {
+            task.Weights.Values[0] += 0.125f;
+            return Task.FromResult(new LocalUpdate { Examples = 10 });
+        }
+    }
+
+    private Task<DeviceSession> OpenAsync(string job) =>
+        silo.Client.Federated.OpenDeviceAsync(
+            new() { Job = job, LongPollTimeout = TimeSpan.Zero },
+            Token
+        );
+
+    private async Task TakePartAsync(
+        DeviceSession device,
+        string job,
+        int round,
+        LocalTraining training
+    )
+    {
+        await UntilAsync(job, now => now.Round == round && now.RoundDeadline is not null);
+
+        // The round is open, but the gateway may not have heard of it yet.
+        var outcome = await CompatibilitySilo.UntilAsync(
+            () => device.TakePartAsync(training, Token),
+            outcome => outcome.Job is not null
+        );
+        Assert.True(outcome.Round == round, $"{outcome}");
+    }
+
+    private async Task<IReadOnlyList<RoundRecord>> EndAsync(string job)
+    {
+        await UntilAsync(job, now => now.Phase is FederatedJobPhase.Succeeded);
+        return await silo.Client.Federated.GetRoundsAsync(job, cancellationToken: Token);
+    }
+
+    private async Task UntilAsync(string job, Func<FederatedJobSnapshot, bool> holds)
+    {
+        var found = await CompatibilitySilo.UntilAsync(
+            () => silo.Client.Federated.GetAsync(job, Token),
+            now => holds(now) || now.EndedAt is not null
+        );
+        Assert.True(holds(found), $"{job} is {found.Phase}: {found.Error}");
+    }
+}
