@@ -161,7 +161,7 @@ internal sealed record ErrorResult(
             _ when IsClusterOutage(exception) => Make(
                 503,
                 ErrorCodes.Unavailable,
-                "Part of the cluster or its database is unavailable. Retry the request. If you sent a command ID, use the same one.",
+                "Part of the cluster or its database is unavailable. Retry the request. If you sent a command ID, use the same one. If the error persists, see GET /health.",
                 unavailableSeconds
             ),
             _ => Make(

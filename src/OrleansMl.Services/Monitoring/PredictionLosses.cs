@@ -17,7 +17,7 @@ internal sealed partial class PredictionLosses(TimeProvider time, ILogger<Predic
     /// <summary>Describes a recent prediction that could not be written; null if there was none.</summary>
     public string? Problem =>
         _latest is { } latest && time.GetElapsedTime(latest.At) < ProblemDuration
-            ? "Some predictions cannot be stored, so their ground truth is not joined. The silo's log has the model and the cause."
+            ? "Storing predictions for their ground truth failed within the last minute. The silo's log has the model and the cause."
             : null;
 
     /// <summary>Counts a prediction that found the queue full.</summary>

@@ -161,6 +161,10 @@ internal sealed partial class DatabaseRetry(
                 IsOutage = true,
             };
         }
+        catch (PostgresException e) when (SearchPath.IsRejected(e))
+        {
+            throw SearchPath.DescribeRejection(location, e);
+        }
         catch (DbException e) when (IsDiskFault(e))
         {
             throw DescribeDiskFault(what, location, e);

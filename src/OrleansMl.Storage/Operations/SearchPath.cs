@@ -19,6 +19,21 @@ internal sealed partial class SearchPath(string path, NpgsqlConnectionStringBuil
         return path.Length == 0 ? null : new(path, settings);
     }
 
+    /// <summary>Whether a pooler refused a connection because of the parameter, as PgBouncer does by default.</summary>
+    public static bool IsRejected(PostgresException error) =>
+        error.SqlState == PostgresErrorCodes.ProtocolViolation
+        && error.MessageText.Contains("search_path", StringComparison.Ordinal);
+
+    /// <summary>Explains an error for which <see cref="IsRejected"/> holds.</summary>
+    public static UnavailableException DescribeRejection(
+        string location,
+        PostgresException error
+    ) =>
+        new(
+            $"The connection pooler at {location} rejects the startup parameter search_path, which selects this silo's schema. Give OrleansMl a role of its own, make the schema its default with 'ALTER ROLE … SET search_path', and add search_path to PgBouncer's ignore_startup_parameters.",
+            error
+        );
+
     /// <summary>Creates a command that returns the session's schema and the configured one, which is null until it exists.</summary>
     public DbCommand CreateQuery(DbConnection connection) =>
         connection.CreateCommand(

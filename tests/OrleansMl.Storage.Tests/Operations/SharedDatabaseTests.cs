@@ -108,6 +108,29 @@ public sealed class SharedDatabaseTests(PostgresServer postgres)
         );
     }
 
+    [Fact]
+    public async Task A_pooler_that_rejects_the_search_path_is_named_with_the_remedy()
+    {
+        await using var db = await TestDatabase.CreateAsync(
+            DatabaseProvider.PostgreSql,
+            postgres,
+            migrate: false
+        );
+        await using var pooler = await PgBouncer.StartAsync(
+            db.Options.Database.ConnectionString,
+            "session"
+        );
+        db.Options.Database.Schema = "shop";
+        db.Options.Database.ConnectionString = pooler.ConnectionString;
+        await using var silo = db.Build();
+
+        var error = await Assert.ThrowsAsync<UnavailableException>(() =>
+            silo.GetRequiredService<IDatabaseMigrator>().MigrateAsync(Token)
+        );
+
+        Assert.Contains("ignore_startup_parameters", error.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("\"Shop's\"")]
     [InlineData("\"Shop's\", public")]
