@@ -40,7 +40,7 @@ internal sealed class DatabaseErrorFilter : IIncomingGrainCallFilter
         catch (DbException error) when (DiskSpace.FindFull(error) is null)
         {
             throw new UnavailableException(
-                "Part of the cluster or its database is unavailable. Retry the request. If you sent a command ID, use the same one.",
+                "Part of the cluster or its database is unavailable. Retry the request. If you sent a command ID, use the same one. If the error persists, see GET /health.",
                 error
             );
         }

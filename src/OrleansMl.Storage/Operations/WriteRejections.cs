@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Text.RegularExpressions;
 using Npgsql;
 
 namespace OrleansMl.Storage.Operations;
@@ -7,7 +8,7 @@ namespace OrleansMl.Storage.Operations;
 /// Finds a PostgreSQL table that rejects this silo's writes until an administrator changes it. The catalog yields the suspects, of which a
 /// healthy database has none. EXPLAIN then makes the server's own checks without writing.
 /// </summary>
-internal static class WriteRejections
+internal static partial class WriteRejections
 {
     // An administrator may have made the audit log append-only.
     private const string SelectSuspects = """
@@ -15,7 +16,7 @@ internal static class WriteRejections
             (SELECT quote_ident(min(attname::text)) FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped)
         FROM pg_class c
         WHERE c.relkind = 'r' AND c.relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass('oml_migration'))
-          AND (c.relname LIKE 'oml\_%' OR c.relname IN ('orleansstorage', 'orleansreminderstable'))
+          AND c.relname::text IN (SELECT lower(json_array_elements_text(@tables::json)))
           AND (
               NOT (has_table_privilege(c.oid, 'SELECT') AND has_table_privilege(c.oid, 'INSERT')
                   AND has_table_privilege(c.oid, 'UPDATE') AND has_table_privilege(c.oid, 'DELETE'))
@@ -23,6 +24,14 @@ internal static class WriteRejections
               OR c.oid IN (SELECT prrelid FROM pg_publication_rel p WHERE coalesce(to_json(p) ->> 'prqual', to_json(p) ->> 'prattrs') IS NOT NULL)
           )
         """;
+
+    // The schema may also hold an administrator's tables, such as an archive of the audit log, which no silo writes.
+    private static readonly string OwnTables = DatabaseText.Json(
+        SqlResources
+            .Migrations("PostgreSql")
+            .SelectMany(migration => CreatedTable().Matches(migration.Sql))
+            .Select(match => match.Groups["name"].Value)
+    );
 
     /// <summary>Returns the cause and the remedy, or null if no table rejects writes.</summary>
     public static async Task<string?> FindAsync(DbConnection connection, CancellationToken token)
@@ -36,7 +45,8 @@ internal static class WriteRejections
         var suspects = await connection.QueryAsync(
             SelectSuspects,
             row => Explain(row.GetString(0), row.GetBoolean(1), row.GetString(2)),
-            token
+            token,
+            ("tables", OwnTables)
         );
         try
         {
@@ -63,4 +73,7 @@ internal static class WriteRejections
             ? insert
             : $"{insert}; EXPLAIN UPDATE {table} SET {column} = DEFAULT; EXPLAIN DELETE FROM {table}";
     }
+
+    [GeneratedRegex(@"CREATE TABLE (?<name>\w+)", RegexOptions.ExplicitCapture)]
+    private static partial Regex CreatedTable();
 }

@@ -39,6 +39,7 @@ public sealed class SharedDatabaseTests(PostgresServer postgres)
     [InlineData("CREATE PUBLICATION part FOR TABLE oml_place WHERE (place <> '')", "oml_place")]
     [InlineData("ALTER TABLE oml_migration RENAME TO other", "tables")]
     [InlineData("REVOKE UPDATE ON oml_audit FROM CURRENT_USER", null)]
+    [InlineData("CREATE TABLE oml_audit_archive AS TABLE oml_audit", null)]
     public async Task The_health_check_finds_tables_that_reject_writes(string change, string? cause)
     {
         var server = new NpgsqlConnectionStringBuilder(await postgres.CreateDatabaseAsync());
