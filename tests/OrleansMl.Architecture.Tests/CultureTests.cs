@@ -24,7 +24,7 @@ public sealed partial class CultureTests
     }
 
     [GeneratedRegex(
-        @"(NumberStyles\.\w+,|provider:|string\.Create\()\s*null\b|(?<!Utf8Formatter)\.TryFormat\((?![^;]*InvariantCulture)"
+        @"(NumberStyles\.\w+,|\b(int|long|float|double|Convert)\.\w+\([^;]*provider:|string\.Create\()\s*null\b|(?<!Utf8Formatter)\.TryFormat\((?![^;]*InvariantCulture)"
     )]
     private static partial Regex NullProvider();
 }

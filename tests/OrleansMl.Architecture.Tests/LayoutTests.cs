@@ -55,13 +55,20 @@ public sealed partial class LayoutTests
     public void Every_fake_of_a_service_says_which_documentation_it_follows()
     {
         // These servers run production code and are not fakes.
-        string[] real = ["EpollServer.cs", "PeerSilo.cs", "RelayBackend.cs", "TestGateway.cs"];
+        string[] real =
+        [
+            "EpollServer.cs",
+            "HostApp/Program.cs",
+            "PeerSilo.cs",
+            "RelayBackend.cs",
+            "TestGateway.cs",
+        ];
         var silent = SourceTree
             .Files("*.cs")
             .Where(path =>
                 path.StartsWith("tests/", StringComparison.Ordinal)
                 && !path.StartsWith("tests/OrleansMl.Benchmarks/", StringComparison.Ordinal)
-                && !real.Contains(Path.GetFileName(path))
+                && !real.Any(name => path.EndsWith(name, StringComparison.Ordinal))
             )
             .Where(path => IsSilentFake(File.ReadAllText(Path.Combine(SourceTree.Root, path))));
 

@@ -17,7 +17,7 @@ internal static class TrainingAccelerator
     {
         if (
             name.Split(':') is not [("cpu" or "cuda") and var kind, var number]
-            || !int.TryParse(number, NumberStyles.None, null, out var index)
+            || !int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var index)
         )
             throw new InvalidInputException(
                 $"The device '{name}' is unknown; expected cpu:0, cuda:0, cuda:1, …"

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Npgsql;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
+using OrleansMl.Storage.Operations.Setup;
 using Polly;
 using Polly.Retry;
 using static System.FormattableString;

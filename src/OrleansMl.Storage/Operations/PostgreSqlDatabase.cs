@@ -3,6 +3,7 @@ using System.Globalization;
 using Npgsql;
 using OrleansMl.Contracts;
 using OrleansMl.Storage.Operations.Failovers;
+using OrleansMl.Storage.Operations.Setup;
 
 namespace OrleansMl.Storage.Operations;
 

@@ -1,4 +1,5 @@
 using Npgsql;
+using OrleansMl.Storage.Operations.Setup;
 
 namespace OrleansMl.Storage.Operations.Failovers;
 

@@ -2,7 +2,7 @@ using System.Data.Common;
 using System.Text.RegularExpressions;
 using Npgsql;
 
-namespace OrleansMl.Storage.Operations;
+namespace OrleansMl.Storage.Operations.Setup;
 
 /// <summary>
 /// Finds a PostgreSQL table that rejects this silo's writes until an administrator changes it. The catalog yields the suspects, of which a

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using Npgsql;
 using OrleansMl.Contracts;
 
-namespace OrleansMl.Storage.Operations;
+namespace OrleansMl.Storage.Operations.Setup;
 
 /// <summary>
 /// Checks that a session uses the configured <c>search_path</c>. A pooler may drop that startup parameter, and the silo would then find
@@ -19,7 +19,7 @@ internal sealed partial class SearchPath(string path, NpgsqlConnectionStringBuil
         return path.Length == 0 ? null : new(path, settings);
     }
 
-    /// <summary>Whether a pooler refused a connection because of the parameter, as PgBouncer does by default.</summary>
+    /// <summary>Whether a pooler rejected a connection because of the parameter, as PgBouncer does by default.</summary>
     public static bool IsRejected(PostgresException error) =>
         error.SqlState == PostgresErrorCodes.ProtocolViolation
         && error.MessageText.Contains("search_path", StringComparison.Ordinal);
