@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orleans.Runtime.Placement;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Grains.Operations;
 
@@ -80,7 +81,7 @@ internal sealed partial class DurableState<T>(
             storage.State = previous;
             LogWriteFailed(error, context.GrainId);
 
-            var unavailable = Unavailable(error.Message);
+            var unavailable = Unavailable(ErrorText.WithoutStackTrace(error.Message));
             // Pending calls may receive the deactivation reason as their error, so make it retryable.
             context.Deactivate(
                 new DeactivationReason(

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 using Orleans.Runtime;
@@ -65,7 +64,9 @@ public sealed class CommitReceiptTests(PostgresServer postgres)
             await FailsAsync<InconsistentStateException>(
                 storage.WriteStateAsync("probe", grain, state, Token)
             );
-            await FailsAsync<DbException>(storage.ReadStateAsync("probe", grain, state, Token));
+            await FailsAsync<OrleansException>(
+                storage.ReadStateAsync("probe", grain, state, Token)
+            );
             Assert.Null(state.ETag);
         }
         finally

@@ -153,7 +153,7 @@ public sealed class SiloFenceTests(PostgresServer postgres)
         await Assert.ThrowsAnyAsync<Exception>(() => zombie.Grain("old").SetAsync("two", Token));
         await Assert.ThrowsAnyAsync<Exception>(() => zombie.Grain("new").SetAsync("two", Token));
         var storage = zombie.Host.Services.GetRequiredKeyedService<IGrainStorage>("oml");
-        await Assert.ThrowsAnyAsync<DbException>(() =>
+        var claim = await Assert.ThrowsAsync<OrleansException>(() =>
             storage.ReadStateAsync(
                 "probe",
                 zombie.Grain("old").GetGrainId(),
@@ -161,6 +161,7 @@ public sealed class SiloFenceTests(PostgresServer postgres)
                 Token
             )
         );
+        Assert.IsAssignableFrom<DbException>(claim.InnerException);
         Assert.Equal(
             1L,
             await Get<Database>()
