@@ -12,6 +12,6 @@ public enum TrainingOutcome
     /// <summary>The version is not served, because it is clearly worse than the served one, failed a promotion rule or was declined.</summary>
     Rejected = 2,
 
-    /// <summary>The version waits for an approval, an operator or the end of a canary release or an upgrade.</summary>
+    /// <summary>The version waits for an approval, an operator or the end of a canary release.</summary>
     Pending = 3,
 }
