@@ -28,13 +28,15 @@ def find_port() -> int:
 
 
 class Cluster:
-    def __init__(self, checkout: Path, logs: Path, silos: int, cleanup: ExitStack) -> None:
+    def __init__(
+        self, checkout: Path, logs: Path, silos: int, cleanup: ExitStack, settings: dict[str, str] = SETTINGS
+    ) -> None:
         self.key = secrets.token_hex(16)
         self.urls = [f"http://127.0.0.1:{find_port()}" for _ in range(silos)]
         self._checkout = checkout
         self._logs = logs
         self._processes: dict[int, subprocess.Popen[bytes]] = {}
-        self._settings = SETTINGS | {"Security:ApiKeys": f"root:{hashlib.sha256(self.key.encode()).hexdigest()}"}
+        self._settings = settings | {"Security:ApiKeys": f"root:{hashlib.sha256(self.key.encode()).hexdigest()}"}
         self._data = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="oml-lifecycle-")))
         self._backup = self._data / "backup"
         self._database = self._start_database(cleanup) if silos > 1 else None

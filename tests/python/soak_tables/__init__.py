@@ -1,0 +1,1 @@
+"""The differential test of default training: `scripts/soak tables`."""
