@@ -92,7 +92,7 @@ public sealed class TorchTrainingEngine
             torch.set_num_threads(job.Threads);
 
         var plan = TrainingPlanner.Plan(
-            DocumentFrequencies.Fit(
+            TrainingVocabularies.Fit(
                 job.ParseConfig(File.OpenRead),
                 _reader,
                 job,

@@ -129,17 +129,12 @@ internal sealed class TrainerChoice(
 
     private void TunePenalty(TrainingTables rows)
     {
-        var penalty = PenaltyTuning.Choose(Plan, rows.Train, Beat);
-        if (!Plan.Trainer.Optimizer.TunesPenalty)
-            return;
+        var optimizer = PenaltyTuning.Choose(Plan, rows.Train, Beat);
 
         Plan = Plan with
         {
-            Trainer = Plan.Trainer with
-            {
-                Optimizer = Plan.Trainer.Optimizer with { Penalty = penalty },
-            },
-            Notes = [.. Plan.Notes, PenaltyTuning.Describe(penalty)],
+            Trainer = Plan.Trainer with { Optimizer = optimizer },
+            Notes = [.. Plan.Notes, .. PenaltyTuning.Describe(optimizer)],
         };
     }
 

@@ -62,6 +62,11 @@ public sealed record ModelLineage
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int DefaultsRevision { get; init; }
 
+    /// <summary>Whether inferred inputs read integer IDs as numbers instead of categories, because the model's callers already send them as numbers.</summary>
+    [Id(191)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepsNumericIds { get; init; }
+
     /// <summary>
     /// The dataset columns and features that the model needs as inputs. Null if the model was imported, or was trained by release 0.2.0 or
     /// earlier.

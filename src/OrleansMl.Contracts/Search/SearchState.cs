@@ -76,6 +76,10 @@ public sealed record SearchState
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int DefaultsRevision { get; init; }
 
+    /// <summary>Whether inferred inputs read integer IDs as numbers instead of categories, because the model's callers already send them as numbers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepsNumericIds { get; init; }
+
     /// <summary>
     /// The model families, such as <c>network</c>, that an automatic search did not manage to score in any trial. The list is filled in
     /// when the trials end.

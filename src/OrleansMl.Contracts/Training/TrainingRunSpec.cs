@@ -93,6 +93,11 @@ public sealed record TrainingRunSpec
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int DefaultsRevision { get; init; }
 
+    /// <summary>Whether inferred inputs read integer IDs as numbers instead of categories, because the model's callers already send them as numbers.</summary>
+    [Id(191)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepsNumericIds { get; init; }
+
     /// <summary>
     /// The caller who submitted the run. Among runs of equal priority, the scheduler favors the submitter who is using the fewest compute slots.
     /// </summary>

@@ -204,6 +204,9 @@ public sealed record SearchDocument : IUsesResources
     /// <summary>One of the <see cref="DefaultsRevisions"/>.</summary>
     internal int DefaultsRevision { get; init; } = DefaultsRevisions.Current;
 
+    /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.KeepsNumericIds"/>.</summary>
+    internal bool KeepsNumericIds { get; init; }
+
     /// <summary>Returns the distinct references to encoders, including those among a space's choices.</summary>
     internal IEnumerable<string> ListEncoders() =>
         (

@@ -92,6 +92,7 @@ public static class SearchSubject
             IsAnytime = true,
             UsesTextVocabulary = document.UsesTextVocabulary,
             DefaultsRevision = document.DefaultsRevision,
+            KeepsNumericIds = document.KeepsNumericIds,
             Encoders =
                 document.EncoderFiles.Count == 0
                     ? null

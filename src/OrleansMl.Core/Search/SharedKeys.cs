@@ -52,7 +52,9 @@ internal sealed class SharedKeys
                     takesRemarks: true,
                     findsMostlyUniqueText: isAnytime,
                     findsLongText: document.UsesTextVocabulary,
-                    revision: document.DefaultsRevision
+                    revision: document.DefaultsRevision,
+                    mayBeId: column =>
+                        !(document.KeepsNumericIds && column.Kind is ColumnKind.Integer)
                 )
                 .Where(choice => choice.Type is not null),
         ];

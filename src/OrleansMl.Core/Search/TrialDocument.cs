@@ -30,6 +30,10 @@ public sealed record TrialDocument(string Config, DatasetVersionId Dataset, int 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int DefaultsRevision { get; init; }
 
+    /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.KeepsNumericIds"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepsNumericIds { get; init; }
+
     /// <summary>The version that every fold fine-tunes; null if it trains from scratch.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelVersionId? Start { get; init; }

@@ -53,6 +53,9 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
     /// <summary>One of the <see cref="DefaultsRevisions"/>.</summary>
     public int DefaultsRevision { get; init; } = DefaultsRevisions.Current;
 
+    /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.KeepsNumericIds"/>.</summary>
+    public bool KeepsNumericIds { get; init; }
+
     /// <summary>Parses <see cref="Config"/>, with the defaults that the run was submitted with.</summary>
     /// <param name="open">Opens the files of <see cref="DatasetJob.Encoders"/>.</param>
     public TrainingConfig ParseConfig(Func<string, Stream>? open = null) =>
@@ -61,6 +64,7 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
             UsesRevisedDefaults = UsesRevisedDefaults,
             UsesTextVocabulary = UsesTextVocabulary,
             DefaultsRevision = DefaultsRevision,
+            KeepsNumericIds = KeepsNumericIds,
             Encoders = [.. Encoders.Select(file => file with { Open = open })],
         };
 

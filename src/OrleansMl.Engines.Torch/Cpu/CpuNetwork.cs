@@ -58,7 +58,7 @@ internal sealed class CpuNetwork : IDisposable
     )
     {
         var plan = network.Plan;
-        if (plan.LearnsFromPairs() || !CpuLayerCompiler.Supports(plan))
+        if (plan.LearnsFromPairs() || plan.LooksUpWeights() || !CpuLayerCompiler.Supports(plan))
             return null;
 
         var compiler = new CpuLayerCompiler(network.Parameters, maxRows, MaxBytes);

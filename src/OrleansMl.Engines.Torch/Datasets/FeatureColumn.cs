@@ -97,6 +97,6 @@ internal abstract record FeatureColumn
     /// <summary>Numbers, booleans and vectors, imputed and scaled.</summary>
     public sealed record Dense(RowStore<float> Values) : FeatureColumn;
 
-    /// <summary>The same without zeros, for a text with a vocabulary and the inputs that share its tensor.</summary>
+    /// <summary>The same without zeros, for a text with TF-IDF weights and the inputs that share its tensor.</summary>
     public sealed record Sparse(SparseRowStore Values) : FeatureColumn;
 }

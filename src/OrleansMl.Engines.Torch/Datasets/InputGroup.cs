@@ -13,20 +13,25 @@ internal sealed record InputGroup(IReadOnlyList<InputPlan> Inputs)
     /// <summary>The floats per row of a dense group.</summary>
     public int DenseWidth =>
         Inputs.Sum(input =>
-            input.Transform is CategoryTransform && IsForTrees ? 1 : DenseWidthOf(input.Transform)
+            input.Transform is CategoryTransform && IsForTrees
+                ? input.Width
+                : DenseWidthOf(input.Transform)
         );
 
-    /// <summary>The expected non-zero floats per row if the group is stored sparsely in memory; otherwise null.</summary>
+    /// <summary>The expected non-zero floats per row if the group is stored sparsely; otherwise null.</summary>
     public int? SparseEntries =>
-        !IsForTrees && Inputs.Any(input => input.Transform is TextTransform { HasVocabulary: true })
+        AllowsSparse && Inputs.Any(input => IsSparse(input.Transform))
             ? Inputs.Sum(input =>
-                input.Transform is TextTransform { HasVocabulary: true } text
+                input.Transform is TextTransform text && IsSparse(text)
                     ? text.MeanTerms
                     : DenseWidthOf(input.Transform)
             )
             : null;
 
-    /// <summary>Whether the group feeds trees, which take a category as a single number.</summary>
+    /// <summary>Whether the model can read sparse rows.</summary>
+    private bool AllowsSparse { get; init; }
+
+    /// <summary>Whether the group feeds trees, which take a category as its index and its target means.</summary>
     public bool IsForTrees { get; init; }
 
     /// <summary>Groups all of a plan's inputs, preserving their order.</summary>
@@ -55,7 +60,7 @@ internal sealed record InputGroup(IReadOnlyList<InputPlan> Inputs)
             );
         }
         EndRun();
-        return groups;
+        return groups.ConvertAll(group => group with { AllowsSparse = ReadsSparseRows(plan) });
 
         void EndRun()
         {
@@ -64,6 +69,13 @@ internal sealed record InputGroup(IReadOnlyList<InputPlan> Inputs)
             run.Clear();
         }
     }
+
+    /// <summary>Returns whether a model's texts may be stored without their zeros.</summary>
+    public static bool ReadsSparseRows(ModelPlan plan) => plan.Trees is null && !plan.IsKernel();
+
+    /// <summary>Returns whether a transform's features are mostly zero, and their expected number is known.</summary>
+    public static bool IsSparse(InputTransform transform) =>
+        transform is TextTransform { HasVocabulary: true } or TextTransform { MeanTerms: > 0 };
 
     /// <summary>Returns the position of an input's group among a batch's features.</summary>
     public static int IndexOf(ModelPlan plan, InputPlan input) =>

@@ -132,14 +132,6 @@ internal sealed class RowStore<T> : IRowStore
     /// <inheritdoc/>
     public void CopyTo(int first, int count, IRowStore target, int targetRow)
     {
-        // A table on disk is dense even if the same table in memory is sparse.
-        if (target is SparseRowStore sparse)
-        {
-            for (var i = 0; i < count; i++)
-                sparse.Set(targetRow + i, MemoryMarshal.Cast<T, float>(this[first + i]));
-            return;
-        }
-
         var to = (RowStore<T>)target;
         var own = (int)Math.Clamp(_own - first, 0, count);
         for (var done = 0; done < own; )

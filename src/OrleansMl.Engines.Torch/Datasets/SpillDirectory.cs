@@ -1,4 +1,5 @@
 using OrleansMl.Core.Code;
+using OrleansMl.Engines.Torch.Datasets.Text;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
@@ -10,6 +11,10 @@ internal sealed class SpillDirectory(string path, MemoryBudget budget, WorkerPul
     : IDisposable
 {
     private readonly List<SpillFile> _files = [];
+    private SparseEntryFile? _entries;
+
+    /// <summary>The entries of all sparse rows. Tables share the file, so copying a row copies only its location.</summary>
+    public SparseEntryFile SparseEntries => _entries ??= new(Path.Combine(path, "sparse-rows.bin"));
 
     /// <summary>The worker's memory.</summary>
     public MemoryBudget Budget => budget;
@@ -43,5 +48,9 @@ internal sealed class SpillDirectory(string path, MemoryBudget budget, WorkerPul
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
     }
 
-    public void Dispose() => _files.ForEach(file => file.Dispose());
+    public void Dispose()
+    {
+        _files.ForEach(file => file.Dispose());
+        _entries?.Dispose();
+    }
 }

@@ -276,8 +276,8 @@ internal sealed class TableFiller
     {
         foreach (var member in group.Inputs)
         {
-            if (member.Transform is CategoryTransform)
-                values[0] = IndexOf(input, columns[input], row);
+            if (member.Transform is CategoryTransform category)
+                category.WriteForTrees(IndexOf(input, columns[input], row), values);
             else if (member.Transform is TokenTransform tokens)
                 WriteTokens(tokens, input, columns, row, values);
             else if (member.Transform is TagsTransform tags)
@@ -288,7 +288,7 @@ internal sealed class TableFiller
             values = values[
                 (
                     member.Transform is CategoryTransform
-                        ? 1
+                        ? member.Width
                         : InputGroup.DenseWidthOf(member.Transform)
                 )..
             ];

@@ -268,8 +268,8 @@ internal sealed class TableLoader(
                 new RowStore<byte>(rows, image.Height * image.Width * image.Channels, spill)
             ),
             CategoryTransform => new FeatureColumn.Category(new RowStore<int>(rows, 1, spill)),
-            _ when spill is null && group.SparseEntries is { } entries => new FeatureColumn.Sparse(
-                new SparseRowStore(rows, group.DenseWidth, entries)
+            _ when group.SparseEntries is { } entries => new FeatureColumn.Sparse(
+                new SparseRowStore(rows, group.DenseWidth, entries, spill)
             ),
             _ => new FeatureColumn.Dense(new RowStore<float>(rows, group.DenseWidth, spill)),
         };

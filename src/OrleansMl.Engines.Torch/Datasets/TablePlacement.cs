@@ -49,7 +49,8 @@ internal sealed class TablePlacement(
         var bytes = rows * models.Sum(model => RowBytes(model) + (sizeof(float) * probabilities));
         var size = $"The {rows:N0} rows of {job.Dataset.Id} take {ByteSize.Format(bytes)}";
         var isTooLarge = rows * models.Max(RowBytes) > budget.TableBytes;
-        var isTight = bytes + (rows * WorkingBytesPerRow) > budget.AvailableBytes;
+        var isTight =
+            bytes + (rows * (WorkingBytesPerRow + FittingBytesPerRow())) > budget.AvailableBytes;
         if (!isTooLarge && (!isTight || plan.CrossValidation is not null))
         {
             // For a table far below the limit, this would be noise in every run.
@@ -126,14 +127,26 @@ internal sealed class TablePlacement(
         return table.Sample(count);
     }
 
+    /// <summary>Returns the memory for a solver's two variables per class, or for the copy of a row that target encoding needs.</summary>
+    private long FittingBytesPerRow() =>
+        plan.Trainer.Optimizer.Kind is OptimizerKind.Newton
+            ? 2L * sizeof(double) * plan.Model.Heads.Sum(head => head.Classes.Count)
+        : plan.Model.Inputs.Any(input =>
+            input.Transform is CategoryTransform { MeansPerValue: > 0 }
+        )
+            ? RowBytes(plan.Model)
+        : 0;
+
     private static long RowBytes(ModelPlan model) =>
         model.Inputs.Sum(input =>
             input.RowTransform() switch
             {
                 ImageTransform { Resize: not null } => sizeof(long),
                 ImageTransform image => (long)image.Height * image.Width * image.Channels,
-                CategoryTransform => sizeof(int),
-                TextTransform { HasVocabulary: true } text when model.Trees is null =>
+                CategoryTransform category => sizeof(int)
+                    + (sizeof(float) * category.MeansPerValue),
+                TextTransform text
+                    when InputGroup.IsSparse(text) && InputGroup.ReadsSparseRows(model) =>
                     SparseRowStore.BytesOf(text.MeanTerms),
                 var dense => (long)sizeof(float) * InputGroup.DenseWidthOf(dense),
             }

@@ -23,7 +23,8 @@ internal sealed record InputSlice(InputPlan Input, FeatureColumn Column, int Off
                     ? image.Length
                     : Math.Max(1, InputGroup.DenseWidthOf(input.Transform));
                 slices.Add(new InputSlice(input, column, offset, width));
-                offset += width;
+                // The target means of a category are no part of the input.
+                offset += width + ((input.Transform as CategoryTransform)?.MeansPerValue ?? 0);
             }
         }
         return slices;

@@ -230,7 +230,7 @@ internal sealed class FittedTraining : ITrainingAttempt
                         model.Trained with
                         {
                             Weight = _members[i].Weight,
-                            Plan = ThresholdTuning.CopyTo(_members[i].Plan.Model, Model),
+                            Plan = ThresholdTuning.CopyTo(model.Trained.Plan, Model),
                         }
                 ),
             ],
@@ -287,8 +287,8 @@ internal sealed class FittedTraining : ITrainingAttempt
             _models.Insert(done.Count(other => other < member), model);
             done.Add(member);
             _warnings.AddRange(model.Notes);
-            if (model is LinearModel linear && _members[member].Plan.Trainer.Optimizer.TunesPenalty)
-                _warnings.Add(PenaltyTuning.Describe(linear.Penalty));
+            if (model is LinearModel linear)
+                _warnings.AddRange(PenaltyTuning.Describe(linear.Optimizer));
             _done++;
             _clock.Count(GetTrainingRows(member).Rows);
             _observer.OnProgress(Progress, []);

@@ -20,8 +20,8 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
     /// <summary>Rough solutions are enough to compare penalties.</summary>
     private const double RoughGain = 0.1;
 
-    /// <summary>The L2 penalty that it was fitted with.</summary>
-    public double Penalty { get; private init; }
+    /// <summary>The penalties that it was fitted with.</summary>
+    public required OptimizerConfig Optimizer { get; init; }
 
     /// <inheritdoc/>
     public double Length => 1;
@@ -61,22 +61,22 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
     public static List<double[]> Zeros(ModelPlan model) =>
         [.. ParameterNames.Of(model).Select(spec => new double[spec.Elements])];
 
-    /// <summary>Fits a model, beginning at <paramref name="arrays"/> and leaving the solution there. With a vocabulary, <paramref name="isRough"/> stops earlier.</summary>
+    /// <summary>Fits a model, beginning at <paramref name="arrays"/> and leaving the solution there. A rough fit stops earlier.</summary>
     public static LinearModel Fit(
         ModelPlan model,
         SplitTable table,
-        double penalty,
+        OptimizerConfig optimizer,
         List<double[]> arrays,
         bool isRough,
         Action pulse
     )
     {
-        var rows = new DesignRows(table, model);
-        var lastGain = isRough ? RoughGain : FinalGain;
+        var rows = new DesignRows(table, model, optimizer.CategoryPenalties);
+        var lastGain = isRough && rows.HasVocabulary ? RoughGain : FinalGain;
         var haveAllConverged = true;
         foreach (var (i, head) in model.Heads.Index())
         {
-            var solver = new SolvedHead(head, table.Targets[i], rows, penalty, pulse)
+            var solver = new SolvedHead(head, table.Targets[i], rows, optimizer.Penalty, pulse)
             {
                 IsRough = isRough,
             };
@@ -84,7 +84,9 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
             for (var step = 0; step < NewtonTrainer.MaxSteps && !hasConverged; step++)
             {
                 var hasMoved = solver.Step(arrays[2 * i], arrays[(2 * i) + 1]);
-                hasConverged = !hasMoved || (rows.HasVocabulary && solver.RelativeGain < lastGain);
+                hasConverged =
+                    !hasMoved
+                    || ((isRough || rows.HasVocabulary) && solver.RelativeGain < lastGain);
             }
             haveAllConverged &= hasConverged;
         }
@@ -94,9 +96,28 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
             arrays.ConvertAll(array => Array.ConvertAll(array, value => (float)value))
         )
         {
-            Penalty = penalty,
+            Optimizer = optimizer,
             Notes = haveAllConverged ? [] : [NewtonTrainer.StepLimitNote],
         };
+    }
+
+    /// <summary>Returns a copy in which the weights of an input are multiplied by a factor for each head and feature.</summary>
+    public LinearModel Rescale(InputPlan input, Func<int, int, double> factorOf)
+    {
+        var offset = plan
+            .Inputs.TakeWhile(other => other.Name != input.Name)
+            .Sum(other => other.Width);
+        List<float[]> copies = [.. arrays.Select(array => (float[])array.Clone())];
+        for (var head = 0; head < plan.Heads.Count; head++)
+        {
+            var weights = copies[2 * head];
+            for (var first = offset; first < weights.Length; first += plan.CombinerWidth)
+            {
+                for (var feature = 0; feature < input.Width; feature++)
+                    weights[first + feature] *= (float)factorOf(head, feature);
+            }
+        }
+        return new LinearModel(plan, copies) { Optimizer = Optimizer };
     }
 
     /// <inheritdoc/>

@@ -2,8 +2,8 @@ using System.Globalization;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Engines.Torch.Datasets;
+using static System.FormattableString;
 
 namespace OrleansMl.Engines.Torch.Estimators;
 
@@ -28,35 +28,53 @@ internal static class PenaltyTuning
 
     private const int MinLargeWeights = 1 << 19;
 
-    /// <summary>Returns the plan's penalty, or the best one if the plan leaves it open. The seed has no effect.</summary>
-    public static double Choose(TrainingPlan plan, SplitTable table, Action pulse)
+    /// <summary>Returns the plan's optimizer, with the best values for the penalties that it leaves open. The seed has no effect.</summary>
+    public static OptimizerConfig Choose(TrainingPlan plan, SplitTable table, Action pulse)
     {
-        if (!plan.Trainer.Optimizer.TunesPenalty || table.Rows < 2 * Folds)
-            return plan.Trainer.Optimizer.Penalty;
+        var optimizer = plan.Trainer.Optimizer;
+        if (optimizer.TunesPenalty && table.Rows >= 2 * Folds)
+            optimizer = optimizer with
+            {
+                Penalty = ChooseShared(plan.Model, optimizer, table, pulse),
+            };
+        return CategoryPenalties.Choose(plan.Model, optimizer, table, pulse);
+    }
 
-        var model = plan.Model;
-        var folds = Split(model, table.Rows > MaxRows ? table.Sample(MaxRows) : table);
+    /// <summary>Returns the notes that report the chosen penalties.</summary>
+    public static IEnumerable<string> Describe(OptimizerConfig optimizer)
+    {
+        List<string> chosen = optimizer.TunesPenalty ? [Invariant($"{optimizer.Penalty}")] : [];
+        chosen.AddRange(
+            optimizer.CategoryPenalties?.Select(input =>
+                Invariant($"{input.Value} for '{input.Key}'")
+            )
+                ?? []
+        );
+        if (chosen.Count > 0)
+            yield return $"Cross-validation within the training rows chose the L2 penalty {string.Join(", ", chosen)}. Set trainer.optimizer.penalty to skip this step.";
+    }
+
+    private static double ChooseShared(
+        ModelPlan model,
+        OptimizerConfig optimizer,
+        SplitTable table,
+        Action pulse
+    )
+    {
+        var weights = ParameterNames.Of(model).Sum(spec => spec.Elements);
+        var folds = TuningFold.Of(
+            model,
+            table.Rows > MaxRows ? table.Sample(MaxRows) : table,
+            Folds,
+            weights < MinLargeWeights ? EnoughHeldOutRows : EnoughHeldOutRowsIfLarge
+        );
         List<double> losses = [];
         // The squared error has a larger curvature than the logistic loss.
         var penalty = model.Heads.Any(head => head.Type is FeatureType.Number) ? 256.0 : 16.0;
         for (; penalty >= MinPenalty; penalty /= Factor)
         {
-            losses.Add(
-                folds.Average(fold =>
-                    Loss(
-                        model,
-                        LinearModel.Fit(
-                            model,
-                            fold.Training,
-                            penalty,
-                            fold.Arrays,
-                            isRough: true,
-                            pulse
-                        ),
-                        fold.HeldOut
-                    )
-                )
-            );
+            var tried = optimizer with { Penalty = penalty };
+            losses.Add(folds.Average(fold => fold.Score(fold.Fit(tried, pulse))));
             if (losses is [.., var previous, var last] && last >= previous)
                 break;
         }
@@ -68,63 +86,6 @@ internal static class PenaltyTuning
         var offset = (after - before) / (2 * (before - (2 * best) + after));
         return Round(penalty * Math.Pow(Factor, 1 + offset));
     }
-
-    /// <summary>Returns the note that reports a chosen penalty.</summary>
-    public static string Describe(double penalty) =>
-        FormattableString.Invariant(
-            $"Cross-validation within the training rows chose the L2 penalty {penalty}. Set trainer.optimizer.penalty to skip this step."
-        );
-
-    private static List<(SplitTable Training, SplitTable HeldOut, List<double[]> Arrays)> Split(
-        ModelPlan model,
-        SplitTable table
-    )
-    {
-        // Rows of one group predict each other, which would reward memorizing them.
-        var hasGroups =
-            table.Groups is { } groups
-            && Enumerable
-                .Range(0, table.Rows)
-                .Select(row => groups[row][0])
-                .Distinct()
-                .Skip(2 * Folds)
-                .Any();
-        var folds = FoldPlan.Of(
-            new CrossValidationConfig { Folds = Folds, Group = hasGroups ? "group" : null },
-            table with
-            {
-                Times = null,
-                Groups = hasGroups ? table.Groups : null,
-            },
-            model,
-            seed: 0
-        );
-        var weights = ParameterNames.Of(model).Sum(spec => spec.Elements);
-        var enough = weights < MinLargeWeights ? EnoughHeldOutRows : EnoughHeldOutRowsIfLarge;
-        var count = Math.Min(Folds, Math.Ceiling((double)enough * Folds / table.Rows));
-        return
-        [
-            .. Enumerable
-                .Range(0, (int)count)
-                .Select(fold =>
-                    (
-                        table.Take(folds.Training(fold)),
-                        table.Take(folds.HeldOut(fold)),
-                        LinearModel.Zeros(model)
-                    )
-                ),
-        ];
-    }
-
-    private static double Loss(ModelPlan model, LinearModel fitted, SplitTable heldOut) =>
-        fitted
-            .Predict(heldOut, 0, heldOut.Rows)
-            .Select(
-                (prediction, i) =>
-                    model.Heads[i].Weight
-                    * PredictionScorer.Loss(model.Heads[i], prediction, heldOut.Targets[i], 0)
-            )
-            .Sum();
 
     // Two digits, so that the note states the exact value.
     private static double Round(double penalty) =>

@@ -24,17 +24,21 @@ internal sealed class InputExporter(GraphWriter graph)
         OneHot,
     }
 
-    /// <summary>Writes the features of trees, in double precision. A category is its index.</summary>
+    /// <summary>Writes the features of trees, in double precision. A category is its index, followed by its target means.</summary>
     public string WriteForTrees(IReadOnlyList<InputPlan> inputs) =>
         Write(
             inputs,
             input =>
-                input.Transform is CategoryTransform ? Kind.CategoryIndex : KindOf(input.Transform),
+                input.Transform is CategoryTransform { MeansPerValue: 0 }
+                    ? Kind.CategoryIndex
+                    : KindOf(input.Transform),
             input =>
-                graph.Node(
-                    "Reshape",
-                    [_transforms.Write(input.Transform, input.Name), graph.Integers(0, -1)]
-                ),
+                input.Transform is CategoryTransform category
+                    ? WithTargetMeans(category, input.Name)
+                    : graph.Node(
+                        "Reshape",
+                        [_transforms.Write(input.Transform, input.Name), graph.Integers(0, -1)]
+                    ),
             features => graph.Cast(features, DataType.Double)
         );
 
@@ -57,6 +61,19 @@ internal sealed class InputExporter(GraphWriter graph)
             input => encode(input, _transforms.Write(input.Transform, input.Name)),
             features => features
         );
+
+    private string WithTargetMeans(CategoryTransform category, string input)
+    {
+        var count = category.Values.Count + 1;
+        var width = category.MeansPerValue + 1;
+        var table = new float[count * width];
+        for (var index = 0; index < count; index++)
+            category.WriteForTrees(index, table.AsSpan(index * width));
+        return graph.Node(
+            "Gather",
+            [graph.Floats([count, width], table), _transforms.Write(category, input)]
+        );
+    }
 
     private static Kind KindOf(InputTransform transform) =>
         transform switch

@@ -171,7 +171,8 @@ internal sealed class LayerExporter(
         return inputs;
     }
 
-    private string Parameter(string prefix, string name)
+    /// <summary>Writes one parameter of the layer <paramref name="prefix"/>.</summary>
+    public string Parameter(string prefix, string name)
     {
         var parameter = parameters(ParameterNames.Parameter(prefix, name));
         return graph.Weights(parameter.Name, parameter.Shape, parameter.Values.Span);

@@ -248,18 +248,42 @@ internal static class OnnxExporter
             withDropout
         );
 
-        var joined = inputs.WriteForNetwork(
-            plan.Inputs,
-            (input, x) =>
-                layers.Write(input.Encoder, x, prefix + ParameterNames.Encoder(input.Name))
+        // The graph with dropout is the one that devices differentiate.
+        if (plan.LooksUpWeights() && !withDropout)
+        {
+            var lookup = new LookupExporter(graph, plan, Join);
+            foreach (var head in plan.Heads)
+            {
+                var layer = ParameterNames.Layer(prefix + ParameterNames.Head(head.Name), 0);
+                end(
+                    head,
+                    lookup.Write(
+                        layers.Parameter(layer, ParameterNames.Weight),
+                        layers.Parameter(layer, ParameterNames.Bias)
+                    )
+                );
+            }
+            return;
+        }
+
+        var combined = layers.Write(
+            plan.Combiner,
+            Join(plan.Inputs),
+            prefix + ParameterNames.Combiner
         );
-        var combined = layers.Write(plan.Combiner, joined, prefix + ParameterNames.Combiner);
         foreach (var head in plan.Heads)
             end(
                 head,
                 head.Type is FeatureType.Representation
                     ? combined
                     : layers.Write(head.Layers, combined, prefix + ParameterNames.Head(head.Name))
+            );
+
+        string Join(IReadOnlyList<InputPlan> some) =>
+            inputs.WriteForNetwork(
+                some,
+                (input, x) =>
+                    layers.Write(input.Encoder, x, prefix + ParameterNames.Encoder(input.Name))
             );
     }
 

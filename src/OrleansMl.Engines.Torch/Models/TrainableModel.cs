@@ -53,7 +53,7 @@ internal abstract class TrainableModel : IDisposable
     public abstract IReadOnlyList<torch.Tensor> Heads(torch.Tensor combined, bool training);
 
     /// <summary>Returns one tensor per head: logits N×C for a category, a projection N×W for a representation, and otherwise N×1.</summary>
-    public IReadOnlyList<torch.Tensor> Forward(Batch batch, bool training) =>
+    public virtual IReadOnlyList<torch.Tensor> Forward(Batch batch, bool training) =>
         Heads(Combine(batch, training), training);
 
     /// <summary>Returns the outputs from which the exported model computes its predictions.</summary>

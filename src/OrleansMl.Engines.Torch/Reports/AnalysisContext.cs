@@ -26,7 +26,6 @@ internal sealed class AnalysisContext
     private readonly ITrainingObserver _observer;
     private readonly TimeProvider _time;
     private readonly MemoryBudget _budget;
-    private readonly Lazy<TrainingPlan> _training;
 
     public AnalysisContext(
         AnalysisJob job,
@@ -44,17 +43,15 @@ internal sealed class AnalysisContext
         // This also loads torch's OpenMP, which must come before LightGBM's.
         torch.set_num_threads(job.Threads);
         Batcher = new MicroBatcher(openDevice(job.Device));
-        _training = new(() =>
-            TrainingPlanner.Plan(
-                DocumentFrequencies.Copy(job.Training.ParseConfig(), job.OnnxPath),
-                job.Training.Dataset,
-                dataDecides: job.Training.DataDecides
-            )
-        );
     }
 
-    /// <summary>The version's configuration, planned again on its dataset. It must not have a warm start.</summary>
-    public TrainingPlan Training => _training.Value;
+    /// <summary>Plans the version's configuration again, for training on some of its rows. It must not have a warm start.</summary>
+    public TrainingPlan PlanTraining(ReportRows rows) =>
+        TrainingPlanner.Plan(
+            TrainingVocabularies.Copy(_job.Training.ParseConfig(), _job.OnnxPath, rows),
+            _job.Training.Dataset,
+            dataDecides: _job.Training.DataDecides
+        );
 
     /// <summary>Runs batches on the slot's device.</summary>
     public MicroBatcher Batcher { get; }
@@ -156,7 +153,7 @@ internal sealed class AnalysisContext
     }
 
     /// <summary>Trains one model (trees, linear or a network) from scratch. The caller disposes of it.</summary>
-    /// <param name="plan">The model and its trainer, such as <see cref="Training"/> with another seed.</param>
+    /// <param name="plan">The model and its trainer, such as that of <see cref="PlanTraining"/> with another seed.</param>
     /// <param name="rows">The training rows, encoded for that plan's model.</param>
     /// <param name="validation">The rows for early stopping, if the plan uses it.</param>
     public IFittedModel Train(TrainingPlan plan, SplitTable rows, SplitTable validation) =>

@@ -48,13 +48,13 @@ internal sealed class BlockPreconditioner
     /// <summary>Computes and factors the blocks.</summary>
     /// <param name="addCurvature">Adds a row's second derivative by each score.</param>
     /// <param name="meanCurvature">Their means over the rows.</param>
-    /// <param name="penalty">The L2 penalty of the weights.</param>
+    /// <param name="penalties">The L2 penalty of each column.</param>
     /// <param name="pulse">Called often; may throw to stop.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Update(
         Action<int, double[]> addCurvature,
         double[] meanCurvature,
-        double penalty,
+        double[] penalties,
         Action pulse
     )
     {
@@ -81,7 +81,7 @@ internal sealed class BlockPreconditioner
         foreach (var block in _blocks)
         {
             pulse();
-            Factor(block, penalty);
+            Factor(block, penalties);
         }
     }
 
@@ -147,7 +147,7 @@ internal sealed class BlockPreconditioner
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private void Factor(double[] block, double penalty)
+    private void Factor(double[] block, double[] penalties)
     {
         for (var i = 0; i < _size; i++)
         {
@@ -158,7 +158,7 @@ internal sealed class BlockPreconditioner
                 row[j] = (row[j] - Dot(other[..j], row)) / other[j];
             }
 
-            var diagonal = row[i] + (i == _size - 1 ? 0 : penalty);
+            var diagonal = row[i] + penalties[i];
             var pivot = Math.Max(diagonal - Dot(row[..i], row), 0) + (Jitter * diagonal);
             row[i] = pivot > 0 ? Math.Sqrt(pivot) : 1;
         }

@@ -18,6 +18,8 @@ internal sealed class DesignRows
 
     private readonly List<(double[] Values, int[] Marks)> _cached = [];
     private readonly SplitTable _table;
+    private readonly ModelPlan _plan;
+    private readonly IReadOnlyDictionary<string, double>? _categoryPenalties;
     private readonly List<(FeatureColumn Column, PixelConverter? Pixels, int Start)> _dense = [];
     private readonly List<(FeatureColumn.Category Column, int Start)> _marked = [];
     private readonly List<(SparseRowStore Rows, int Start)> _sparseColumns = [];
@@ -26,8 +28,15 @@ internal sealed class DesignRows
 
     /// <param name="table">One or more rows.</param>
     /// <param name="plan">The table's plan. Every input must be passthrough or one_hot.</param>
-    public DesignRows(SplitTable table, ModelPlan plan)
+    /// <param name="categoryPenalties">The penalties of the inputs that have their own, by name.</param>
+    public DesignRows(
+        SplitTable table,
+        ModelPlan plan,
+        IReadOnlyDictionary<string, double>? categoryPenalties = null
+    )
     {
+        _plan = plan;
+        _categoryPenalties = categoryPenalties;
         _table = table;
         var places = new List<int>();
         var widths = InputGroup.Of(plan).Select(group => group.Inputs.Sum(i => i.Width)).ToList();
@@ -61,8 +70,8 @@ internal sealed class DesignRows
         Values = new double[ChunkRows * Numbers];
         Marks = new int[ChunkRows * _marked.Count];
         _pixels = new float[_dense.Max(d => (int?)(d.Column as FeatureColumn.Image)?.Length) ?? 0];
-        var hasTfIdf = plan.Inputs.Any(input => input.Transform is TextTransform { IsTfIdf: true });
-        _sparse = new(() => SparseNumbers.TryCreate(this, hasTfIdf));
+
+        _sparse = new(() => SparseNumbers.TryCreate(this));
     }
 
     public int Rows => _table.Rows;
@@ -94,6 +103,21 @@ internal sealed class DesignRows
 
     /// <summary>All rows' non-zero numbers; null unless most numbers are zero. The first use overwrites the loaded rows.</summary>
     public SparseNumbers? Sparse => _sparse.Value;
+
+    /// <summary>Returns each column's L2 penalty in the order of <see cref="Places"/>, followed by 0 for the bias.</summary>
+    public double[] PenaltiesOf(double shared)
+    {
+        double[] joined =
+        [
+            .. _plan.Inputs.SelectMany(input =>
+                Enumerable.Repeat(
+                    _categoryPenalties?.GetValueOrDefault(input.Name, shared) ?? shared,
+                    input.Width
+                )
+            ),
+        ];
+        return [.. Places.Select(place => place < 0 ? shared : joined[place]), 0];
+    }
 
     /// <summary>Loads the rows from <paramref name="start"/> on; returns how many.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

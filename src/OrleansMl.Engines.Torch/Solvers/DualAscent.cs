@@ -31,6 +31,9 @@ internal sealed class DualAscent
     // A column's classes lie side by side in single precision, so that a row's weights stay in the cache between their two uses.
     private readonly float[] _weights;
     private readonly SparseEntry[][] _otherEntries;
+
+    // The dual has one penalty. A column with its own is scaled instead, which has the same effect.
+    private readonly float[] _scales;
     private readonly double[] _reaches;
     private readonly double[][] _duals;
     private readonly double[] _priors;
@@ -50,6 +53,10 @@ internal sealed class DualAscent
         _padded = new float[_width];
         _scores = new double[loss.Outputs];
         _next = new double[loss.Outputs];
+        _scales = Array.ConvertAll(
+            rows.PenaltiesOf(penalty)[..^1],
+            own => (float)Math.Sqrt(penalty / own)
+        );
         _otherEntries = ReadOtherEntries(rows);
         _reaches = [.. Enumerable.Range(0, rows.Rows).Select(row => SquaredLength(row) / penalty)];
 
@@ -68,7 +75,7 @@ internal sealed class DualAscent
 
     /// <summary>Returns whether the rows are texts in memory, and the objective has a dual.</summary>
     public static bool Suits(DesignRows rows, double penalty) =>
-        rows is { SparseColumns.IsEmpty: false, Spill: null } && penalty > 0;
+        rows is { HasVocabulary: true, SparseColumns.IsEmpty: false, Spill: null } && penalty > 0;
 
     /// <summary>Returns the weights in the order of <see cref="LinearObjective"/>; null if the rows are too alike to converge soon.</summary>
     /// <param name="maxGap">The duality gap at which to stop, as a fraction of the objective.</param>
@@ -94,7 +101,7 @@ internal sealed class DualAscent
     }
 
     /// <summary>Lists each row's dense numbers, categories and constant column, which the table does not hold as sparse rows.</summary>
-    private static SparseEntry[][] ReadOtherEntries(DesignRows rows)
+    private SparseEntry[][] ReadOtherEntries(DesignRows rows)
     {
         var entries = new SparseEntry[rows.Rows][];
         for (var row = 0; row < rows.Rows; row++)
@@ -112,7 +119,7 @@ internal sealed class DualAscent
                 .. rows
                     .Marks.Skip(i * rows.MarksOfRow)
                     .Take(rows.MarksOfRow)
-                    .Select(place => new SparseEntry(place, 1)),
+                    .Select(place => new SparseEntry(place, _scales[place])),
                 new(rows.Places.Count, BiasValue),
             ];
         }
@@ -227,7 +234,9 @@ internal sealed class DualAscent
             {
                 var weight = _weights[(place * _width) + k];
                 weights[(k * stride) + place] =
-                    place < stride - 1 ? weight : _priors[k] + (BiasValue * weight);
+                    place < stride - 1
+                        ? weight * _scales[place]
+                        : _priors[k] + (BiasValue * weight);
             }
         }
         return weights;

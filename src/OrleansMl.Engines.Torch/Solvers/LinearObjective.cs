@@ -17,7 +17,7 @@ internal sealed class LinearObjective
 
     private readonly DesignRows _rows;
     private readonly RowLoss _loss;
-    private readonly double _penalty;
+    private readonly double[] _penalties;
     private readonly RowStore<double> _states;
     private readonly int _width;
     private readonly double[] _scores;
@@ -29,7 +29,7 @@ internal sealed class LinearObjective
     {
         _rows = rows;
         _loss = loss;
-        _penalty = penalty;
+        _penalties = rows.PenaltiesOf(penalty);
         Stride = rows.Places.Count + 1;
         _states = new RowStore<double>(rows.Rows, loss.Outputs, rows.Spill);
         _width = Kernels.WholeVectors(loss.Outputs);
@@ -90,7 +90,7 @@ internal sealed class LinearObjective
         _blocks.Update(
             (row, sums) => _loss.AddCurvature(row, _states[row], sums),
             MeanCurvature(),
-            _penalty,
+            _penalties,
             pulse
         );
         return _blocks;
@@ -112,8 +112,7 @@ internal sealed class LinearObjective
         {
             var mean = Math.Max(curvature[k], 1e-6);
             for (var i = 0; i < Stride; i++)
-                diagonal[(k * Stride) + i] =
-                    (_squares[i] * mean) + (i == Stride - 1 ? 0 : _penalty);
+                diagonal[(k * Stride) + i] = (_squares[i] * mean) + _penalties[i];
         }
         return diagonal;
     }
@@ -157,8 +156,8 @@ internal sealed class LinearObjective
         {
             for (var i = first; i < first + Stride - 1; i++)
             {
-                gradient[i] += _penalty * weights[i];
-                sum += _penalty * weights[i] * weights[i];
+                gradient[i] += _penalties[i - first] * weights[i];
+                sum += _penalties[i - first] * weights[i] * weights[i];
             }
         }
         return sum;

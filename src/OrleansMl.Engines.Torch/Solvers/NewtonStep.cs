@@ -29,6 +29,9 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
     private readonly double[] _gradient = new double[objective.Length];
     private readonly double[] _other = new double[objective.Length];
 
+    /// <summary>Whether the solution only serves to compare penalties.</summary>
+    public bool IsRough { get; init; }
+
     /// <summary>The mean loss before the last step.</summary>
     public double Loss { get; private set; }
 
@@ -143,7 +146,7 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
     /// <summary>Returns the relative residual at which conjugate gradients stop, given the preconditioned gradient's norm.</summary>
     private double AccuracyAt(double slope)
     {
-        if (objective.HasVocabulary)
+        if (objective.HasVocabulary || IsRough)
             return RoughAccuracy;
         if (objective.IsQuadratic)
             return ExactAccuracy;

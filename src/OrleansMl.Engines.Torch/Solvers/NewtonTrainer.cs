@@ -155,7 +155,7 @@ internal sealed class NewtonTrainer : TrainingAttempt
 
     private IReadOnlyList<SolvedHead> HeadsOf(SplitTable table)
     {
-        var rows = new DesignRows(table, _plan.Model);
+        var rows = new DesignRows(table, _plan.Model, Config.Optimizer.CategoryPenalties);
         return
         [
             .. _plan.Model.Heads.Select(

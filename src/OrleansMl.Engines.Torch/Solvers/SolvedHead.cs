@@ -86,7 +86,10 @@ internal sealed class SolvedHead
             return true;
         }
 
-        _newton ??= new NewtonStep(new LinearObjective(_rows, _loss, _penalty), _pulse);
+        _newton ??= new NewtonStep(new LinearObjective(_rows, _loss, _penalty), _pulse)
+        {
+            IsRough = IsRough,
+        };
         var weights = new double[Stride * _loss.Outputs];
         Copy(weights, weight, bias, read: true);
         var hasMoved = _newton.Take(weights);

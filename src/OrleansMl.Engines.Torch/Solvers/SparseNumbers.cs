@@ -14,21 +14,17 @@ internal sealed class SparseNumbers
     /// <summary>One non-zero number costs about as much time as a whole vector of dense numbers.</summary>
     private const int MinNumbersPerEntry = 2 * Kernels.Lanes;
 
-    /// <summary>Long texts fill more buckets, but their wide rows are slow to load for each pass. The entries take at most half the table's memory.</summary>
-    private const int MinTfIdfNumbersPerEntry = 4;
-
     private readonly List<int> _rowStarts = [0];
     private readonly List<SparseEntry> _entries = [];
 
     private SparseNumbers() { }
 
     /// <summary>Returns the sparse form, or null if the rows are too dense or do not fit in memory.</summary>
-    public static SparseNumbers? TryCreate(DesignRows rows, bool hasTfIdf)
+    public static SparseNumbers? TryCreate(DesignRows rows)
     {
         if (rows.Spill is not null || rows.Numbers < MinNumbersPerEntry)
             return null;
 
-        var numbersPerEntry = hasTfIdf ? MinTfIdfNumbersPerEntry : MinNumbersPerEntry;
         var sparse = new SparseNumbers();
         for (var start = 0; start < rows.Rows; start += DesignRows.ChunkRows)
         {
@@ -36,7 +32,7 @@ internal sealed class SparseNumbers
             for (var i = 0; i < count; i++)
                 sparse.Append(rows.Values.AsSpan(i * rows.Numbers, rows.Numbers));
 
-            if (sparse._entries.Count > (long)(start + count) * rows.Numbers / numbersPerEntry)
+            if (sparse._entries.Count > (long)(start + count) * rows.Numbers / MinNumbersPerEntry)
                 return null;
         }
         return sparse;

@@ -253,6 +253,7 @@ internal sealed class BundleImport(
             UsesRevisedDefaults = lineage.UsesRevisedDefaults,
             UsesTextVocabulary = lineage.UsesTextVocabulary,
             DefaultsRevision = lineage.DefaultsRevision,
+            KeepsNumericIds = lineage.KeepsNumericIds,
             Original = lineage.Original,
             Privacy = lineage.Privacy,
             Encoders = lineage.Encoders?.Select(encoder => _imported[encoder]).ToArray(),

@@ -65,6 +65,7 @@ internal static class RunViews
                 UsesRevisedDefaults = spec.UsesRevisedDefaults,
                 UsesTextVocabulary = spec.UsesTextVocabulary,
                 DefaultsRevision = spec.DefaultsRevision,
+                KeepsNumericIds = spec.KeepsNumericIds,
                 Parent = spec.Start?.Version,
                 Encoders = spec.Encoders?.Select(encoder => encoder.Version).Distinct().ToArray(),
                 Privacy = spec.Privacy,

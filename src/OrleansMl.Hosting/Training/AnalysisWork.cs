@@ -55,6 +55,7 @@ internal sealed class AnalysisWork(SupervisorServices services, IGrainFactory gr
             UsesRevisedDefaults = version.Lineage.UsesRevisedDefaults,
             UsesTextVocabulary = version.Lineage.UsesTextVocabulary,
             DefaultsRevision = version.Lineage.DefaultsRevision,
+            KeepsNumericIds = version.Lineage.KeepsNumericIds,
             Dataset = JoinedRows.AsSource(dataset, version.Lineage.Data?.Source),
             ShardPaths = [],
         };

@@ -96,6 +96,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
             UsesRevisedDefaults = spec.UsesRevisedDefaults,
             UsesTextVocabulary = spec.UsesTextVocabulary,
             DefaultsRevision = spec.DefaultsRevision,
+            KeepsNumericIds = spec.KeepsNumericIds,
             ChecksSanity = spec.ChecksSanity,
             EventsBefore = spec.EventsBefore,
             Dataset = spec.DatasetPolicy is { } policy

@@ -97,6 +97,7 @@ internal sealed class TrialWork(
                     UsesRevisedDefaults = true,
                     UsesTextVocabulary = document.UsesTextVocabulary,
                     DefaultsRevision = document.DefaultsRevision,
+                    KeepsNumericIds = document.KeepsNumericIds,
                     Encoders = await encoders.PinAsync(document.ListEncoders(), stop),
                     Start = document.Start is { } start
                         ? await starts.FindAsync($"{start}", stop)

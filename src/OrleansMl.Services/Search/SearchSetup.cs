@@ -61,6 +61,14 @@ public sealed class SearchSetup(
             DefaultsRevision = await DefaultsRevisions.ChooseAsync(upgrade, cancellationToken),
         };
         var config = SearchSubject.ConfigOf(document, source);
+        document = document with
+        {
+            KeepsNumericIds = await SubmissionDefaults.ServesNumericIdsAsync(
+                grains,
+                config.Model,
+                cancellationToken
+            ),
+        };
         var data = await resolver.ResolveTrainingAsync(config, cancellationToken);
         var dataset = data.AsSource();
         var time = await detection.FindAsync(document, dataset, cancellationToken);
@@ -210,6 +218,7 @@ public sealed class SearchSetup(
             {
                 UsesTextVocabulary = state.UsesTextVocabulary,
                 DefaultsRevision = state.DefaultsRevision,
+                KeepsNumericIds = state.KeepsNumericIds,
                 Time = state.DetectedTime ?? document.Time,
                 Training = state.StartVersion is { } start
                     ? document.Training!.WithStart(start)

@@ -55,6 +55,7 @@ internal sealed class SearchTrials(
                     FoldsVersion = FoldsVersion,
                     UsesTextVocabulary = state.UsesTextVocabulary,
                     DefaultsRevision = state.DefaultsRevision,
+                    KeepsNumericIds = state.KeepsNumericIds,
                     Start = state.StartVersion,
                     Checkpoint = trial.Checkpoint,
                     Rival = document.Halving is null && !_halves ? rival : null,

@@ -1,5 +1,7 @@
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search.ModelTypes;
+using OrleansMl.Core.Training.Architectures.Categories;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Operations;
@@ -10,11 +12,25 @@ namespace OrleansMl.Services.Training;
 /// <param name="rows">Null in a host that cannot read datasets, which rejects <c>model_type: auto</c>.</param>
 /// <param name="upgrade">Reports whether a silo of the previous release might get the run.</param>
 public sealed class SubmissionDefaults(
+    IGrainFactory grains,
     DataResolver resolver,
     BlockingRowReader? rows = null,
     IClusterUpgrade? upgrade = null
 )
 {
+    /// <summary>Returns whether a model's default version takes an integer ID as a number. A version that took it as a category would break its callers.</summary>
+    internal static async Task<bool> ServesNumericIdsAsync(
+        IGrainFactory grains,
+        string model,
+        CancellationToken cancellationToken
+    )
+    {
+        var grain = grains.GetGrain<IModelGrain>(model);
+        return await grain.ResolveAsync("", cancellationToken) is { } version
+            && await grain.GetVersionAsync(version, cancellationToken) is { } record
+            && record.Signature.Inputs.Any(RepeatedIds.IsNumeric);
+    }
+
     /// <summary>Replaces <c>model_type: auto</c>, and keeps the previous release's defaults while one of its silos might train the run.</summary>
     internal async Task<TrainingConfig> ApplyAsync(
         TrainingConfig config,
@@ -25,6 +41,9 @@ public sealed class SubmissionDefaults(
         {
             UsesTextVocabulary = true,
             DefaultsRevision = await DefaultsRevisions.ChooseAsync(upgrade, cancellationToken),
+            KeepsNumericIds =
+                config.InputsExcept is not null
+                && await ServesNumericIdsAsync(grains, config.Model, cancellationToken),
         };
         if (!config.ChoosesModelType || rows is null)
             return config;

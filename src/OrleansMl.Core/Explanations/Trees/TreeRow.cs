@@ -2,6 +2,7 @@ using System.Globalization;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Explanations.Trees;
 
@@ -59,7 +60,7 @@ public static class TreeRow
                 var value = category.FromInteger
                     ? Integer(tensor)?.ToString(CultureInfo.InvariantCulture)
                     : Text(tensor);
-                to[0] = 1 + PlaceOf(category.Values, value ?? "");
+                category.WriteForTrees(1 + PlaceOf(category.Values, value ?? ""), to);
                 break;
             case TextTransform text:
                 text.Write(Text(tensor), to);
@@ -84,15 +85,10 @@ public static class TreeRow
     }
 
     /// <summary>Returns a value's index, or -1 if it is absent.</summary>
-    private static int PlaceOf(IReadOnlyList<string> values, string value)
-    {
-        for (var i = 0; i < values.Count; i++)
-        {
-            if (values[i] == value)
-                return i;
-        }
-        return -1;
-    }
+    private static int PlaceOf(IReadOnlyList<string> values, string value) =>
+        Vocabulary.Of(values).IndexOf(value) is >= 0 and var index && values[index] == value
+            ? index
+            : -1;
 
     private static double Number(InferenceTensor? tensor, int index) =>
         tensor is null

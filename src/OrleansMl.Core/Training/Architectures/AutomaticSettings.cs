@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Architectures.Categories;
 using OrleansMl.Core.Training.Architectures.Images;
 using OrleansMl.Core.Training.Architectures.Kernels;
 using OrleansMl.Core.Training.Architectures.Regression;
@@ -9,6 +10,7 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Pretrained;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Architectures;
@@ -19,7 +21,7 @@ internal static class AutomaticSettings
     /// <summary>The maximum multiplications per data pass for fitting a linear model with the solver, which needs on the order of a hundred passes.</summary>
     private const long MaxSolvedWork = 250_000_000;
 
-    /// <summary>The same with a vocabulary, for which the solver stops at a looser tolerance.</summary>
+    /// <summary>The same for the vocabularies of a search, or of a run of release 0.7.0 or earlier, for which the solver stops at a looser tolerance.</summary>
     public const long MaxVocabularyWork = 1_000_000_000;
 
     /// <summary>The per-row overhead in addition to the inputs. It also bounds rows × outputs, which are held in memory.</summary>
@@ -130,10 +132,32 @@ internal static class AutomaticSettings
                 config.Outputs.Any(output =>
                     output.Loss.VariancePower is not null || output.SampleWeight is not null
                 )
+                // Gradient descent would train on every zero of a vocabulary.
+                || (config.CountsVocabularies && TextDefaults.HasVocabulary(config))
+                || CategoryDefaults.WithRareValues(config, dataset).Count > 0
                 || WorkOf(config, dataset)
                     <= (TextDefaults.HasVocabulary(config) ? MaxVocabularyWork : MaxSolvedWork)
             )
         );
+
+    /// <summary>Returns a note if only its size keeps a linear model from being solved.</summary>
+    public static IEnumerable<string> Notes(TrainingConfig config, DatasetManifest dataset)
+    {
+        if (
+            config
+                is {
+                    ModelType: ModelType.Network,
+                    CountsVocabularies: true,
+                    Online: null,
+                    Task: not TableTask,
+                    TrainsEncoders: false
+                }
+            && IsLinear(config)
+            && !StepKeys.Any(config.HasKey)
+            && !IsSolved(config, dataset)
+        )
+            yield return $"The linear model is trained by gradient descent, because rows × inputs × classes exceed {MaxSolvedWork:N0}. For the exact solution, which takes longer, set trainer.optimizer.type: newton.";
+    }
 
     /// <summary>Checks whether the model is linear in its inputs and Newton's method supports its losses.</summary>
     public static bool IsLinear(TrainingConfig config) =>
@@ -178,11 +202,24 @@ internal static class AutomaticSettings
             optimizer = optimizer with { TunesPenalty = true };
         else if (!newton && TargetPrecision.NeedsExactFit(config, dataset))
             optimizer = optimizer with { Penalty = TargetPrecision.NegligiblePenalty };
+        if (
+            config.Combiner.Kind is not CombinerKind.Kernel
+            && !config.HasKey("trainer.optimizer.penalty")
+            && CategoryDefaults.WithRareValues(config, dataset) is [_, ..] rare
+        )
+            optimizer = optimizer with
+            {
+                CategoryPenalties = rare.ToDictionary(
+                    input => input.Name,
+                    _ => optimizer.Penalty,
+                    StringComparer.Ordinal
+                ),
+            };
         if (!newton)
             chosen.Add(
                 new ChosenKey(
                     "trainer.optimizer",
-                    optimizer.TunesPenalty
+                    optimizer.TunesPenalty || optimizer.CategoryPenalties is not null
                         ? "{ type: newton }"
                         : $"{{ type: newton, penalty: {Write(optimizer.Penalty)} }}"
                 )
@@ -234,7 +271,11 @@ internal static class AutomaticSettings
             chosen.Add(new ChosenKey("trainer.epochs", Write(trainer.Epochs)));
             if (
                 trainer.EarlyStopping is null
-                && StepDefaults.EarlyStopping(trainer.Epochs, RowsOf(dataset, "validation"))
+                && StepDefaults.EarlyStopping(
+                    trainer.Epochs,
+                    RowsOf(dataset, "validation"),
+                    hasRareValues: CategoryDefaults.WithRareValues(config, dataset).Count > 0
+                )
                     is { } stopping
             )
             {

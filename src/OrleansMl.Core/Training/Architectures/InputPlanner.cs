@@ -1,11 +1,12 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Training.Architectures.Categories;
 using OrleansMl.Core.Training.Architectures.Images;
 using OrleansMl.Core.Training.Architectures.Text;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.WarmStart;
-using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -26,20 +27,16 @@ internal static class InputPlanner
 
     /// <summary>The plan, or null when errors were reported.</summary>
     /// <param name="path">The feature's path in the configuration.</param>
-    /// <param name="knowsMissing">Whether a missing category is a value of its own.</param>
     /// <param name="then">The corresponding input of the base model, or null.</param>
-    /// <param name="encoder">The input's frozen encoder, or null.</param>
-    /// <param name="fitText">Fits a TF-IDF transform to the training rows, or null.</param>
     public static InputPlan? Plan(
         InputFeatureConfig input,
         string path,
         PlannedColumns columns,
-        bool knowsMissing,
-        InputPlan? then = null,
-        EncoderFile? encoder = null,
-        Func<InputFeatureConfig, TextTransform, TextTransform>? fitText = null
+        TrainingConfig config,
+        InputPlan? then
     )
     {
+        var encoder = config.EncoderOf(input);
         var column = columns.Find(input.Column, input.Type, path);
         if (column is null)
             return null;
@@ -49,7 +46,13 @@ internal static class InputPlanner
             || CheckMissing(input, column)
                 ? PretrainedInputs.Plan(encoder, column)
                 : null,
-            FeatureType.Category => Category(input, column, knowsMissing),
+            FeatureType.Category => VocabularyPlanner.Category(
+                input,
+                config,
+                column,
+                columns,
+                then
+            ),
             FeatureType.Image when column.Kind is ColumnKind.ImageFile => CheckMissing(
                 input,
                 column
@@ -65,7 +68,7 @@ internal static class InputPlanner
             FeatureType.Number => Number(input, column),
             FeatureType.Date => Date(input, column),
             FeatureType.Text => Text((TextPreprocessing)input.Preprocessing, column),
-            FeatureType.Tags => Tags(input, column),
+            FeatureType.Tags => VocabularyPlanner.Tags(input, config, column, columns),
             _ => Binary(input, column),
         };
         if (transform is null)
@@ -74,8 +77,16 @@ internal static class InputPlanner
             transform = same;
         else
             then = null;
-        if (transform is TextTransform { IsTfIdf: true, Idf: null } text && fitText is not null)
+        if (
+            transform is TextTransform { IsTfIdf: true, Idf: null } text
+            && config.FitText is { } fitText
+        )
             transform = fitText(input, text);
+        if (
+            transform is TextTransform fitted
+            && TextDefaults.DescribeLimit(input, path, fitted, config) is { } note
+        )
+            columns.Notes.Add(note);
         var encoderPath = path + ".encoder";
         var (layers, width) =
             then is not null && !columns.Reading.Places.ContainsKey(encoderPath)
@@ -161,72 +172,8 @@ internal static class InputPlanner
         );
     }
 
-    private static CategoryTransform? Category(
-        InputFeatureConfig input,
-        PlannedColumn column,
-        bool knowsMissing
-    )
-    {
-        var vocabulary = (CategoryPreprocessing)input.Preprocessing;
-        var values = column
-            .TrainCounts.Where(v =>
-                v.Value >= vocabulary.MinCount && !string.IsNullOrWhiteSpace(v.Key)
-            )
-            .OrderByDescending(v => v.Value)
-            .ThenBy(v => v.Key, StringComparer.Ordinal)
-            .Take(vocabulary.MaxValues)
-            .Select(v => v.Key)
-            .ToList();
-        var complete =
-            !column.Train.ValuesTruncated
-            && values.Count == column.TrainCounts.Keys.Count(v => !string.IsNullOrWhiteSpace(v));
-        if (values.Count == 0)
-            return column.Reading.Reject<CategoryTransform>(
-                column.Path + ".preprocessing",
-                "min_count",
-                $"no value of '{column.Name}' occurs in at least {vocabulary.MinCount:N0} training rows, so every value would be treated as unknown."
-            );
-        // Without a listed vocabulary, serving can only normalize a value.
-        if (!complete || !PlanSignature.CanList(values))
-            values = values.ConvertAll(ValueText.Normalize);
-
-        // Missingness can be informative. Networks still map it to the unknown index, because their weight shapes must stay compatible for
-        // resuming and federation.
-        if (knowsMissing && column.Train.Missing > 0)
-            values.Add("");
-        return new CategoryTransform(
-            column.Kind is ColumnKind.Integer,
-            values,
-            AllowsMissing: column.MayBeMissing
-        )
-        {
-            Complete = complete,
-        };
-    }
-
     private static TextTransform Text(TextPreprocessing words, PlannedColumn column) =>
         TextDefaults.TransformOf(words, column.MayBeMissing);
-
-    private static TagsTransform? Tags(InputFeatureConfig input, PlannedColumn column)
-    {
-        var preprocessing = (TagPreprocessing)input.Preprocessing;
-        var separator = preprocessing.SeparatorFor(column.Train);
-        List<string> tags =
-        [
-            .. TagTexts
-                .Count(column.Train, separator)
-                .Where(tag => tag.Rows >= preprocessing.MinCount)
-                .Take(preprocessing.MaxValues)
-                .Select(tag => tag.Tag),
-        ];
-        return tags.Count > 0
-            ? new TagsTransform(separator, tags, AllowsMissing: column.MayBeMissing)
-            : column.Reading.Reject<TagsTransform>(
-                column.Path + ".preprocessing",
-                "min_count",
-                $"no tag of '{column.Name}' occurs in at least {preprocessing.MinCount:N0} training rows (using the separator '{separator}'), so every row would have the same encoding."
-            );
-    }
 
     private static BinaryTransform? Binary(InputFeatureConfig input, PlannedColumn column)
     {

@@ -16,6 +16,9 @@ public sealed record ModelPlan(
     IReadOnlyList<HeadPlan> Heads
 )
 {
+    /// <summary>The one-hot features of a linear model that are written out at most: 64 KiB per row.</summary>
+    private const int MaxOneHotWidth = 1 << 14;
+
     /// <summary>The settings of a tree model; null for a network.</summary>
     public TreesConfig? Trees { get; init; }
 
@@ -36,6 +39,12 @@ public sealed record ModelPlan(
     /// <summary>Returns whether a text input has a vocabulary, which makes the features many and sparse.</summary>
     public bool HasVocabulary() =>
         Inputs.Any(input => input.Transform is TextTransform { HasVocabulary: true });
+
+    /// <summary>Returns whether a linear model has so many categories that it looks their weights up, instead of multiplying one-hot vectors.</summary>
+    public bool LooksUpWeights() =>
+        Combiner.Count == 0
+        && Heads.All(head => head.Layers is [LinearLayer { Bias: true }])
+        && Inputs.Sum(input => input.Encoder is [OneHotLayer] ? input.Width : 0) > MaxOneHotWidth;
 
     /// <summary>Returns whether training reads the pixels of image files.</summary>
     public bool DecodesImages() =>

@@ -13,7 +13,7 @@ internal static class PlanNotes
 
     public static IReadOnlyList<string> Of(TrainingConfig config, PlannedColumns columns)
     {
-        List<string> notes = [.. RowScales.Notes(config)];
+        List<string> notes = [.. RowScales.Notes(config), .. columns.Notes];
         foreach (var output in config.Outputs)
         {
             var missing = columns.Peek(output.Column)?.Missing ?? 0;

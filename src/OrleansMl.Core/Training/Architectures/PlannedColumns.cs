@@ -14,6 +14,11 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
 
     public PlanReading Reading => reading;
 
+    public DatasetManifest Manifest => dataset;
+
+    /// <summary>Sentences for the user about the columns that were planned.</summary>
+    public List<string> Notes { get; } = [];
+
     public string Dataset => dataset.Id.ToString();
 
     public long Rows => dataset.Rows;

@@ -95,9 +95,13 @@ internal static class StepDefaults
             : LearningRate(rows);
     }
 
-    /// <summary>Enables early stopping for long runs; null if the run is short or has too few validation rows.</summary>
-    public static EarlyStoppingConfig? EarlyStopping(int epochs, long validationRows) =>
-        epochs > ManyRows.Epochs && validationRows >= MinValidationRows
+    /// <summary>Enables early stopping for long runs, and for rare categories, which a few epochs overfit. Null otherwise, or with too few validation rows.</summary>
+    public static EarlyStoppingConfig? EarlyStopping(
+        int epochs,
+        long validationRows,
+        bool hasRareValues = false
+    ) =>
+        (hasRareValues || epochs > ManyRows.Epochs) && validationRows >= MinValidationRows
             ? new EarlyStoppingConfig { Metric = "loss", Patience = Math.Max(5, epochs / 5) }
             : null;
 }

@@ -46,6 +46,10 @@ public sealed record TextTransform(int Width, bool AllowsMissing = false) : Inpu
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int MeanTerms { get; init; }
 
+    /// <summary>If the vocabulary is full, the fractions of the training texts that lose a term, and of the terms that are lost.</summary>
+    [JsonIgnore]
+    internal (double Texts, double Terms)? Omitted { get; init; }
+
     /// <summary>Whether the terms get positions of their own instead of buckets.</summary>
     [JsonIgnore]
     public bool HasVocabulary => MaxTerms > 0;
@@ -152,6 +156,7 @@ public sealed record TextTransform(int Width, bool AllowsMissing = false) : Inpu
             Idf = null,
             Vocabulary = null,
             MeanTerms = 0,
+            Omitted = null,
         };
 
     private double Weigh(int bucket, float count) => (1 + Math.Log(count)) * (Idf?[bucket] ?? 1);

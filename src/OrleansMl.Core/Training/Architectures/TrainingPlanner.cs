@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Adversarial;
+using OrleansMl.Core.Training.Architectures.Categories;
 using OrleansMl.Core.Training.Architectures.Images;
 using OrleansMl.Core.Training.Architectures.Kernels;
 using OrleansMl.Core.Training.Architectures.Layers;
@@ -155,6 +156,7 @@ public static class TrainingPlanner
                     .. UndeclaredCategories.Notes(listed, withRealStatistics),
                     .. JoinedRows.Notes(config, dataset),
                     .. leftOut,
+                    .. dataDecides && start is null ? AutomaticSettings.Notes(listed, dataset) : [],
                     .. completed.Members.Count > 0
                         ? []
                         : ProbabilisticTargets.Notes(plan.Model, dataset),
@@ -194,11 +196,8 @@ public static class TrainingPlanner
                         input,
                         $"input_features[{i}]",
                         columns,
-                        knowsMissing: trees is not null
-                            || config.Trainer.Optimizer.Kind is OptimizerKind.Newton,
-                        start?.Input(input.Name),
-                        config.EncoderOf(input),
-                        config.FitText
+                        config,
+                        start?.Input(input.Name)
                     )
             )
             .Select(
@@ -255,6 +254,12 @@ public static class TrainingPlanner
         {
             Trees = trees,
         };
+        if (
+            trees is not null
+            && start is null
+            && config is { CountsVocabularies: true, Task: not TableTask }
+        )
+            model = CategoryDefaults.WithTargetMeans(model);
         if (config.Combiner.Kind is CombinerKind.Kernel)
             model = KernelPlanner.Plan(
                 model,

@@ -43,6 +43,7 @@ internal static class TreeInputs
                 DateTransform date => date.Width,
                 TextTransform text => text.Width,
                 TagsTransform tags => tags.Values.Count,
+                CategoryTransform category => 1 + category.MeansPerValue,
                 _ => 1,
             },
         };

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Architectures.Categories;
 using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Configuration;
@@ -55,6 +56,7 @@ public static class ColumnChooser
     /// <param name="findsLongText">False for a run of release 0.4.0 or earlier, which overlooks text that the statistics do not list.</param>
     /// <param name="revision">One of the <see cref="DefaultsRevisions"/>.</param>
     /// <param name="keepsConstantNumbers">Whether a number that never varies is an input.</param>
+    /// <param name="mayBeId">Whether a column becomes a category if it is an ID that repeats; null: every column does.</param>
     public static IReadOnlyList<ColumnChoice> Choose(
         DatasetManifest dataset,
         IReadOnlyCollection<string> without,
@@ -64,7 +66,8 @@ public static class ColumnChooser
         bool findsMostlyUniqueText = true,
         bool findsLongText = true,
         int revision = DefaultsRevisions.Current,
-        bool keepsConstantNumbers = false
+        bool keepsConstantNumbers = false,
+        Func<DatasetColumn, bool>? mayBeId = null
     )
     {
         ArgumentNullException.ThrowIfNull(dataset);
@@ -89,17 +92,7 @@ public static class ColumnChooser
                             null,
                             "has no declared range or values (see privacy.columns)"
                         )
-                    : Choose(
-                        column,
-                        statistics?.GetValueOrDefault(column.Name),
-                        takesRemarks,
-                        findsMostlyUniqueText,
-                        findsLongText,
-                        revision >= DefaultsRevisions.TextAndRareClasses,
-                        inherited?.ContainsKey(column.Name) is true,
-                        keepsConstantNumbers
-                            && column.Kind is ColumnKind.Number or ColumnKind.Integer
-                    )
+                    : ChooseFor(column)
                 ),
         ];
 
@@ -110,6 +103,29 @@ public static class ColumnChooser
         return choices.ConvertAll(choice =>
             choice.Type is null ? choice : choice with { Name = names[choice.Column] }
         );
+
+        ColumnChoice ChooseFor(DatasetColumn column)
+        {
+            var train = statistics?.GetValueOrDefault(column.Name);
+            var choice = Choose(
+                column,
+                train,
+                takesRemarks,
+                findsMostlyUniqueText,
+                findsLongText,
+                revision >= DefaultsRevisions.TextAndRareClasses,
+                inherited?.ContainsKey(column.Name) is true,
+                keepsConstantNumbers && column.Kind is ColumnKind.Number or ColumnKind.Integer
+            );
+
+            // No held-out row has a group that training has seen.
+            return
+                revision >= DefaultsRevisions.CountedVocabularies
+                && column.Name != dataset.Splits.Group
+                && mayBeId?.Invoke(column) is not false
+                ? RepeatedIds.Revise(choice, column, train)
+                : choice;
+        }
     }
 
     /// <summary>Follows each free-text input with a second one, for the n-grams of a column whose first input has an encoder.</summary>
@@ -208,7 +224,7 @@ public static class ColumnChooser
                 return With(
                     FeatureType.Category,
                     train.ValuesTruncated
-                        ? "many distinct values; rare ones are treated as unknown"
+                        ? "many distinct values"
                         : $"{Count(train.Values.Count)} distinct values"
                 );
             default:
@@ -234,7 +250,7 @@ public static class ColumnChooser
             _ => train.Minimum is { } least && least == train.Maximum,
         };
 
-    private static bool HasOwnValues(ColumnStatistics train) =>
+    internal static bool HasOwnValues(ColumnStatistics train) =>
         train.ValuesTruncated
             // Only the most frequent are known.
             ? train.Values.Sum(v => v.Count) < (1 - OwnShare) * train.Count
@@ -287,7 +303,7 @@ public static class ColumnChooser
         letter is (>= '\u0E00' and <= '\u0EFF') or (>= '\u3040' and <= '\u9FFF');
 
     /// <summary>Distinguishes free text from names, whose few words do not generalize to other rows.</summary>
-    private static bool HasWords(ColumnStatistics train) =>
+    internal static bool HasWords(ColumnStatistics train) =>
         train.Values.Count > 0
         && train.Values.Average(value => value.Value.Count(char.IsWhiteSpace)) >= RemarkSpaces;
 
@@ -298,18 +314,7 @@ public static class ColumnChooser
     /// <summary>Returns whether a column of integers has a name such as <c>customer_id</c> or <c>zip</c>, although its values repeat.</summary>
     internal static bool LooksLikeKey(DatasetManifest dataset, string column) =>
         dataset.Schema.Any(each => each.Name == column && each.Kind is ColumnKind.Integer)
-        && (
-            column == dataset.Splits.Group
-            || Words(column).LastOrDefault()
-                is "id"
-                    or "key"
-                    or "nr"
-                    or "code"
-                    or "zip"
-                    or "zipcode"
-                    or "postcode"
-                    or "sku"
-        );
+        && (column == dataset.Splits.Group || RepeatedIds.IsIdName(column));
 
     /// <summary>Splits names such as <c>customerID</c> and <c>Customer_Id</c> into customer, id.</summary>
     internal static IEnumerable<string> Words(string name)

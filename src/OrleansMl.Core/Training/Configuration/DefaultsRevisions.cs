@@ -14,8 +14,11 @@ public static class DefaultsRevisions
     /// <summary>Gives forecasts more methods, a yearly season, and effects of the known columns.</summary>
     public const int AdjustedForecasts = 2;
 
+    /// <summary>Counts vocabularies in the training rows, learns from IDs that repeat, and encodes text alike at every size.</summary>
+    public const int CountedVocabularies = 3;
+
     /// <summary>The revision of this release.</summary>
-    public const int Current = AdjustedForecasts;
+    public const int Current = CountedVocabularies;
 
     private const int OfPreviousRelease = AdjustedForecasts;
 

@@ -65,11 +65,14 @@ public sealed record OptimizerConfig
     [Key(
         "L2 regularization strength, like alpha in ridge regression and 1/C in logistic regression.",
         For = "newton",
-        Unset = "1; chosen by cross-validation if a text input has a vocabulary"
+        Unset = "1; chosen by cross-validation if a text input has a vocabulary, and separately for each category with many rare values"
     )]
     [Range(0, 1e9, Above = true)]
     public double Penalty { get; init; } = 1;
 
     /// <summary>Whether the worker replaces <see cref="Penalty"/> with the one that cross-validation finds best.</summary>
     public bool TunesPenalty { get; init; }
+
+    /// <summary>The penalties of the categorical inputs that have their own, by name; null if none has. The worker tunes them.</summary>
+    public IReadOnlyDictionary<string, double>? CategoryPenalties { get; init; }
 }

@@ -7,6 +7,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Training.Architectures.Categories;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.FineTuning;
@@ -213,12 +214,22 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>One of the <see cref="DefaultsRevisions"/>.</summary>
     public int DefaultsRevision { get; init; } = DefaultsRevisions.Current;
 
+    /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.KeepsNumericIds"/>.</summary>
+    public bool KeepsNumericIds { get; init; }
+
     /// <summary>Fits a TF-IDF input to the training rows. Null where the rows are not at hand.</summary>
     public Func<
         InputFeatureConfig,
         Architectures.TextTransform,
         Architectures.TextTransform
     >? FitText { get; init; }
+
+    /// <summary>Counts the values of a column in the training rows. Null where the rows are not at hand.</summary>
+    public Func<ValueCounter, IReadOnlyDictionary<string, long>>? CountValues { get; init; }
+
+    /// <summary>Whether the run has the defaults of <see cref="DefaultsRevisions.CountedVocabularies"/>. No privacy guarantee would cover what they read from the rows.</summary>
+    internal bool CountsVocabularies =>
+        DefaultsRevision >= DefaultsRevisions.CountedVocabularies && Privacy is null;
 
     /// <summary>Whether it, or a member of its ensemble, is a kernel model.</summary>
     public bool HasKernel =>
@@ -323,6 +334,7 @@ public sealed record TrainingConfig : IUsesResources
             UsesRevisedDefaults = UsesRevisedDefaults,
             UsesTextVocabulary = UsesTextVocabulary,
             DefaultsRevision = DefaultsRevision,
+            KeepsNumericIds = KeepsNumericIds,
             Workers = Workers?.Count ?? 1,
             Topic = Online?.Topic,
         };

@@ -53,6 +53,7 @@ public sealed record RunSettings(
             CalibratedNoise = spec.Privacy?.NoiseMultiplier,
             UsesTextVocabulary = spec.UsesTextVocabulary,
             DefaultsRevision = spec.DefaultsRevision,
+            KeepsNumericIds = spec.KeepsNumericIds,
             Encoders = [.. (spec.Encoders ?? []).Select(encoder => new EncoderFile(encoder, ""))],
         };
         var completed = dataset is null ? null : Complete(written, dataset, spec.DataDecides);

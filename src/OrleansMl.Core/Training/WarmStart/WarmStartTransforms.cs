@@ -30,11 +30,8 @@ internal static class WarmStartTransforms
                 Fill = b.Fill,
                 AllowsMissing = a.AllowsMissing || b.AllowsMissing,
             },
-            (CategoryTransform a, CategoryTransform b) when a.FromInteger == b.FromInteger => a with
-            {
-                Values = Extend(b.Values, a),
-                AllowsMissing = a.AllowsMissing || b.AllowsMissing,
-            },
+            (CategoryTransform a, CategoryTransform b) when a.FromInteger == b.FromInteger =>
+                ContinueCategory(a, b),
             (VectorTransform a, VectorTransform b)
                 when a.Length == b.Length && a.Encoder?.Hash == b.Encoder?.Hash => a with
             {
@@ -84,6 +81,19 @@ internal static class WarmStartTransforms
             (ImageTransform a, _) => [.. Enumerable.Range(0, a.Height * a.Width * a.Channels)],
             _ => [0],
         };
+
+    private static CategoryTransform ContinueCategory(CategoryTransform now, CategoryTransform then)
+    {
+        var values = Extend(then.Values, now);
+        var meansOfNew = new float[(values.Count - then.Values.Count) * then.MeansPerValue];
+        return now with
+        {
+            Values = values,
+            AllowsMissing = now.AllowsMissing || then.AllowsMissing,
+            MeansPerValue = then.MeansPerValue,
+            TargetMeans = then.TargetMeans is null ? null : [.. then.TargetMeans, .. meansOfNew],
+        };
+    }
 
     /// <summary>Appends the new categories. Only a listed vocabulary can match a value to another spelling than its normalized one.</summary>
     private static List<string> Extend(IReadOnlyList<string> known, CategoryTransform now)

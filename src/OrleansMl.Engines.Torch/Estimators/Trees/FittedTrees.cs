@@ -53,13 +53,14 @@ internal sealed class FittedTrees(
                     for (var place = 0; place < scores.Length; place++)
                         scores[place] = heads[i].Begin[place % heads[i].Begin.Length];
                     if (iterations[i] > 0)
-                        Add(boosters[i], table, first, rows, 0, iterations[i], scores);
+                        Add(boosters[i], table, first, rows, 0, iterations[i], scores, plan);
                     return Answer(head, scores).WithExposures(table, i, first);
                 }
             ),
         ];
 
     /// <summary>Adds the raw scores of a range of iterations to a rows × classes array.</summary>
+    /// <param name="fitted">The model whose target means replace those of the rows; null if the rows have them.</param>
     public static void Add(
         Booster booster,
         SplitTable table,
@@ -67,11 +68,13 @@ internal sealed class FittedTrees(
         int rows,
         int iteration,
         int iterations,
-        double[] scores
+        double[] scores,
+        ModelPlan? fitted = null
     )
     {
         if (rows == 0)
             return;
+        var encoded = fitted is null ? [] : TargetEncoding.EncodedInputs(fitted);
         var features = ((FeatureColumn.Dense)table.Features[0]).Values;
         var classes = scores.Length / rows;
         var chunk = new float[Math.Min(ChunkRows, rows) * features.Width];
@@ -79,7 +82,12 @@ internal sealed class FittedTrees(
         {
             var count = Math.Min(ChunkRows, rows - start);
             for (var i = 0; i < count; i++)
-                features[first + start + i].CopyTo(chunk.AsSpan(i * features.Width));
+            {
+                var row = chunk.AsSpan(i * features.Width);
+                features[first + start + i].CopyTo(row);
+                foreach (var (_, offset, category) in encoded)
+                    category.WriteForTrees((int)row[offset], row[offset..]);
+            }
             booster.Add(
                 chunk.AsSpan(0, count * features.Width),
                 features.Width,

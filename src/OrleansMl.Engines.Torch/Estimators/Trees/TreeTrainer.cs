@@ -24,6 +24,7 @@ internal sealed class TreeTrainer(
         plan.Model.Heads.Count
     ];
     private readonly int?[] _iterations = new int?[plan.Model.Heads.Count];
+    private SplitTable? _monitored;
 
     /// <summary>The iterations completed in this run, over all outputs.</summary>
     public int Done { get; private set; }
@@ -49,6 +50,15 @@ internal sealed class TreeTrainer(
         LightGbm.Require();
         if (plan.Model.Heads[0].Loss is LossKind.LambdaRank)
             rows = QueryRows.Gather(rows);
+
+        var model = plan.Model;
+        if (start is null)
+            (model, rows) = TargetEncoding.Fit(model, rows);
+        validationRows = validationRows is null
+            ? null
+            : TargetEncoding.Apply(model, validationRows);
+        _monitored =
+            validationRows ?? (Monitored is null ? null : TargetEncoding.Apply(model, Monitored));
 
         var parameters = TreeParameters.Of(
             plan.Model,
@@ -79,9 +89,10 @@ internal sealed class TreeTrainer(
         [
             .. state.Heads.Select((head, i) => _iterations[i] ?? IterationsOf(head)),
         ];
-        return new FittedTrees(plan.Model, state.Heads, boosters, iterations)
+        return new FittedTrees(model, state.Heads, boosters, iterations)
         {
-            TrainingRows = rows,
+            // Out-of-fold means give other predictions than the served ones.
+            TrainingRows = TargetEncoding.EncodedInputs(model).Count == 0 ? rows : null,
             TrainingPredictions = _trainingPredictions,
         };
     }
@@ -96,7 +107,12 @@ internal sealed class TreeTrainer(
     )
     {
         var head = plan.Model.Heads[index];
-        var binned = Bin(rows, index, parameters, reference: null);
+        var binned = Bin(
+            start is null ? rows : TargetEncoding.Hide(plan.Model, rows),
+            index,
+            parameters,
+            reference: null
+        );
         using var ownBins = UnlessOwnedByFold(binned);
         var target = new TreeTarget(head, rows.Targets[index], rows.Rows);
         binned.SetTargets(target);
@@ -144,12 +160,7 @@ internal sealed class TreeTrainer(
         }
         else if (validationRows is not null || Monitored is { Rows: > 0 })
         {
-            var scorer = new TreeValidationScorer(
-                head,
-                before,
-                validationRows ?? Monitored!,
-                index
-            );
+            var scorer = new TreeValidationScorer(head, before, _monitored!, index);
             validationLoss = iterations => scorer.AdvanceTo(booster, iterations);
         }
         var judged = validationRows is null ? null : validationLoss;

@@ -12,7 +12,7 @@ internal static class ShadowModels
 {
     public static ShadowResult Run(AnalysisContext context, ShadowRequest request)
     {
-        var training = context.Training;
+        var training = context.PlanTraining(request.Rows);
         var members = training.Members.Count > 0 ? training.Members : [new MemberPlan(1, training)];
         List<SplitTable> tables =
         [

@@ -86,6 +86,7 @@ internal static class RoundVersions
                             UsesRevisedDefaults = origin.UsesRevisedDefaults,
                             UsesTextVocabulary = origin.UsesTextVocabulary,
                             DefaultsRevision = origin.DefaultsRevision,
+                            KeepsNumericIds = origin.KeepsNumericIds,
                             Dataset = origin.Dataset,
                             Data = origin.Data,
                             Encoders = origin.Encoders,

@@ -11,7 +11,7 @@ internal static class KernelPlanner
     public const double DefaultPenalty = 0.1;
 
     /// <summary>Learning the metric takes time cubic in the number of encoded features.</summary>
-    private const int MaxFeatures = 2_048;
+    public const int MaxFeatures = 2_048;
 
     /// <summary>Reports the settings that a model solved in closed form cannot honor.</summary>
     public static void Check(TrainingConfig config, PlanReading reading)

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Core.Training.Architectures.Text;
 
@@ -14,6 +15,9 @@ public static class TermFrequencies
 
     /// <summary>Bounds the memory for counting to about 150 MB.</summary>
     private const int MaxCountedTerms = 4_000_000;
+
+    /// <summary>The most texts on which the effect of a full vocabulary is measured.</summary>
+    private const int MaxSampledTexts = 1_000;
 
     /// <summary>Returns the fitted transform. The same texts in the same order give the same result.</summary>
     public static TextTransform Fit(TextTransform text, IEnumerable<string?> texts) =>
@@ -33,6 +37,7 @@ public static class TermFrequencies
         return text with
         {
             Idf = Array.ConvertAll(frequencies, frequency => Idf(frequency, rows, weight: 1)),
+            MeanTerms = (int)(frequencies.Sum(frequency => (long)frequency) / Math.Max(1, rows)),
         };
     }
 
@@ -42,10 +47,15 @@ public static class TermFrequencies
             characters = [];
         List<long> wordTerms = [],
             characterTerms = [];
+        PriorityQueue<string?, ulong> sample = new();
         var rows = 0;
         foreach (var each in texts)
         {
             rows++;
+            sample.Enqueue(each, SplitAssigner.Mix((ulong)rows));
+            if (sample.Count > MaxSampledTexts)
+                sample.Dequeue();
+
             text.AddTerms(each, wordTerms, characterTerms);
             Count(wordTerms, words, rows);
             Count(characterTerms, characters, rows);
@@ -69,7 +79,34 @@ public static class TermFrequencies
             Vocabulary = terms.ConvertAll(term => term.Hash),
             Idf = terms.ConvertAll(term => Idf(term.Texts, rows, term.Weight)),
             MeanTerms = (int)(terms.Sum(term => (long)term.Texts) / Math.Max(1, rows)),
+            Omitted =
+                terms.Count < text.MaxTerms
+                    ? null
+                    : MeasureOmitted(
+                        text,
+                        [.. terms.Select(term => term.Hash)],
+                        [.. sample.UnorderedItems.Select(item => item.Element)]
+                    ),
         };
+    }
+
+    private static (double Texts, double Terms) MeasureOmitted(
+        TextTransform text,
+        HashSet<long> vocabulary,
+        List<string?> sample
+    )
+    {
+        var counts = sample.ConvertAll(each =>
+        {
+            List<long> terms = [];
+            text.AddTerms(each, terms, terms);
+            return (All: terms.Count, Omitted: terms.Count(term => !vocabulary.Contains(term)));
+        });
+        return (
+            counts.Average(count => count.Omitted > 0 ? 1.0 : 0),
+            counts.Sum(count => (double)count.Omitted)
+                / Math.Max(1, counts.Sum(count => (long)count.All))
+        );
     }
 
     /// <summary>Counts a text once for each of its distinct terms, and empties the list.</summary>

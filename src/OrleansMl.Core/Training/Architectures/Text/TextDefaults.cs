@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Architectures.Text;
@@ -15,7 +16,7 @@ internal static class TextDefaults
     /// <summary>With fewer buckets, additional terms mostly collide with the words.</summary>
     private const int MinBucketsForCharacters = 1_024;
 
-    /// <summary>Training tables are dense, so this many values take 512 MiB.</summary>
+    /// <summary>Runs of release 0.7.0 or earlier have fewer buckets if texts × buckets would exceed this.</summary>
     private const long MaxTableValues = 1 << 27;
 
     /// <summary>A short text fills few buckets, and Newton's method skips the empty ones.</summary>
@@ -26,7 +27,7 @@ internal static class TextDefaults
     /// <summary>The most terms × outputs, of which Newton's method holds a dozen arrays.</summary>
     private const int MaxWeights = 1 << 23;
 
-    /// <summary>The sparse rows take up to 40 times the size of the stored texts.</summary>
+    /// <summary>Runs of release 0.7.0 or earlier hash the terms of a larger dataset.</summary>
     private const long MaxBytesForVocabulary = 64L << 20;
 
     /// <summary>What the sparse row of a typical text costs Newton's method, in dense features.</summary>
@@ -56,7 +57,7 @@ internal static class TextDefaults
                     Combiner.Kind: not CombinerKind.Kernel
                 }
             && start is null
-            && dataset.Bytes <= MaxBytesForVocabulary
+            && (config.CountsVocabularies || dataset.Bytes <= MaxBytesForVocabulary)
             && config.Inputs.Any(IsHashed)
         )
         {
@@ -75,6 +76,24 @@ internal static class TextDefaults
         config.Inputs.Any(input =>
             input.Preprocessing is TextPreprocessing { VocabularySize: not null }
         );
+
+    /// <summary>Returns a note if a limit keeps a model from reading all terms of a text; otherwise null.</summary>
+    public static string? DescribeLimit(
+        InputFeatureConfig input,
+        string path,
+        TextTransform text,
+        TrainingConfig config
+    )
+    {
+        if (text.Omitted is var (texts, terms))
+            return $"The vocabulary of '{input.Column}' holds its {text.Width:N0} most frequent terms (preprocessing.vocabulary_size). About {100 * texts:0.#}% of the training rows have a rarer term, and the model ignores {100 * terms:0.#}% of all terms.";
+
+        return
+            config is { ModelType: ModelType.Trees, CountsVocabularies: true, Task: not TableTask }
+            && !config.HasKey($"{path}.preprocessing")
+            ? $"Trees read the words of '{input.Column}' as {text.Width:N0} hash buckets, so different words collide. A linear model has a weight for each term, and is usually better if the text matters most."
+            : null;
+    }
 
     private static (TrainingConfig Config, IReadOnlyList<ChosenKey> Chosen) Fill(
         TrainingConfig config,
@@ -188,11 +207,13 @@ internal static class TextDefaults
                     Online: null,
                     Privacy: null
                 };
-        var affordable = Math.Clamp(
-            MaxTableValues / Math.Max(1, texts),
-            TextPreprocessing.BinaryBuckets,
-            MaxBuckets
-        );
+        var affordable = config.CountsVocabularies
+            ? MaxBuckets
+            : Math.Clamp(
+                MaxTableValues / Math.Max(1, texts),
+                TextPreprocessing.BinaryBuckets,
+                MaxBuckets
+            );
         var buckets =
             keys.Places
             ?? (

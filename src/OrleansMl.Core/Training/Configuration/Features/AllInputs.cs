@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
@@ -125,7 +126,8 @@ internal static class AllInputs
             config.UsesTextVocabulary,
             config.DefaultsRevision,
             keepsConstantNumbers: config.Outputs is [{ Type: FeatureType.Anomaly }]
-                && config.DefaultsRevision >= DefaultsRevisions.ConstantAnomalyInputs
+                && config.DefaultsRevision >= DefaultsRevisions.ConstantAnomalyInputs,
+            mayBeId: column => MayBeId(column, config, inherited)
         );
         if (inheritedTypes is not null)
             choices = [.. choices.Select(choice => Inherit(choice, dataset, inheritedTypes))];
@@ -151,6 +153,14 @@ internal static class AllInputs
             ];
         return choices;
     }
+
+    /// <summary>A warm start keeps the inputs of its version.</summary>
+    private static bool MayBeId(
+        DatasetColumn column,
+        TrainingConfig config,
+        IReadOnlyDictionary<string, string>? inherited
+    ) =>
+        inherited?.ContainsKey(column.Name) ?? (config is { CountsVocabularies: true, Task: not TableTask, Online: null } && !(config.KeepsNumericIds && column.Kind is ColumnKind.Integer));
 
     private static IEnumerable<string> Warn(
         TrainingConfig config,

@@ -7,7 +7,8 @@ public sealed record CategoryPreprocessing : PreprocessingConfig
 {
     /// <summary>The maximum vocabulary size.</summary>
     [Key(
-        "Maximum vocabulary size. The most frequent training values are kept; others count as unknown."
+        "Maximum vocabulary size. The most frequent training values are kept; others count as unknown.",
+        Unset = "up to 200,000 for trees and for linear models that 'newton' fits; otherwise 10,000"
     )]
     [Range(1, 1_000_000)]
     public int MaxValues { get; init; } = 10_000;

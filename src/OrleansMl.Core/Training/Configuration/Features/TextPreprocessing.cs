@@ -18,7 +18,7 @@ public sealed record TextPreprocessing : PreprocessingConfig
     /// <summary>The most features if terms are not hashed.</summary>
     [Key(
         "Maximum number of terms in a vocabulary, which replaces the hash buckets. It holds the most frequent terms that occur in at least two training rows, and other terms are ignored.",
-        Unset = "up to 65,536 for a linear model that 'newton' fits to a dataset of at most 64 MiB; otherwise terms are hashed"
+        Unset = "up to 65,536 for a linear model that 'newton' fits; otherwise terms are hashed"
     )]
     [Range(8, 262_144)]
     public int? VocabularySize { get; init; }
@@ -28,7 +28,7 @@ public sealed record TextPreprocessing : PreprocessingConfig
         "Number of buckets that terms are hashed into. A larger number reduces hash collisions but uses more memory per row.",
         Name = "hash_buckets",
         Alias = "places",
-        Unset = "none with a vocabulary; 256 with binary weighting; with tfidf 4,096, or fewer for more than 32,768 texts"
+        Unset = "none with a vocabulary; 256 with binary weighting; with tfidf 4,096"
     )]
     [Range(8, 16_384)]
     public int? Places { get; init; }

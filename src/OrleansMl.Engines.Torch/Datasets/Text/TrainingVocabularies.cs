@@ -1,13 +1,15 @@
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Reports;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Architectures.Categories;
 using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Engines.Torch.Datasets.Text;
 
-/// <summary>Supplies the planner with the vocabularies and inverse document frequencies of TF-IDF inputs, which a dataset's statistics do not hold.</summary>
-internal static class DocumentFrequencies
+/// <summary>Supplies the planner with the counts of categories, tags and terms that a dataset's statistics do not hold.</summary>
+internal static class TrainingVocabularies
 {
     /// <summary>Counts them in the training rows. Every attempt and every slot of a run gets the same values.</summary>
     public static TrainingConfig Fit(
@@ -23,8 +25,23 @@ internal static class DocumentFrequencies
             return config;
 
         Dictionary<(string, TextTransform), TextTransform> fitted = [];
+        Dictionary<ValueCounter, IReadOnlyDictionary<string, long>> counted = [];
         return config with
         {
+            CountValues = counter =>
+            {
+                if (!counted.ContainsKey(counter))
+                    counted[counter] = counter.Count(() =>
+                        Read(
+                            counter.Column,
+                            reader,
+                            job,
+                            pulse,
+                            startProgress($"counting the values of '{counter.Column}'")
+                        )
+                    );
+                return counted[counter];
+            },
             FitText = (input, text) =>
             {
                 var transform =
@@ -45,10 +62,21 @@ internal static class DocumentFrequencies
         };
     }
 
-    /// <summary>Takes them from a model that was trained with this configuration. An ensemble's file has no plan, so its terms are hashed and get equal weights.</summary>
-    public static TrainingConfig Copy(TrainingConfig config, string onnxPath) =>
+    /// <summary>Counts the values of a report's rows, and takes the terms from a model that was trained with this configuration. An ensemble's file has no plan, so its terms are hashed and get equal weights.</summary>
+    public static TrainingConfig Copy(TrainingConfig config, string onnxPath, ReportRows rows) =>
         config with
         {
+            CountValues = counter =>
+            {
+                var column = rows.IndexOf(counter.Column);
+                return counter.Count(() =>
+                    Enumerable
+                        .Range(0, rows.Count)
+                        .Select(row =>
+                            CategoryText.Of(rows.Schema[column], rows.Columns[column], row)
+                        )
+                );
+            },
             FitText = (input, text) =>
             {
                 using var onnx = File.OpenRead(onnxPath);
@@ -69,6 +97,7 @@ internal static class DocumentFrequencies
         PreparationProgress progress
     )
     {
+        var source = job.Dataset.Schema.First(each => each.Name == column);
         var position = 0L;
         foreach (
             var batch in job.ShardPaths.SelectMany(path =>
@@ -80,7 +109,7 @@ internal static class DocumentFrequencies
             foreach (var row in batch.RowsOf("train"))
             {
                 progress.Report(position + row);
-                yield return batch.Columns[0].Texts![row];
+                yield return CategoryText.Of(source, batch.Columns[0], row);
             }
             position += batch.Rows;
         }
