@@ -82,7 +82,11 @@ internal sealed record GroupBounds(
                 .Range(0, image.Height * image.Width * image.Channels)
                 .Select(i => i % image.Channels)
                 .Select(channel => Scaled(image.Mean[channel], image.Deviation[channel])),
-            NumberTransform number => [Scaled(number.Shift, number.Scale)],
+            NumberTransform number =>
+            [
+                Scaled(number.Shift, number.Scale),
+                .. new Element[number.Width - 1],
+            ],
             VectorTransform vector => vector.Shift.Zip(vector.Scale, (a, b) => Scaled(a, b)),
             _ => Enumerable.Repeat(default(Element), InputGroup.DenseWidthOf(transform)),
         };

@@ -88,7 +88,8 @@ internal sealed record InputGroup(IReadOnlyList<InputPlan> Inputs)
     public static int DenseWidthOf(InputTransform transform) =>
         transform switch
         {
-            NumberTransform or BinaryTransform => 1,
+            NumberTransform number => number.Width,
+            BinaryTransform => 1,
             VectorTransform vector => vector.Length,
             DateTransform date => date.Width,
             TextTransform text => text.Width,

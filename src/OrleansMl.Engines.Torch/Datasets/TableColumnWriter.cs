@@ -62,6 +62,8 @@ internal static class TableColumnWriter
                     _ when IsMissing(column, row) => number.Apply(double.NaN),
                     _ => number.Apply(column.Integers![row]),
                 };
+                if (number.FlagsMissing)
+                    destination[1] = double.IsNaN(RawNumber(column, row)) ? 1 : 0;
                 break;
             case DateTransform date:
                 date.Write(RawInteger(column, row), destination);

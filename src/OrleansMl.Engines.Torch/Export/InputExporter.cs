@@ -78,7 +78,7 @@ internal sealed class InputExporter(GraphWriter graph)
     private static Kind KindOf(InputTransform transform) =>
         transform switch
         {
-            NumberTransform => Kind.Number,
+            NumberTransform { FlagsMissing: false } => Kind.Number,
             BinaryTransform => Kind.Binary,
             _ => Kind.Separate,
         };

@@ -67,7 +67,13 @@ internal sealed class TransformExporter(GraphWriter graph)
                 graph.Node("Div", [Shifted(), Doubles(column => column.Scale)]),
                 DataType.Float
             );
-        return graph.Node("Where", [missing, Floats(column => column.Apply(double.NaN)), scaled]);
+        var filled = graph.Node(
+            "Where",
+            [missing, Floats(column => column.Apply(double.NaN)), scaled]
+        );
+        return columns is [{ FlagsMissing: true }]
+            ? graph.JoinColumns([filled, graph.Cast(missing, DataType.Float)])
+            : filled;
 
         string Shifted()
         {

@@ -132,11 +132,19 @@ internal static class AutomaticSettings
                 config.Outputs.Any(output =>
                     output.Loss.VariancePower is not null || output.SampleWeight is not null
                 )
-                // Gradient descent would train on every zero of a vocabulary.
-                || (config.CountsVocabularies && TextDefaults.HasVocabulary(config))
-                || CategoryDefaults.WithRareValues(config, dataset).Count > 0
+                || IsSolvedAtAnySize(config)
                 || WorkOf(config, dataset)
                     <= (TextDefaults.HasVocabulary(config) ? MaxVocabularyWork : MaxSolvedWork)
+            )
+        );
+
+    /// <summary>Gradient descent stops several percent short of the solution on a table, and would train on every zero of a vocabulary.</summary>
+    private static bool IsSolvedAtAnySize(TrainingConfig config) =>
+        config.CountsVocabularies
+        && (
+            TextDefaults.HasVocabulary(config)
+            || config.Inputs.All(input =>
+                input.Type is not FeatureType.Image && config.EncoderOf(input) is null
             )
         );
 
@@ -156,7 +164,7 @@ internal static class AutomaticSettings
             && !StepKeys.Any(config.HasKey)
             && !IsSolved(config, dataset)
         )
-            yield return $"The linear model is trained by gradient descent, because rows × inputs × classes exceed {MaxSolvedWork:N0}. For the exact solution, which takes longer, set trainer.optimizer.type: newton.";
+            yield return $"The linear model is trained by gradient descent, because rows × inputs × classes exceed {MaxSolvedWork:N0}. Its loss can be several percent above that of the exact solution. For that solution, which takes longer, set trainer.optimizer.type: newton.";
     }
 
     /// <summary>Checks whether the model is linear in its inputs and Newton's method supports its losses.</summary>

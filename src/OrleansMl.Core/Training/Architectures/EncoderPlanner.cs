@@ -23,6 +23,7 @@ internal static class EncoderPlanner
         {
             ImageTransform image => Image(encoder, image, path, reading),
             VectorTransform vector => Dense(encoder, vector.Length, path, reading),
+            NumberTransform number => Dense(encoder, number.Width, path, reading),
             DateTransform date => Dense(encoder, date.Width, path, reading),
             TextTransform text => Dense(encoder, text.Width, path, reading),
             TagsTransform tags => Dense(encoder, tags.Values.Count, path, reading),

@@ -5,6 +5,7 @@ using OrleansMl.Core.Training.Architectures.Images;
 using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.WarmStart;
 
@@ -65,7 +66,7 @@ internal static class InputPlanner
                 "type",
                 "only an imported model (start_from) takes tensors; for flat lists of one length, use type: vector."
             ),
-            FeatureType.Number => Number(input, column),
+            FeatureType.Number => Number(input, column, config),
             FeatureType.Date => Date(input, column),
             FeatureType.Text => Text((TextPreprocessing)input.Preprocessing, column),
             FeatureType.Tags => VocabularyPlanner.Tags(input, config, column, columns),
@@ -106,7 +107,11 @@ internal static class InputPlanner
         && value == column.Train.Maximum
         && value != rule.Fill;
 
-    private static NumberTransform? Number(InputFeatureConfig input, PlannedColumn column)
+    private static NumberTransform? Number(
+        InputFeatureConfig input,
+        PlannedColumn column,
+        TrainingConfig config
+    )
     {
         var scaling = Scaling.Of(column.Train, input.Preprocessing.Scaling);
         if (!CheckFinite(scaling, column) || !CheckMissing(input, column))
@@ -128,6 +133,16 @@ internal static class InputPlanner
         )
         {
             Datatype = datatype,
+            FlagsMissing =
+                column.Train.Missing > 0
+                && config
+                    is {
+                        CountsVocabularies: true,
+                        ModelType: ModelType.Network,
+                        Trainer.Optimizer.Kind: OptimizerKind.Newton,
+                        Combiner.Kind: not CombinerKind.Kernel
+                    }
+                && !config.HasKey($"{column.Path}.preprocessing.missing"),
         };
     }
 

@@ -1,6 +1,8 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>Datatype N×1, NaN (long.MinValue) where missing → float N×1: missing becomes Fill, then (x − Shift) / Scale, in single precision for FP32, else in double.</summary>
+/// <summary>Datatype N×1, NaN (long.MinValue) where missing → float N×Width: missing becomes Fill, then (x − Shift) / Scale, in single precision for FP32, else in double.</summary>
 /// <param name="Fill">Raw value in place of a missing one.</param>
 /// <param name="Shift">The value to subtract; an integer when raw values are INT64.</param>
 /// <param name="Scale">The positive divisor; infinite for a constant column, which then has no effect.</param>
@@ -17,6 +19,14 @@ public sealed record NumberTransform(
 
     /// <summary>Whether callers send FP32. Training then rounds values to FP32 too.</summary>
     public bool IsSingle => Datatype == "FP32";
+
+    /// <summary>Whether a second feature is 1 for a missing value. A linear model could not otherwise distinguish it from the mean.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool FlagsMissing { get; init; }
+
+    /// <summary>The number of features.</summary>
+    [JsonIgnore]
+    public int Width => FlagsMissing ? 2 : 1;
 
     /// <summary>Imputes and scales a raw number.</summary>
     /// <param name="value">NaN: missing.</param>

@@ -14,7 +14,7 @@ public static class DefaultsRevisions
     /// <summary>Gives forecasts more methods, a yearly season, and effects of the known columns.</summary>
     public const int AdjustedForecasts = 2;
 
-    /// <summary>Counts vocabularies in the training rows, learns from IDs that repeat, and encodes text alike at every size.</summary>
+    /// <summary>Counts vocabularies in the training rows, learns from IDs that repeat, and trains linear models alike at every size.</summary>
     public const int CountedVocabularies = 3;
 
     /// <summary>The revision of this release.</summary>

@@ -14,6 +14,7 @@ internal static class WarmStartTransforms
             (NumberTransform a, NumberTransform b) when double.IsFinite(b.Scale) => a with
             {
                 Fill = b.Fill,
+                FlagsMissing = b.FlagsMissing,
                 Shift = a.Datatype == "INT64" ? Math.Round(b.Shift) : b.Shift,
                 Scale = b.Scale,
                 AllowsMissing = a.AllowsMissing || b.AllowsMissing,
@@ -76,6 +77,7 @@ internal static class WarmStartTransforms
             [
                 .. Enumerable.Range(0, a.Values.Count).Select(i => i < b.Values.Count ? i : -1),
             ],
+            (NumberTransform a, _) => [.. Enumerable.Range(0, a.Width)],
             (TextTransform a, _) => [.. Enumerable.Range(0, a.Width)],
             (VectorTransform a, _) => [.. Enumerable.Range(0, a.Length)],
             (ImageTransform a, _) => [.. Enumerable.Range(0, a.Height * a.Width * a.Channels)],

@@ -160,7 +160,11 @@ internal static class AllInputs
         TrainingConfig config,
         IReadOnlyDictionary<string, string>? inherited
     ) =>
-        inherited?.ContainsKey(column.Name) ?? (config is { CountsVocabularies: true, Task: not TableTask, Online: null } && !(config.KeepsNumericIds && column.Kind is ColumnKind.Integer));
+        inherited?.ContainsKey(column.Name)
+        ?? (
+            config is { CountsVocabularies: true, Task: not TableTask, Online: null }
+            && !(config.KeepsNumericIds && column.Kind is ColumnKind.Integer)
+        );
 
     private static IEnumerable<string> Warn(
         TrainingConfig config,

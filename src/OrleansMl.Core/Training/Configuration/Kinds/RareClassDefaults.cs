@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Configuration.Features;
 
@@ -14,6 +15,10 @@ internal static class RareClassDefaults
     /// <summary>At this frequency, the default learning rate already moves a logit by 5 in one round.</summary>
     private const double RareFraction = 0.02;
 
+    /// <summary>Between these frequencies of the rarest class, the penalty fades out, so that no single row changes the model much.</summary>
+    private const double FadeStart = 0.1;
+    private const double FadeEnd = 0.3;
+
     /// <summary>The default of XGBoost.</summary>
     private const int Penalty = 1;
 
@@ -21,24 +26,45 @@ internal static class RareClassDefaults
     public static (TrainingConfig Config, IReadOnlyList<ChosenKey> Chosen) Apply(
         TrainingConfig config,
         DatasetManifest dataset
-    ) =>
-        config.DefaultsRevision >= DefaultsRevisions.TextAndRareClasses
-        && !config.HasKey(Key)
-        && config.Outputs.Any(output => HasRareClass(output, dataset))
-            ? (
+    )
+    {
+        if (config.DefaultsRevision < DefaultsRevisions.TextAndRareClasses || config.HasKey(Key))
+            return (config, []);
+
+        var rarest = config
+            .Outputs.SelectMany(output => ClassFractions(output, dataset))
+            .DefaultIfEmpty(1)
+            .Min();
+        var penalty =
+            rarest < RareFraction ? Penalty
+            : config.CountsVocabularies
+                ? Math.Round(
+                    Penalty * Math.Clamp((FadeEnd - rarest) / (FadeEnd - FadeStart), 0, 1),
+                    2
+                )
+            : 0;
+        return penalty == 0
+            ? (config, [])
+            : (
                 config with
                 {
-                    Trees = config.Trees with { LambdaL2 = Penalty },
+                    Trees = config.Trees with { LambdaL2 = penalty },
                 },
-                [new ChosenKey(Key, $"{Penalty}")]
-            )
-            : (config, []);
+                [new ChosenKey(Key, penalty.ToString(CultureInfo.InvariantCulture))]
+            );
+    }
 
-    private static bool HasRareClass(OutputFeatureConfig output, DatasetManifest dataset) =>
+    private static IEnumerable<double> ClassFractions(
+        OutputFeatureConfig output,
+        DatasetManifest dataset
+    ) =>
         output.Type is FeatureType.Binary or FeatureType.Category
-        && dataset
-            .Statistics.Where(split => split.Split == "train")
-            .SelectMany(split => split.Columns)
-            .Where(column => column.Column == output.Column)
-            .Any(column => column.Values.Any(value => value.Count < RareFraction * column.Count));
+            ? dataset
+                .Statistics.Where(split => split.Split == "train")
+                .SelectMany(split => split.Columns)
+                .Where(column => column.Column == output.Column)
+                .SelectMany(column =>
+                    column.Values.Select(value => (double)value.Count / column.Count)
+                )
+            : [];
 }

@@ -60,7 +60,7 @@ public sealed record TreesConfig
 
     /// <summary>The L2 penalty on leaf values.</summary>
     [Key(
-        "L2 regularization of the leaf values. If a class has less than 2% of the training rows, the default is 1."
+        "L2 regularization of the leaf values. For a classifier, the default is 1 if its rarest class has up to 10% of the training rows, and falls to 0 at 30%."
     )]
     [Range(0, 1e9)]
     public double LambdaL2 { get; init; }
