@@ -13,7 +13,10 @@ from .tolerances import MARGIN, loss_limit, score_range
 from .truth import ID, TARGET, TEXT, Truth
 
 FRESH_ROWS = 5_000
-PEER_SPLITS = 6
+# A small table varies more between splits, and is cheaper to fit repeatedly.
+PEER_ROWS = 100_000
+MIN_PEER_SPLITS = 3
+MAX_PEER_SPLITS = 20
 MANY_IDS = 10_000
 PADDING_BYTES = 72 << 20
 MAX_ROWS_BEFORE_APPEND = 20_000
@@ -112,7 +115,8 @@ class Experiment:
     def _all_peers(self) -> np.ndarray:
         """The losses by split and fresh row. They are costly, and only a loss beyond the margin needs them."""
         kind, first = self._first_peer
-        return np.array([first, *(self._fit_peer(kind, split) for split in range(1, PEER_SPLITS))])
+        splits = np.clip(PEER_ROWS // len(self.rows), MIN_PEER_SPLITS, MAX_PEER_SPLITS)
+        return np.array([first, *(self._fit_peer(kind, split) for split in range(1, splits))])
 
     def _split_variance(self) -> float:
         return self._all_peers.mean(axis=1).var(ddof=1)
@@ -121,7 +125,7 @@ class Experiment:
         kind, first = self._first_peer
         if losses.mean() <= (1 + MARGIN) * first.mean():
             return
-        variance = (1 + 1 / PEER_SPLITS) * self._split_variance()
+        variance = (1 + 1 / len(self._all_peers)) * self._split_variance()
         self._check_loss(f"peer ({kind}), {when} the change", losses, self._all_peers.mean(axis=0), variance)
 
     def _check_change(self, before: np.ndarray, after: np.ndarray) -> None:
