@@ -4,6 +4,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import numpy as np
 import pandas as pd
+from silos import Silo
+from soak_appends import Dataset
 
 import orleansml
 from orleansml.errors import ConflictError
@@ -50,3 +52,13 @@ def test_appended_versions_keep_their_rows_when_their_neighbors_are_purged(silo)
         np.testing.assert_allclose(versions[number - 1].to_pandas()["x"], expected["x"])
     listed = silo.http("GET", "/api/v1/storage?project=default&kind=dataset&limit=10000")[1]["projects"][0]["resources"]
     assert {"kind": "dataset", "name": "appended", "files": 12, "bytes": versions[11].raw["bytes"]} in listed
+
+
+def test_a_table_with_thousands_of_long_ids_imports_and_returns_all_their_counts(silo: Silo) -> None:
+    dataset = Dataset(silo, "long-ids", "keys", rows=100_000)
+    dataset.append()
+
+    for split in dataset.manifest(2)["statistics"]:
+        for column in split["columns"][:2]:
+            assert not column["valuesTruncated"]
+            assert sum(value["count"] for value in column["values"]) == split["rows"]

@@ -12,6 +12,17 @@ public interface IArtifactReferences
         CancellationToken cancellationToken
     );
 
+    /// <summary>
+    /// Adds the references of a dataset's newest version, like <see cref="AddAsync"/>, but may write only how they differ from
+    /// <paramref name="previous"/>, the files of the version before it. Release 0.7.0 would misread the result.
+    /// </summary>
+    Task AddNextVersionAsync(
+        string owner,
+        IReadOnlyCollection<ArtifactId> artifacts,
+        IReadOnlyCollection<ArtifactId> previous,
+        CancellationToken cancellationToken
+    ) => AddAsync(owner, artifacts, cancellationToken);
+
     /// <summary>Removes some of an owner's references.</summary>
     Task RemoveAsync(
         string owner,

@@ -12,6 +12,7 @@ namespace OrleansMl.Core.Datasets;
 /// </param>
 /// <param name="QuantilesPerColumn">The maximum points per column and split.</param>
 /// <param name="QuantileMemory">Values held during accumulation across all columns and splits, about 24 bytes each.</param>
+/// <param name="ValueCharactersInAll">The total length of the values kept, so that a manifest fits in a message to a worker.</param>
 public sealed record StatisticsLimits(
     int DistinctValues = 10_000,
     int ValueLength = 256,
@@ -20,7 +21,8 @@ public sealed record StatisticsLimits(
     long BytesOfDistinctValues = 64L << 20,
     int QuantilesInAll = 6_000,
     int QuantilesPerColumn = 33,
-    int QuantileMemory = 500_000
+    int QuantileMemory = 500_000,
+    int ValueCharactersInAll = 3_000_000
 )
 {
     /// <summary>The minimum number of points for a distribution to be kept.</summary>

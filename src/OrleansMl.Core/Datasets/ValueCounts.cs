@@ -5,20 +5,38 @@ namespace OrleansMl.Core.Datasets;
 /// <summary>Orders and bounds the counted values of columns.</summary>
 internal static class ValueCounts
 {
-    /// <summary>Sorts by descending frequency, then by value.</summary>
-    public static IOrderedEnumerable<ValueCount> Sort(IEnumerable<ValueCount> values) =>
-        values.OrderByDescending(v => v.Count).ThenBy(v => v.Value, StringComparer.Ordinal);
+    /// <summary>The order of a column's values: by descending frequency, then by value.</summary>
+    public static IComparer<ValueCount> Order { get; } =
+        Comparer<ValueCount>.Create(
+            (left, right) =>
+                left.Count == right.Count
+                    ? string.CompareOrdinal(left.Value, right.Value)
+                    : right.Count.CompareTo(left.Count)
+        );
 
-    /// <summary>Merges two lists of value counts into a bounded, sorted list.</summary>
+    /// <summary>Sorts by <see cref="Order"/>.</summary>
+    public static IOrderedEnumerable<ValueCount> Sort(IEnumerable<ValueCount> values) =>
+        values.Order(Order);
+
+    /// <summary>Merges two sorted lists of value counts. Only the values of the second, which a small append keeps short, are sorted again.</summary>
     public static IReadOnlyList<ValueCount> Combine(
         IReadOnlyList<ValueCount> left,
         IReadOnlyList<ValueCount> right
     )
     {
-        var counts = left.ToDictionary(v => v.Value, v => v.Count);
-        foreach (var value in right)
-            counts[value.Value] = counts.GetValueOrDefault(value.Value) + value.Count;
-        return [.. Sort(counts.Select(c => new ValueCount { Value = c.Key, Count = c.Value }))];
+        var changed = right.ToDictionary(value => value.Value, StringComparer.Ordinal);
+        var merged = new List<ValueCount>(left.Count + right.Count);
+        foreach (var value in left)
+        {
+            if (changed.TryGetValue(value.Value, out var added))
+                changed[value.Value] = value with { Count = value.Count + added.Count };
+            else
+                merged.Add(value);
+        }
+
+        foreach (var value in Sort(changed.Values))
+            merged.Insert(~merged.BinarySearch(value, Order), value);
+        return merged;
     }
 
     /// <summary>Marks a column with too many values as truncated, and keeps only a truncated column's top values.</summary>
@@ -28,25 +46,46 @@ internal static class ValueCounts
         return truncated ? Truncate(column, limits) : column;
     }
 
-    /// <summary>Enforces the overall limit by truncating the columns with the most values first.</summary>
+    /// <summary>Enforces the overall limits by truncating the largest columns first.</summary>
     public static IReadOnlyList<SplitStatistics> TrimAll(
         IReadOnlyList<SplitStatistics> splits,
         StatisticsLimits limits
     )
     {
+        var fewer = TrimTo(splits, limits, limits.DistinctValuesInAll, values => values.Count());
+        return TrimTo(
+            fewer,
+            limits,
+            limits.ValueCharactersInAll,
+            values => values.Sum(value => (long)value.Value.Length)
+        );
+    }
+
+    private static IReadOnlyList<SplitStatistics> TrimTo(
+        IReadOnlyList<SplitStatistics> splits,
+        StatisticsLimits limits,
+        long maxSize,
+        Func<IEnumerable<ValueCount>, long> measure
+    )
+    {
         if (splits.Count == 0)
             return splits;
         var columns = Enumerable.Range(0, splits[0].Columns.Count);
-        int ValuesOf(int column) => splits.Sum(s => s.Columns[column].Values.Count);
-        var over = columns.Sum(ValuesOf) - limits.DistinctValuesInAll;
+        long[] sizes =
+        [
+            .. columns.Select(column => splits.Sum(s => measure(s.Columns[column].Values))),
+        ];
+        var over = sizes.Sum() - maxSize;
         var truncated = new HashSet<int>();
-        foreach (var column in columns.OrderByDescending(ValuesOf).ThenBy(c => c))
+        foreach (var column in columns.OrderByDescending(column => sizes[column]))
         {
-            var values = ValuesOf(column);
-            if (over <= 0 || values <= limits.KeptWhenTruncated * splits.Count)
+            if (over <= 0)
                 break;
+            var lists = splits.Select(s => s.Columns[column].Values).ToList();
+            if (lists.Sum(values => values.Count) <= limits.KeptWhenTruncated * splits.Count)
+                continue;
             truncated.Add(column);
-            over -= values - (limits.KeptWhenTruncated * splits.Count);
+            over -= lists.Sum(values => measure(values.Skip(limits.KeptWhenTruncated)));
         }
         if (truncated.Count == 0)
             return splits;

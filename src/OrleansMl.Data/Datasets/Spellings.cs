@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Text;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Updates.Values;
 using static System.FormattableString;
@@ -8,6 +10,8 @@ namespace OrleansMl.Data.Datasets;
 internal static class Spellings
 {
     private const int MaxNotes = 10;
+
+    private static readonly SearchValues<char> FoldedAscii = SearchValues.Create("`. \t\n\v\f\r");
 
     /// <summary>Returns one note per affected column.</summary>
     public static IEnumerable<string> Notes(
@@ -24,7 +28,7 @@ internal static class Spellings
     {
         var found = statistics.SelectMany(s => s.Columns).Where(c => c.Column == column).ToList();
         // A column whose value counts were truncated is rarely categorical.
-        if (found.Exists(c => c.ValuesTruncated))
+        if (found.Exists(c => c.ValuesTruncated) || !MayHaveVariants(found))
             return null;
         var alike = found
             .SelectMany(c => c.Values)
@@ -41,11 +45,42 @@ internal static class Spellings
         return $"'{column}' has '{values[0].Value}' {FormatOccurrences(values[0].Count)} and '{values[1].Value}' {FormatOccurrences(values[1].Count)}{others}, which are treated as different values; use one spelling if they mean the same";
     }
 
+    // Every append checks all values, so this avoids grouping them. Plain values in one case, such as IDs, need not even be hashed.
+    private static bool MayHaveVariants(List<ColumnStatistics> splits)
+    {
+        var values = splits.SelectMany(split => split.Values).Select(each => each.Value);
+        if (
+            values.All(value => IsPlainWithout(value, 'A', 'Z'))
+            || values.All(value => IsPlainWithout(value, 'a', 'z'))
+        )
+            return false;
+
+        Dictionary<string, string> seen = new(
+            splits.Max(split => split.Values.Count),
+            StringComparer.OrdinalIgnoreCase
+        );
+        foreach (var value in values)
+        {
+            var folded = Fold(ValueText.Normalize(value));
+            if (!seen.TryAdd(folded, value) && seen[folded] != value)
+                return true;
+        }
+        return false;
+    }
+
+    private static bool IsPlainWithout(ReadOnlySpan<char> value, char first, char last) =>
+        Ascii.IsValid(value)
+        && !value.ContainsAny(FoldedAscii)
+        && !value.ContainsAnyInRange(first, last);
+
     // Normalizes full-width letters, typographic dashes and quotes, trailing periods and double spaces.
-    private static string Fold(string value) =>
-        string.Concat(value.Select(Plain))
-            .TrimEnd('.')
-            .Replace("  ", " ", StringComparison.Ordinal);
+    private static string Fold(string value)
+    {
+        var plain = Ascii.IsValid(value)
+            ? value.Replace('`', '\'')
+            : string.Concat(value.Select(Plain));
+        return plain.TrimEnd('.').Replace("  ", " ", StringComparison.Ordinal);
+    }
 
     private static char Plain(char letter) =>
         letter switch

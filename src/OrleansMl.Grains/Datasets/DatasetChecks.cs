@@ -133,14 +133,21 @@ internal static class DatasetChecks
         }
     }
 
-    /// <exception cref="InvalidInputException">The manifest is too large for a message.</exception>
-    public static void CheckSize(DatasetManifest manifest, int maxBytes)
+    /// <summary>Checks a manifest's size. In the compact form, the lists that grow with the rows do not count.</summary>
+    /// <exception cref="InvalidInputException">The manifest is too large.</exception>
+    public static void CheckSize(DatasetManifest manifest, int maxBytes, bool isCompact)
     {
-        var bytes = JsonSerializer.SerializeToUtf8Bytes(manifest, ContractsJson.Options).Length;
-        if (bytes > maxBytes)
-            throw new InvalidInputException(
-                $"dataset {manifest.Id}: the manifest, which lists the columns and data files, is too large. Its JSON takes {bytes} bytes, and the limit is {maxBytes} bytes. Import fewer columns, or re-import the whole dataset to merge its data files."
-            );
+        var counted = isCompact ? WithoutGrowingLists(manifest) : manifest;
+        var bytes = JsonSerializer.SerializeToUtf8Bytes(counted, ContractsJson.Options).Length;
+        if (bytes <= maxBytes)
+            return;
+
+        var remedy = isCompact
+            ? "Import fewer columns."
+            : "Its value counts and data files count towards the limit until you run 'oml upgrade finish'. Finish the upgrade, or import fewer columns.";
+        throw new InvalidInputException(
+            $"dataset {manifest.Id}: the manifest, which describes the columns, is too large. Its JSON takes {bytes} bytes, and the limit is {maxBytes} bytes ({DatasetOptions.Section}:{nameof(DatasetOptions.MaxManifestBytes)}). {remedy}"
+        );
     }
 
     /// <exception cref="ConflictException">The commit was computed from files and statistics that an erasure has replaced.</exception>
@@ -154,4 +161,18 @@ internal static class DatasetChecks
 
     private static string DescribeColumn(DatasetColumn column) =>
         $"'{column.Name}' ({column.Kind}{(column.Shape.Count == 0 ? "" : $" [{string.Join(", ", column.Shape)}]")})";
+
+    private static DatasetManifest WithoutGrowingLists(DatasetManifest manifest) =>
+        manifest with
+        {
+            Shards = [],
+            ImagePacks = null,
+            Statistics = [.. manifest.Statistics.Select(WithoutValues)],
+        };
+
+    private static SplitStatistics WithoutValues(SplitStatistics split) =>
+        split with
+        {
+            Columns = [.. split.Columns.Select(column => column with { Values = [] })],
+        };
 }

@@ -9,8 +9,6 @@ namespace OrleansMl.Grains.Datasets;
 /// <summary>Builds the manifests of new dataset versions, and derives the state after a commit, a verdict or an erasure.</summary>
 internal sealed class DatasetCommits(string name, DatasetOptions options, TimeProvider time)
 {
-    private const int MaxSourceLength = 500;
-
     public static List<ArtifactId> FilesOf(DatasetManifest manifest) =>
         [
             .. manifest
@@ -23,12 +21,17 @@ internal sealed class DatasetCommits(string name, DatasetOptions options, TimePr
             .. manifest.Sync is { } sync ? [sync.Position] : Array.Empty<ArtifactId>(),
         ];
 
-    public static PendingCommit Begin(DatasetCommit commit, DatasetManifest manifest)
+    public static PendingCommit Begin(
+        DatasetCommit commit,
+        DatasetManifest manifest,
+        PackedManifest? packed
+    )
     {
         var pending = new PendingCommit
         {
             CommandId = commit.CommandId,
-            Manifest = manifest,
+            Manifest = packed?.Header ?? manifest,
+            Packed = packed,
             Revision = commit.Revision,
         };
         if (commit.Verdict is { } verdict)
@@ -53,7 +56,9 @@ internal sealed class DatasetCommits(string name, DatasetOptions options, TimePr
         };
 
         bool IsOutdated(DatasetVersionEntry entry) =>
-            entry.Version == number && (entry.Rows, entry.Bytes) != (manifest.Rows, manifest.Bytes);
+            entry.Version == number
+            && entry.HasSummary()
+            && (entry.Rows, entry.Bytes) != (manifest.Rows, manifest.Bytes);
 
         DatasetVersionEntry Update(DatasetVersionEntry entry) =>
             IsOutdated(entry)
@@ -119,24 +124,13 @@ internal sealed class DatasetCommits(string name, DatasetOptions options, TimePr
         };
     }
 
-    public DatasetState Complete(DatasetState state, PendingCommit pending)
+    public DatasetState Complete(
+        DatasetState state,
+        PendingCommit pending,
+        DatasetManifest manifest
+    )
     {
-        var manifest = pending.Manifest;
-        var entry = new DatasetVersionEntry
-        {
-            Version = manifest.Id.Version,
-            Rows = manifest.Rows,
-            Bytes = manifest.Bytes,
-            Columns = manifest.Schema.Count,
-            Splits = manifest.Statistics.ToDictionary(split => split.Split, split => split.Rows),
-            Source =
-                manifest.Source.Length > MaxSourceLength
-                    ? manifest.Source[..MaxSourceLength]
-                    : manifest.Source,
-            CreatedAt = manifest.CreatedAt,
-            Verdict = pending.Verdict,
-        };
-
+        var entry = DatasetVersionEntry.Of(manifest, pending.Verdict);
         return state with
         {
             LastVersion = manifest.Id.Version,

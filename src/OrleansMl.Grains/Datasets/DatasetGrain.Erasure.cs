@@ -12,7 +12,7 @@ internal sealed partial class DatasetGrain : IDatasetErasureGrain
     )
     {
         await CompletePendingAsync(cancellationToken);
-        return await VersionGrain(version).GetAsync(cancellationToken);
+        return await Manifests.ReadAsync(version, cancellationToken);
     }
 
     public async Task ReplaceVersionAsync(
@@ -33,7 +33,11 @@ internal sealed partial class DatasetGrain : IDatasetErasureGrain
             cancellationToken
         );
         if (manifest.ErasedAt != expected)
-            await VersionGrain(number).ReplaceAsync(manifest, cancellationToken);
+        {
+            // This write stops a stale activation, which may not know every version that is based on this one.
+            await _state.CommitAsync(_state.Current);
+            await Manifests.ReplaceAsync(manifest, cancellationToken);
+        }
 
         if (DatasetCommits.Resize(_state.Current, manifest) is { } resized)
         {

@@ -51,7 +51,7 @@ internal sealed partial class DatasetGrain : ITrashableGrain
         // Making the dataset private has removed the lineage of the versions in the trash.
         if (
             state.Privacy is not null
-            && await VersionGrain(entry.Version).GetAsync(cancellationToken) is { } manifest
+            && await Manifests.ReadAsync(entry.Version, cancellationToken) is { } manifest
         )
             await derivations.RecordAsync(
                 LineageNodeIds.Describe(_state.Current.Conceal(manifest)),

@@ -32,10 +32,16 @@ internal sealed partial class DatasetGrain(
     IRowExpressions sql,
     TimeProvider time,
     IGrainContext context,
-    ILogger<DatasetGrain> logger
+    IGrainFactory grains,
+    ILogger<DatasetGrain> logger,
+    IClusterUpgrade? upgrade = null
 ) : Grain, IDatasetGrain, IMovableGrain
 {
-    private readonly DurableState<DatasetState> _state = new(storage, context, logger);
+    private readonly DatasetStore _state = new(
+        context.GrainId.Key.ToString(),
+        new(storage, context, logger),
+        grains
+    );
     private readonly CatalogPublisher _catalog = new(context, catalog, logger);
     private readonly DatasetOptions _options = options.Value;
 
@@ -44,6 +50,8 @@ internal sealed partial class DatasetGrain(
     private int LatestVersion => _state.Current.Newest()?.Version ?? 0;
 
     private DatasetCommits Commits => new(Name, _options, time);
+
+    private ManifestStore Manifests => _state.Manifests;
 
     private DatasetHolds Holds => new(Name, projects);
 
@@ -76,14 +84,17 @@ internal sealed partial class DatasetGrain(
         var state = _state.Current;
         if (state.Versions.Count >= _options.VersionLimit)
             throw new ConflictException(
-                $"Dataset '{Name}' has {state.Versions.Count} versions, the maximum allowed; delete one first."
+                $"Dataset '{Name}' has {state.Versions.Count} versions, the maximum allowed ({DatasetOptions.Section}:{nameof(DatasetOptions.VersionLimit)}); delete one first."
             );
 
         PersonalDataChecks.CheckCommit(Name, commit, state.PersonalColumns);
         commit = await WithSyncAsync(commit, cancellationToken);
         var manifest = await BuildManifestAsync(commit, cancellationToken);
         DatasetChecks.CheckRows(manifest);
-        DatasetChecks.CheckSize(manifest, _options.MaxManifestBytes);
+        var isCompact =
+            state.IsCompact || upgrade is null || !await upgrade.IsOpenAsync(cancellationToken);
+        DatasetChecks.CheckSize(manifest, _options.MaxManifestBytes, isCompact);
+        var packed = isCompact ? await Manifests.PackAsync(manifest, cancellationToken) : null;
         var artifacts = DatasetCommits.FilesOf(manifest);
         // Blocking and unblocking rows must work even if the quota is used up.
         await (
@@ -92,12 +103,28 @@ internal sealed partial class DatasetGrain(
                 : ReferenceAsync()
         );
 
-        await _state.CommitAsync(state with { Pending = DatasetCommits.Begin(commit, manifest) });
+        var pending = DatasetCommits.Begin(commit, manifest, packed);
+        await _state.CommitAsync(state with { Pending = pending, IsCompact = isCompact });
         await CompletePendingAsync(cancellationToken);
         return _state.Current.Conceal(manifest);
 
-        Task ReferenceAsync() =>
-            references.AddAsync($"dataset/{manifest.Id}", artifacts, cancellationToken);
+        async Task ReferenceAsync()
+        {
+            var owner = $"dataset/{manifest.Id}";
+            if (
+                isCompact
+                && commit.AppendTo is not null
+                && await ReadVersionAsync(state.LastVersion, cancellationToken) is { } last
+            )
+                await references.AddNextVersionAsync(
+                    owner,
+                    artifacts,
+                    DatasetCommits.FilesOf(last),
+                    cancellationToken
+                );
+            else
+                await references.AddAsync(owner, artifacts, cancellationToken);
+        }
     }
 
     public async Task<DatasetSnapshot?> GetAsync(CancellationToken cancellationToken)
@@ -198,7 +225,7 @@ internal sealed partial class DatasetGrain(
                 $"Cannot append rows to version {appendTo} of dataset '{Name}', because the newest version is {LatestVersion}. Repeat the import to append to the newest version."
             );
 
-        return await VersionGrain(appendTo).GetAsync(cancellationToken)
+        return await Manifests.ReadAsync(appendTo, cancellationToken)
             ?? throw new UnavailableException(
                 $"The manifest of dataset {Name}@{appendTo} can't be read; try again."
             );
@@ -211,13 +238,15 @@ internal sealed partial class DatasetGrain(
         if (_state.Current.Pending is not { } pending)
             return;
 
-        var manifest = pending.Manifest;
-        await VersionGrain(manifest.Id.Version).CreateAsync(manifest, cancellationToken);
+        var manifest = await Manifests.CreateAsync(pending, cancellationToken);
+        // A version's grain records the lineage itself if it receives the whole manifest.
+        if (pending.Packed is not null)
+            await derivations.RecordAsync(LineageNodeIds.Describe(manifest), cancellationToken);
         // Notify before marking the commit as done, so that the next call notifies again after a failure.
         // Subscribers read the dataset only after this call has returned.
         await notices.NotifyAsync(Notices.Data(Name), cancellationToken);
 
-        await _state.CommitAsync(Commits.Complete(_state.Current, pending));
+        await _state.CommitAsync(Commits.Complete(_state.Current, pending, manifest));
         LogCommitted(manifest.Id, manifest.Rows, manifest.Bytes);
         await _catalog.PublishAsync(BuildCatalogChange);
     }
@@ -228,9 +257,9 @@ internal sealed partial class DatasetGrain(
         if (deleting.Count == 0)
             return;
 
+        await Manifests.DeleteAsync(deleting, cancellationToken);
         foreach (var version in deleting)
         {
-            await VersionGrain(version).DeleteAsync(cancellationToken);
             await references.ReleaseAsync($"dataset/{Name}@{version}", cancellationToken);
             LogDeleted(Name, version);
         }
@@ -246,12 +275,13 @@ internal sealed partial class DatasetGrain(
     {
         var number = version ?? LatestVersion;
         return HasVersion(number)
-            ? VersionGrain(number).GetAsync(cancellationToken)
+            ? Manifests.ReadAsync(number, cancellationToken)
             : Task.FromResult<DatasetManifest?>(null);
     }
 
     private bool HasVersion(int version) =>
-        _state.Current.Versions.Any(entry => entry.Version == version);
+        _state.Current.Versions.LastOrDefault(entry => entry.Version <= version)?.Version
+        == version;
 
     private NotFoundException DatasetNotFound() => new($"Dataset '{Name}' was not found.");
 
@@ -261,9 +291,6 @@ internal sealed partial class DatasetGrain(
                 $"Dataset '{Name}' has no version {version}; its newest version is {newest.Version}."
             )
             : DatasetNotFound();
-
-    private IDatasetVersionGrain VersionGrain(int version) =>
-        GrainFactory.GetGrain<IDatasetVersionGrain>(new DatasetVersionId(Name, version).ToString());
 
     [LoggerMessage(
         LogLevel.Information,

@@ -8,9 +8,9 @@ public sealed class DatasetOptions
     /// <summary>The configuration section name.</summary>
     public const string Section = "OrleansMl:Datasets";
 
-    /// <summary>Maximum versions per dataset. Each version adds about 300 bytes to the dataset's stored record. Default 1,000.</summary>
-    [Range(1, 10_000)]
-    public int VersionLimit { get; set; } = 1_000;
+    /// <summary>Maximum versions per dataset. Default 1,000,000.</summary>
+    [Range(1, 10_000_000)]
+    public int VersionLimit { get; set; } = 1_000_000;
 
     /// <summary>
     /// Maximum runs and model versions that may reference one dataset, across all its versions. Each reference adds about 60 bytes to the
@@ -26,8 +26,8 @@ public sealed class DatasetOptions
     public int RecentCommands { get; set; } = 200;
 
     /// <summary>
-    /// Maximum bytes of a dataset version's manifest (schema, list of shards and statistics) as JSON. The size is limited because the
-    /// manifest is sent between silos. Default 2 MiB.
+    /// Maximum bytes of a dataset version's manifest (schema and statistics) as JSON, without its value counts and its list of shards.
+    /// Default 2 MiB.
     /// </summary>
     [Range(1 << 10, 3 << 20)]
     public int MaxManifestBytes { get; set; } = 2 << 20;

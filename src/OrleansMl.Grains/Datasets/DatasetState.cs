@@ -67,4 +67,17 @@ internal sealed record DatasetState
     [Id(60)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DatasetPrivacy? Privacy { get; init; }
+
+    /// <summary>Whether the dataset is stored in the form that release 0.7.0 cannot read (ADR 0050). Once set, it stays set.</summary>
+    [Id(110)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsCompact { get; init; }
+
+    /// <summary>The first and last number of each run of consecutive versions. Only <see cref="DatasetStore"/> sees it.</summary>
+    [Id(111)]
+    public IReadOnlyList<int>? VersionRanges { get; init; }
+
+    /// <summary>The verdicts on the versions in <see cref="VersionRanges"/>.</summary>
+    [Id(112)]
+    public IReadOnlyList<DatasetVerdict>? Verdicts { get; init; }
 }

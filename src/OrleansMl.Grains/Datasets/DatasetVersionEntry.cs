@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Grains.Datasets;
@@ -7,6 +8,8 @@ namespace OrleansMl.Grains.Datasets;
 [Alias("oml.DatasetVersionEntry")]
 internal sealed record DatasetVersionEntry
 {
+    private const int MaxSourceLength = 500;
+
     [Id(0)]
     public required int Version { get; init; }
 
@@ -31,4 +34,33 @@ internal sealed record DatasetVersionEntry
     /// <summary>Null if the version was never validated.</summary>
     [Id(7)]
     public DatasetVerdict? Verdict { get; init; }
+
+    public static DatasetVersionEntry Of(DatasetManifest manifest, DatasetVerdict? verdict) =>
+        new()
+        {
+            Version = manifest.Id.Version,
+            Rows = manifest.Rows,
+            Bytes = manifest.Bytes,
+            Columns = manifest.Schema.Count,
+            Splits = manifest.Statistics.ToDictionary(split => split.Split, split => split.Rows),
+            Source = manifest.Source[..Math.Min(manifest.Source.Length, MaxSourceLength)],
+            CreatedAt = manifest.CreatedAt,
+            Verdict = verdict,
+        };
+
+    public static DatasetVersionEntry WithoutSummary(int version, DatasetVerdict? verdict) =>
+        new()
+        {
+            Version = version,
+            Rows = 0,
+            Bytes = 0,
+            Columns = 0,
+            Splits = ReadOnlyDictionary<string, long>.Empty,
+            Source = "",
+            CreatedAt = default,
+            Verdict = verdict,
+        };
+
+    /// <summary>Returns whether more than the number and the verdict is set. That always holds for the last and the newest unblocked version.</summary>
+    public bool HasSummary() => Columns > 0;
 }

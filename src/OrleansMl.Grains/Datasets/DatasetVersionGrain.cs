@@ -67,6 +67,28 @@ internal sealed class DatasetVersionGrain(
     public Task ReplaceAsync(DatasetManifest manifest, CancellationToken cancellationToken) =>
         StoreAsync(manifest, cancellationToken);
 
+    public Task<PackedManifest?> GetPackedAsync(CancellationToken cancellationToken)
+    {
+        // After a failed write, the record may have another base than this activation knows.
+        _state.ThrowIfBroken();
+        return Task.FromResult(_state.Current.Packed);
+    }
+
+    public async Task PutPackedAsync(PackedManifest packed, CancellationToken cancellationToken)
+    {
+        var stored = _state.Current.Packed;
+        if (stored is not null && stored.IsSameWrite(packed))
+            return;
+
+        var expected = stored is null ? 0 : stored.Revision + 1;
+        if (packed.Revision != expected || _state.Current.Manifest is not null)
+            throw new ConflictException(
+                $"The manifest of dataset {packed.Header.Id} was changed by another request; repeat the command."
+            );
+
+        await _state.CommitAsync(new DatasetVersionState { Packed = packed });
+    }
+
     public async Task DeleteAsync(CancellationToken cancellationToken)
     {
         _complete = null;

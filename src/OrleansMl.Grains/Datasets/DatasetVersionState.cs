@@ -7,10 +7,14 @@ namespace OrleansMl.Grains.Datasets;
 [Alias("oml.DatasetVersionState")]
 internal sealed record DatasetVersionState
 {
+    /// <summary>The manifest in the form of release 0.7.0 and earlier; null if it is <see cref="Packed"/>.</summary>
     [Id(0)]
     public DatasetManifest? Manifest { get; init; }
 
     /// <summary>Whether <see cref="IDatasetFilesGrain"/> holds the shards and image packs, which <see cref="Manifest"/> then omits.</summary>
     [Id(10)]
     public bool SharesFiles { get; init; }
+
+    [Id(20)]
+    public PackedManifest? Packed { get; init; }
 }

@@ -2,7 +2,7 @@ namespace OrleansMl.Grains.Datasets;
 
 /// <summary>
 /// Stores the file lists of a dataset's appended versions together, because each repeats almost all of its predecessor's. Keyed by the
-/// dataset's name, and called only by the version grains.
+/// dataset's name, and called only by the version grains, for manifests in the form of release 0.7.0.
 /// </summary>
 [Alias("oml.IDatasetFilesGrain")]
 internal interface IDatasetFilesGrain : IGrainWithStringKey

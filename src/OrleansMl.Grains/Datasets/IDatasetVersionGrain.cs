@@ -9,11 +9,11 @@ namespace OrleansMl.Grains.Datasets;
 [Alias("oml.IDatasetVersionGrain")]
 internal interface IDatasetVersionGrain : IGrainWithStringKey
 {
-    /// <summary>Stores the manifest. Idempotent.</summary>
+    /// <summary>Stores the manifest in the form of release 0.7.0. Idempotent.</summary>
     [Alias("Create")]
     Task CreateAsync(DatasetManifest manifest, CancellationToken cancellationToken);
 
-    /// <summary>Returns the manifest, or null if there is none.</summary>
+    /// <summary>Returns the manifest, or null if there is none or it is packed.</summary>
     [Alias("Get")]
     Task<DatasetManifest?> GetAsync(CancellationToken cancellationToken);
 
@@ -24,4 +24,12 @@ internal interface IDatasetVersionGrain : IGrainWithStringKey
     /// <summary>Replaces the manifest with one that an erasure has rewritten.</summary>
     [Alias("Replace")]
     Task ReplaceAsync(DatasetManifest manifest, CancellationToken cancellationToken);
+
+    /// <summary>Returns the packed manifest, or null if there is none.</summary>
+    [Alias("GetPacked")]
+    Task<PackedManifest?> GetPackedAsync(CancellationToken cancellationToken);
+
+    /// <summary>Stores the next revision of the packed manifest. Idempotent.</summary>
+    [Alias("PutPacked")]
+    Task PutPackedAsync(PackedManifest packed, CancellationToken cancellationToken);
 }

@@ -10,6 +10,7 @@ internal sealed record PendingCommit
     [Id(0)]
     public required string CommandId { get; init; }
 
+    /// <summary>The manifest, or only its header if <see cref="Packed"/> is set.</summary>
     [Id(1)]
     public required DatasetManifest Manifest { get; init; }
 
@@ -19,4 +20,7 @@ internal sealed record PendingCommit
     /// <summary>Verdicts on earlier versions that take effect with this one.</summary>
     [Id(3)]
     public DatasetRevision? Revision { get; init; }
+
+    [Id(4)]
+    public PackedManifest? Packed { get; init; }
 }

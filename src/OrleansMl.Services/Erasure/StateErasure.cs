@@ -52,11 +52,22 @@ internal sealed class StateErasure(IDatabaseSearch database, IGrainFactory grain
                 changes.Add((state, redacted));
 
             var rest = state.Type is "dataset"
-                ? ReportPrivacyPolicy(attempt, state.Key, redacted)
+                ? ReportPrivacyPolicy(attempt, state.Key, WithoutPendingDelta(redacted))
                 : redacted;
             if (attempt.Values.OccursIn(rest) || attempt.Values.OccursIn(state.Key))
                 mentions.Add(state.Type, state.Key);
         }
+    }
+
+    // Compressed bytes could spell a short value by chance. The step for datasets searches what they encode.
+    private static string WithoutPendingDelta(string json)
+    {
+        var root = JsonNode.Parse(json);
+        if (root?["pending"]?["packed"] is not JsonObject packed)
+            return json;
+
+        packed.Remove("delta");
+        return root.ToJsonString();
     }
 
     /// <summary>

@@ -14,7 +14,7 @@ internal sealed class SqlArtifactReferences(Database database, PendingArtifacts 
     private const int BatchSize = 1000;
 
     private const string SelectRows =
-        "SELECT owner, artifact, last_version FROM oml_artifact_reference";
+        $"SELECT owner, artifact, {DatasetReferenceRanges.LastVersion} FROM oml_artifact_reference";
 
     private readonly DatasetReferenceRanges _ranges = new(database);
 
@@ -25,7 +25,7 @@ internal sealed class SqlArtifactReferences(Database database, PendingArtifacts 
     )
     {
         if (ArtifactReference.ParseDatasetVersion(owner) is var (prefix, version))
-            await _ranges.AddAsync(prefix, version, ToJson(artifacts), cancellationToken);
+            await _ranges.AddAsync(prefix, version, artifacts, cancellationToken);
         else
             await ForEachBatchAsync(
                 "add artifact references",
@@ -38,13 +38,30 @@ internal sealed class SqlArtifactReferences(Database database, PendingArtifacts 
         pending.MarkReferenced(artifacts);
     }
 
+    public async Task AddNextVersionAsync(
+        string owner,
+        IReadOnlyCollection<ArtifactId> artifacts,
+        IReadOnlyCollection<ArtifactId> previous,
+        CancellationToken cancellationToken
+    )
+    {
+        var (prefix, version) =
+            ArtifactReference.ParseDatasetVersion(owner)
+            ?? throw new ArgumentException(
+                $"Expected a dataset version, got '{owner}'.",
+                nameof(owner)
+            );
+        await _ranges.AddNextAsync(prefix, version, artifacts, previous, cancellationToken);
+        pending.MarkReferenced(artifacts);
+    }
+
     public Task RemoveAsync(
         string owner,
         IReadOnlyCollection<ArtifactId> artifacts,
         CancellationToken cancellationToken
     ) =>
         ArtifactReference.ParseDatasetVersion(owner) is var (prefix, version)
-            ? _ranges.RemoveAsync(prefix, version, ToJson(artifacts), cancellationToken)
+            ? _ranges.RemoveAsync(prefix, version, artifacts, cancellationToken)
             : ForEachBatchAsync(
                 "remove artifact references",
                 $"DELETE FROM oml_artifact_reference WHERE owner = @owner AND {database.InJsonArray("artifact", "@artifacts")}",
@@ -141,7 +158,7 @@ internal sealed class SqlArtifactReferences(Database database, PendingArtifacts 
                     "read artifact references",
                     $"""
                     {SelectRows} WHERE {database.InJsonArray("artifact", "@artifacts")}
-                    UNION SELECT r.owner, p.part, r.last_version FROM oml_artifact_part p
+                    UNION SELECT r.owner, p.part, {DatasetReferenceRanges.LastVersion} FROM oml_artifact_part p
                     JOIN oml_artifact_reference r ON r.artifact = p.artifact WHERE {database.InJsonArray(
                         "p.part",
                         "@artifacts"
@@ -192,6 +209,6 @@ internal sealed class SqlArtifactReferences(Database database, PendingArtifacts 
         );
     }
 
-    private static string ToJson(IEnumerable<ArtifactId> artifacts) =>
+    internal static string ToJson(IEnumerable<ArtifactId> artifacts) =>
         JsonSerializer.Serialize(artifacts.Select(id => id.Hex));
 }

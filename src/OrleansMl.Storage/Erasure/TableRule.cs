@@ -28,6 +28,7 @@ internal sealed record TableRule(string Resource, params string[] Redacted)
             "oml_learner_range" => new("topic") { Searched = "grp" },
             // Offsets and sizes are not data, but could equal an erased number.
             "oml_artifact_part" => new("CAST(NULL AS text)") { Searched = "artifact, part" },
+            "oml_reference_head" => new("CAST(NULL AS text)") { Searched = "prefix" },
             "oml_catalogue" => new("key", "summary") { Fields = JsonEraser.ProseFields },
             "oml_audit" => new("subject"),
             "oml_event_id" => new("topic") { DeletesRows = true },

@@ -55,7 +55,14 @@ internal sealed class GrowingDataset(ClusterFixture cluster, ITestOutputHelper o
 
     public async Task TrainAfterFinishAsync()
     {
+        var parent = _latest;
         await AppendAsync();
+
+        // This version is stored as a delta against one that the previous release wrote.
+        Assert.Equal(parent.Shards, _latest.Shards.SkipLast(1));
+        var zones = _latest.Statistics.SelectMany(split => split.Columns[1].Values);
+        Assert.Equal(_latest.Rows, zones.Sum(zone => zone.Count));
+
         await MoveChampionAsync(
             await TrainAsync("finished", $"start_from: {Name}@champion\nrows: new")
         );

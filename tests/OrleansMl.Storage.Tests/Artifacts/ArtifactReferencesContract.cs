@@ -45,6 +45,43 @@ public abstract class ArtifactReferencesContract(
     }
 
     [Fact]
+    public async Task Appends_reference_exactly_their_files_despite_abandoned_commits_and_deletions()
+    {
+        var random = new Random(1);
+        HashSet<(string Owner, ArtifactId File)> expected = [];
+        ArtifactId[] previous = [];
+        for (var version = 1; version <= 60; version++)
+        {
+            var owner = $"dataset/a1@{version}";
+            // Every attempt leaves its references, and any of them may be the one that was committed.
+            var attempts = new ArtifactId[version % 5 == 0 ? 2 : 1][];
+            for (var i = 0; i < attempts.Length; i++)
+            {
+                attempts[i] =
+                [
+                    .. previous.Where(_ => random.Next(6) > 0).Union([Id(random.Next(20))]),
+                ];
+                await References.AddNextVersionAsync(owner, attempts[i], previous, Token);
+                expected.UnionWith(attempts[i].Select(file => (owner, file)));
+            }
+            previous = attempts[random.Next(attempts.Length)];
+
+            if (version % 7 == 0)
+            {
+                var deleted = $"dataset/a1@{version - random.Next(3)}";
+                await References.ReleaseAsync(deleted, Token);
+                expected.RemoveWhere(each => each.Owner == deleted);
+            }
+
+            var rows = await References.ReadAsync([.. Enumerable.Range(0, 20).Select(Id)], Token);
+            var stored = rows.SelectMany(row =>
+                row.GetOwners().Select(each => $"{(each, row.Artifact)}")
+            );
+            Assert.Equal(expected.Select(each => $"{each}").Order(), stored.Order());
+        }
+    }
+
+    [Fact]
     public async Task An_artifact_that_one_of_two_owners_releases_stays_referenced()
     {
         await References.AddAsync("dataset/a@1", [Id(1), Id(2)], Token);
