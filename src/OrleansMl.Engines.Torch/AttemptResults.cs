@@ -59,6 +59,7 @@ internal sealed class AttemptResults(
         trainer.Write(files);
         placement.Spill?.Release();
 
+        var warnings = leakage?.Complete(evaluations);
         return new TrainingOutcome
         {
             OnnxPath = IfWritten(files.OnnxPath),
@@ -72,11 +73,11 @@ internal sealed class AttemptResults(
             Evaluations = evaluations,
             Progress = trainer.Progress,
             TrainingSeconds = trainer.Seconds,
-            Warnings = leakage is null
+            Warnings = warnings is null
                 ? trainer.Warnings
                 :
                 [
-                    .. leakage.Complete(evaluations).Select(tables.Copies.Revise),
+                    .. warnings.Select(tables.Copies.Revise),
                     .. ThresholdTuning.Warnings(trainer.Model),
                     .. CoverageCheck.Warnings(trainer.Model, evaluations),
                 ],
@@ -96,7 +97,8 @@ internal sealed class AttemptResults(
                         ? evaluations
                         : [],
                     plan.Model.Trees is null ? choice.LossRecorder.Losses : [],
-                    trainer.Progress.Step
+                    trainer.Progress.Step,
+                    warnings
                 ),
             ],
         };

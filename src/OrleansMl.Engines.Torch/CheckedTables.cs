@@ -12,6 +12,7 @@ using OrleansMl.Core.Training.Online;
 using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Checks;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Datasets.Copies;
 using OrleansMl.Engines.Torch.Datasets.Embeddings;
 using OrleansMl.Engines.Torch.Datasets.Text;
 using OrleansMl.Engines.Torch.Diagnostics;
@@ -47,7 +48,7 @@ internal sealed class CheckedTables(
 
     private IReadOnlyList<string> _rowNotes = [];
 
-    public HoldoutCopies Copies { get; } = new(plan, context.Budget);
+    public HoldoutCopies Copies { get; } = new(plan, context.Budget, context.Job.DefaultsRevision);
 
     /// <summary>The size of the imported graphs' files.</summary>
     public long GraphBytes => _preflights.Sum(preflight => preflight.FileBytes);

@@ -140,7 +140,7 @@ public sealed class TorchTrainingEngine
         catch (Exception e) when (e is InvalidInputException or OperationCanceledException)
         {
             // A run that diverged or was cancelled needs its findings most.
-            diagnosis?.Complete([]);
+            diagnosis?.Complete([], []);
             throw;
         }
     }
@@ -199,7 +199,7 @@ public sealed class TorchTrainingEngine
 
         var results = new AttemptResults(job, choice, tables, placement, batcher);
         var outcome = results.Complete(trainer, leakage);
-        diagnosis?.Complete(outcome.Evaluations);
+        diagnosis?.Complete(outcome.Evaluations, outcome.Warnings ?? []);
         return outcome;
     }
 

@@ -26,6 +26,10 @@ internal static class SplitOptions
             "--stratify COLUMN",
             "Column to stratify the splits by."
         );
+        var key = command.Option<string?>(
+            "--key COLUMN",
+            "Column that identifies each row. A row then keeps its split when its other values change."
+        );
         var time = AddTime(command);
         var group = AddGroup(command);
         return session =>
@@ -37,6 +41,7 @@ internal static class SplitOptions
                 && session.Get(validation) is null
                 && session.Get(test) is null
                 && session.Get(stratify) is null
+                && session.Get(key) is null
                 && session.Get(time) is null
                 && session.Get(group) is null
             )
@@ -55,6 +60,7 @@ internal static class SplitOptions
                 Validation = session.Get(validation) ?? policy.Validation,
                 Test = session.Get(test) ?? policy.Test,
                 StratifyBy = session.Get(stratify),
+                Key = session.Get(key),
                 Time = session.Get(time),
                 Group = session.Get(group),
             };

@@ -149,6 +149,7 @@ internal sealed class AutoImport(
         {
             Kind = policy.Kind is SplitKind.Random ? SplitKind.Hash : policy.Kind,
             StratifyBy = null,
+            Key = null,
             Time = time ?? policy.Time,
             Group = group ?? policy.Group,
         };

@@ -96,6 +96,8 @@ internal static class OptionMessages
                 "Lower Iterations, add properties that identify rows to Ignore, or add rows.",
             TrainingWarningCodes.TrainTestOverlap =>
                 "Remove the duplicates, or set Splits.Group so that the rows of one entity stay in one split.",
+            TrainingWarningCodes.BiasedSplit =>
+                "Set another Splits.Seed, so that the rows are imported again.",
             TrainingWarningCodes.TemporalLeakage =>
                 $"Set Splits = new() {{ Time = \"{warning.Column}\" }}.",
             TrainingWarningCodes.GroupLeakage =>

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using OrleansMl.Client.Rows;
+using OrleansMl.Client.Typed.Lifecycle;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 
@@ -9,6 +10,7 @@ namespace OrleansMl.Client.Typed;
 internal sealed class TrainingColumns<TRow>
 {
     private readonly List<RowMember> _columns = [];
+    private readonly List<RowMember> _key;
 
     /// <param name="label">The predicted member; null for a task without labels.</param>
     /// <param name="only">The members that a task reads besides the label; null for all that can be inputs.</param>
@@ -26,6 +28,7 @@ internal sealed class TrainingColumns<TRow>
                 $"{label.Place} is the label, so it cannot be ignored."
             );
 
+        _key = FindKey(label);
         var readers = label is null ? null : new MemberReaders(label);
         foreach (var member in RowType.FlatMembersOf(typeof(TRow)))
         {
@@ -80,7 +83,28 @@ internal sealed class TrainingColumns<TRow>
         };
 
     /// <summary>Writes a row as a JSON object.</summary>
-    public ReadOnlyMemory<byte> Write(TRow row) => RowType.Write(row, _columns);
+    public ReadOnlyMemory<byte> Write(TRow row)
+    {
+        var values = RowType.Write(row, _columns);
+        if (_key.Count == 0 || _columns.Count == 0)
+            return values;
+
+        return RowKeys.Add(values.Span, RowType.Write(row, _key).Span);
+    }
+
+    /// <summary>Returns the members whose values decide a row's split; none if the options split the rows in another way.</summary>
+    private List<RowMember> FindKey(RowMember? label) =>
+        Options.Splits
+            is null
+                or { Kind: SplitKind.Hash, StratifyBy: null, Time: null, Group: null, Key: null }
+            ?
+            [
+                .. RowType
+                    .FlatMembersOf(typeof(TRow))
+                    .Where(member => member.Kind is not null && member.Name != label?.Name)
+                    .Where(EntityConventions.IsKey),
+            ]
+            : [];
 
     private static string List(List<RowMember> members) =>
         string.Join(", ", members.Select(member => member.Place));
@@ -149,8 +173,9 @@ internal sealed class TrainingColumns<TRow>
                 $"another property matches the column '{member.Column}'",
             { Kind: null } => $"its type {member.Type.Name} cannot be a column",
             _ when readers?.Contains(member) is true => "it is computed from the label",
-            _ when EntityConventions.IsKey(member) && member.Column != Options.Splits?.Group =>
-                "it is the key",
+            _ when EntityConventions.IsKey(member)
+                    && member.Column != Options.Splits?.Group
+                    && member.Column != Options.Splits?.Key => "it is the key",
             { ExcludedBy: { } attribute } when !IsConfigured(member) => $"it has {attribute}",
             _ => null,
         };
@@ -159,9 +184,14 @@ internal sealed class TrainingColumns<TRow>
     private bool IsConfigured(RowMember member) =>
         (
             Options.Splits is { } splits
-            && new[] { splits.Time, splits.Group, splits.StratifyBy, splits.Column }.Contains(
-                member.Column
-            )
+            && new[]
+            {
+                splits.Time,
+                splits.Group,
+                splits.StratifyBy,
+                splits.Column,
+                splits.Key,
+            }.Contains(member.Column)
         )
         || Regex.IsMatch(
             Options.Yaml ?? "",

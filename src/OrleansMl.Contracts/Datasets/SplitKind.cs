@@ -6,8 +6,8 @@ namespace OrleansMl.Contracts.Datasets;
 public enum SplitKind
 {
     /// <summary>
-    /// Each row is assigned to a split by a hash of the row's content and the seed. With hashing, a row's split does not depend on any
-    /// other row.
+    /// Each row is assigned to a split by a hash of the row's content and the seed. Copies of a record stay in one split, and rows
+    /// that are equal by chance are spread over the splits.
     /// </summary>
     Hash = 0,
 

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Datasets;
 
 /// <summary>How to assign rows to the train, validation and test splits.</summary>
@@ -5,6 +7,9 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.SplitPolicy")]
 public sealed record SplitPolicy
 {
+    /// <summary>The name of a column that an import uses as the <see cref="Key"/>, except for copies of a record, and does not store.</summary>
+    public const string TransientKey = "__key";
+
     /// <summary>The method of assigning rows to splits.</summary>
     [Id(0)]
     public SplitKind Kind { get; init; }
@@ -60,4 +65,20 @@ public sealed record SplitPolicy
     /// </summary>
     [Id(9)]
     public SplitBoundary? ValidationUntil { get; init; }
+
+    /// <summary>
+    /// The column that identifies each row, such as an order number. Its hash decides the split, so a row keeps its split when its other
+    /// values change. If null, the whole row is hashed.
+    /// </summary>
+    [Id(10)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Key { get; init; }
+
+    /// <summary>
+    /// Whether an import moved repeated rows after comparing them with the others, so that a row's split can depend on other rows. The importer
+    /// computes this value.
+    /// </summary>
+    [Id(11)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SpreadsRepeats { get; init; }
 }

@@ -36,6 +36,9 @@ public static class TrainingWarningCodes
     /// <summary>A forecast's backtest windows lack something that its horizon may hold, such as a promotion or last year's peak.</summary>
     public const string UnrepresentativeBacktest = "unrepresentative_backtest";
 
+    /// <summary>Rows that are equal by chance were kept in one split, so the training rows misrepresent the target.</summary>
+    public const string BiasedSplit = "biased_split";
+
     /// <summary>All warning codes. A promotion rule can refer only to the codes in this list.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
@@ -49,5 +52,6 @@ public static class TrainingWarningCodes
         RolledBackStart,
         Coverage,
         UnrepresentativeBacktest,
+        BiasedSplit,
     ];
 }

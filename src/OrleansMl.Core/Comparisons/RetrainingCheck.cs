@@ -43,7 +43,7 @@ internal sealed record RetrainingCheck(
         var policy = after.Splits with { TrainUntil = null, ValidationUntil = null };
         if (policy != before.Splits with { TrainUntil = null, ValidationUntil = null })
             return false;
-        if (policy is not { Time: null, Group: null, Column: null })
+        if (policy is not { Time: null, Group: null, Column: null, Key: null })
             return true;
 
         // The hash covers every column.
@@ -51,6 +51,27 @@ internal sealed record RetrainingCheck(
             && before
                 .Schema.Select(column => (column.Name, column.Kind))
                 .SequenceEqual(after.Schema.Select(column => (column.Name, column.Kind)));
+    }
+
+    /// <summary>
+    /// Checks whether the served version scores the new test rows more like its training rows than like its own test rows. No manifest shows
+    /// that rows moved between splits because a value changed, or because their keys were generated again.
+    /// </summary>
+    public bool RecognizesTestRows()
+    {
+        if (
+            Comparison is not { Slices: [var all, ..] }
+            || TestOf(Served) is not { } test
+            || Served.FirstOrDefault(each => each.Split == "train") is not { } train
+        )
+            return false;
+
+        var loss = test.Metrics.ContainsKey(MetricNames.LogLoss)
+            ? MetricNames.LogLoss
+            : MetricNames.MeanAbsoluteError;
+        var seen = train.Metrics.GetValueOrDefault(loss, double.NaN);
+        var unseen = test.Metrics.GetValueOrDefault(loss, double.NaN);
+        return unseen > SimilarLossRatio * seen && Find(all, loss)?.Served < (seen + unseen) / 2;
     }
 
     /// <summary>Returns the reason to keep the served version; null if there is none.</summary>
@@ -132,15 +153,12 @@ internal sealed record RetrainingCheck(
         change > MinRelativeChange * Math.Abs(served)
         && (metric != MetricNames.LogLoss || change > MinLogLossChange);
 
-    private static (double Own, double Served)? Find(SliceScore slice, string metric)
-    {
-        var name = System.Text.Json.JsonNamingPolicy.SnakeCaseLower;
-        return
-            slice.Metrics.Keys.FirstOrDefault(key => name.ConvertName(key) == metric) is { } found
-            && slice.Against.TryGetValue(found, out var served)
+    private static (double Own, double Served)? Find(SliceScore slice, string metric) =>
+        slice.Metrics.Keys.FirstOrDefault(key => ComparedMetrics.ToTrainingName(key) == metric)
+            is { } found
+        && slice.Against.TryGetValue(found, out var served)
             ? (slice.Metrics[found], served)
             : null;
-    }
 
     // A weak model beats its baseline on some samples and not on others. Outliers in the labels would hide a difference in squared errors.
     private bool IsSimilar() =>

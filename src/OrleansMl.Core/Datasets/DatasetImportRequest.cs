@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Datasets.Queries;
+using OrleansMl.Core.Datasets.Splitting.Repeats;
 
 namespace OrleansMl.Core.Datasets;
 
@@ -16,6 +17,8 @@ public sealed record DatasetImportRequest
     public required IReadOnlyList<DatasetSourceFile> Files { get; init; }
 
     public SplitPolicy Splits { get; init; } = new();
+
+    public RepeatHandling Repeats { get; init; }
 
     /// <summary>Per-column overrides of the inferred kinds.</summary>
     public IReadOnlyDictionary<string, ColumnKind> ColumnKinds { get; init; } =

@@ -77,6 +77,14 @@ public sealed class SplitAssigner
             throw new InvalidInputException(
                 $"splits: rows cannot be split both at random and by the time column '{time}'. Remove either the random split or the time column."
             );
+        if (
+            policy
+            is { Key: { } key }
+                and not { Kind: SplitKind.Hash, StratifyBy: null, Time: null, Group: null }
+        )
+            throw new InvalidInputException(
+                $"splits: the key '{key}' needs a split by hash, without a stratification, time or group column. Remove the key or the other setting."
+            );
         if (policy.Time is not null && policy.Time == policy.Group)
             throw new InvalidInputException(
                 $"splits: the time column and the group column must be different, but both are '{policy.Time}'. Remove the group column: rows with equal times already stay in the same split."

@@ -8,6 +8,9 @@ namespace OrleansMl.Core.Privacy;
 /// <summary>Reads, validates and applies the policies of private datasets.</summary>
 public static class PrivacyPolicies
 {
+    /// <summary>The name of a split by hash whose treatment of equal rows depended on the other rows.</summary>
+    internal const string SplitOfRepeats = "split of repeated rows";
+
     private const int MaxDeclaredCharacters = 500_000;
 
     /// <summary>Reads a policy from YAML or JSON.</summary>
@@ -125,6 +128,7 @@ public static class PrivacyPolicies
                 { Group: not null } => "split by group",
                 { StratifyBy: not null } => "stratified split",
                 { Kind: SplitKind.Random } => "random split",
+                { SpreadsRepeats: true } => SplitOfRepeats,
                 _ => null,
             };
     }

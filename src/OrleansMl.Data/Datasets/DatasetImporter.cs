@@ -8,6 +8,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Data.Datasets.Images;
+using OrleansMl.Data.Datasets.Splitting;
 using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets;
@@ -38,6 +39,23 @@ internal sealed class DatasetImporter(
         var result = await ImportAsync(run, request, cancellationToken);
         if (SplitColumns.DescribeChange(request.Splits, request.AppendTo) is { } warning)
             result = result with { Reading = [.. result.Reading, warning] };
+        if (result.Shards.Count > 0 && run.Hashes?.Counts is { } counts)
+        {
+            using var spreader = new RepeatSpreader(
+                artifacts,
+                StoreAsync,
+                directory.Path,
+                cancellationToken
+            );
+            var added = new DatasetStatistics(result.Schema, limits.StatisticsLimits);
+            if (await spreader.SpreadAsync(result, request.AppendTo, counts, added) is { } spread)
+                return result with
+                {
+                    Shards = spread,
+                    Splits = result.Splits with { SpreadsRepeats = true },
+                    Statistics = run.Recount(added),
+                };
+        }
         if (result.Shards.Count == 0 || !SplitColumns.DecideSplits(result.Splits))
             return result;
 
@@ -88,7 +106,7 @@ internal sealed class DatasetImporter(
             return new DatasetImportResult(
                 schema,
                 shards.ConvertAll(shard => shard with { Units = units }),
-                request.Splits,
+                run.Hashes?.Policy ?? request.Splits,
                 statistics,
                 string.Join(", ", request.Files.Select(f => f.Name))
             )

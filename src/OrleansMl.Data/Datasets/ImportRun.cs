@@ -6,6 +6,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Data.Datasets.Images;
+using OrleansMl.Data.Datasets.Splitting;
 using OrleansMl.Data.Datasets.Tables;
 using static System.FormattableString;
 
@@ -25,6 +26,7 @@ internal sealed class ImportRun : IDisposable
     private readonly KnownImages _known;
     private readonly SemaphoreSlim _inFlight;
     private ShardWriter? _writer;
+    private IReadOnlyList<DatasetColumn> _schema = [];
     private int _count;
     private long _rows;
 
@@ -49,6 +51,13 @@ internal sealed class ImportRun : IDisposable
 
     /// <summary>The notes about skipped and duplicate images; complete when <see cref="Execute"/> has returned.</summary>
     public IReadOnlyList<string> ImageNotes { get; private set; } = [];
+
+    /// <summary>Null unless the rows are split by hash; complete when <see cref="Execute"/> has returned.</summary>
+    public SplitHashes? Hashes { get; private set; }
+
+    /// <summary>Returns the whole version's statistics after the added rows were split again.</summary>
+    public IReadOnlyList<SplitStatistics> Recount(DatasetStatistics added) =>
+        Result(_schema, added, _request.AppendTo).Statistics;
 
     /// <summary>Signals that a shard was stored and its file deleted, allowing the next one through.</summary>
     public void OnShardStored() => _inFlight.Release();
@@ -142,9 +151,13 @@ internal sealed class ImportRun : IDisposable
     )
     {
         var splits = _request.Splits;
-        // The split column is metadata, not data.
+        // The split column and the transient key are metadata, not data.
         var kept = source
             .Schema.Where(c => splits.Kind != SplitKind.Given || c.Name != splits.Column)
+            .Where(c =>
+                c.Name != SplitPolicy.TransientKey
+                || _request.AppendTo?.Schema.Any(stored => stored.Name == c.Name) is true
+            )
             .ToArray();
         CheckColumns(kept);
         var parent = _request.AppendTo;
@@ -153,6 +166,7 @@ internal sealed class ImportRun : IDisposable
             .Select(c => source.Schema.TakeWhile(s => s.Name != c.Name).Count())
             .ToArray();
         var splitter = new RowSplitter(_request, source.Schema, schema, source.ProvidesTestSplit);
+        Hashes = splitter.Hashes;
         var duplicates = new DuplicateImages(schema, splits, _known);
         var statistics = new DatasetStatistics(schema, _options.StatisticsLimits);
         var masks = new MaskInventory(schema);
@@ -186,10 +200,11 @@ internal sealed class ImportRun : IDisposable
             throw new InvalidInputException(
                 $"Dataset '{_request.Name}': expected at least one row, got none in {string.Join(", ", _request.Files.Select(f => f.Name))}."
             );
-        return Result([.. schema.Select(masks.Describe)], statistics, parent);
+        _schema = [.. schema.Select(masks.Describe)];
+        return Result(_schema, statistics, parent);
     }
 
-    private (IReadOnlyList<DatasetColumn>, IReadOnlyList<SplitStatistics>) Result(
+    private (IReadOnlyList<DatasetColumn> Schema, IReadOnlyList<SplitStatistics> Statistics) Result(
         IReadOnlyList<DatasetColumn> schema,
         DatasetStatistics statistics,
         DatasetManifest? parent

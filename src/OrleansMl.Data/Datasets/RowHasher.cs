@@ -23,6 +23,18 @@ internal sealed class RowHasher(IReadOnlyList<DatasetColumn> schema)
         return XxHash3.HashToUInt64(_row.AsSpan(0, _length));
     }
 
+    public ulong[] HashCells(IReadOnlyList<ColumnBatch> columns, int row)
+    {
+        var hashes = new ulong[columns.Count];
+        for (var i = 0; i < hashes.Length; i++)
+        {
+            _length = 0;
+            Append(columns[i], _kinds[i], _widths[i], row);
+            hashes[i] = XxHash3.HashToUInt64(_row.AsSpan(0, _length));
+        }
+        return hashes;
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Append(ColumnBatch values, ColumnKind kind, int width, int row)
     {

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Splitting;
+using OrleansMl.Data.Datasets.Splitting;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -10,7 +11,6 @@ internal sealed class RowSplitter
 {
     private readonly SplitPolicy _policy;
     private readonly SplitAssigner _assigner;
-    private readonly RowHasher? _hasher;
     private readonly int _column = -1;
     private readonly ColumnKind _kind;
     private byte[] _splits = [];
@@ -40,7 +40,7 @@ internal sealed class RowSplitter
             request.AppendTo?.Statistics
         );
         if (_policy.Kind == SplitKind.Hash && _policy.StratifyBy is null)
-            _hasher = new RowHasher(schema);
+            Hashes = new SplitHashes(request, sourceSchema, schema);
         if ((_policy.Column ?? _policy.StratifyBy) is not { } name)
             return;
         _column = sourceSchema.TakeWhile(c => c.Name != name).Count();
@@ -54,6 +54,9 @@ internal sealed class RowSplitter
                 $"splits: column '{name}' has the type {_kind}. To split or stratify by a column, its type must be Text, Integer, Boolean or Date."
             );
     }
+
+    /// <summary>Null unless the rows are split by hash.</summary>
+    public SplitHashes? Hashes { get; }
 
     /// <summary>Returns one split per row, in an array that the next call reuses.</summary>
     /// <param name="batch">The source's rows.</param>
@@ -74,7 +77,7 @@ internal sealed class RowSplitter
                 _column < 0 ? default : ColumnText.Of(batch.Columns[_column], _kind, row, buffer);
             _splits[row] = _policy.Column is { } name
                 ? GivenSplit.OfValue(value, name, _rows)
-                : _assigner.Assign(_hasher?.Hash(columns, row) ?? 0, value);
+                : _assigner.Assign(Hashes?.Next(batch, columns, row) ?? 0, value);
         }
         return _splits;
     }

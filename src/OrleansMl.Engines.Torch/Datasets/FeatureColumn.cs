@@ -19,6 +19,16 @@ internal abstract record FeatureColumn
             _ => ((Dense)this).Values,
         };
 
+    /// <summary>Returns a row as it is stored.</summary>
+    public ReadOnlySpan<byte> BytesOf(int row) =>
+        this switch
+        {
+            Image image => image.Rows[row],
+            Category category => MemoryMarshal.AsBytes(category.Index[row]),
+            Sparse sparse => MemoryMarshal.AsBytes(sparse.Values[row]),
+            _ => MemoryMarshal.AsBytes(((Dense)this).Values[row]),
+        };
+
     /// <summary>Concatenates this column's rows from two splits.</summary>
     public FeatureColumn Concat(FeatureColumn more) =>
         (this, more) switch

@@ -66,7 +66,10 @@ internal sealed class RunDiagnosis
 
     /// <summary>Reports the final findings and the history.</summary>
     /// <param name="evaluations">The model's scores; empty if the training failed or was stopped.</param>
-    public void Complete(IReadOnlyList<Evaluation> evaluations)
+    public void Complete(
+        IReadOnlyList<Evaluation> evaluations,
+        IReadOnlyList<TrainingWarning> warnings
+    )
     {
         if (_training is not var (model, rows))
             return;
@@ -81,6 +84,14 @@ internal sealed class RunDiagnosis
                 output => ProbeSampler.Sample(model.Model, rows, output)
             ).Run(evaluations, faults.Count > 0)
         );
+
+        // These are symptoms of a biased split, and their advice would not help.
+        if (warnings.Any(warning => warning.Code == TrainingWarningCodes.BiasedSplit))
+            findings.RemoveAll(finding =>
+                finding.Code
+                    is TrainingFindingCodes.Overfitting
+                        or TrainingFindingCodes.MemorizedNoise
+            );
 
         var path = Path.Combine(_job.ScratchDirectory, "history.json");
         using (var file = File.Create(path))

@@ -89,7 +89,8 @@ internal sealed class FittedTraining : ITrainingAttempt
                         config,
                         GetTrainingRows(0),
                         plan.Model,
-                        _members[0].Plan.Trainer.Seed
+                        _members[0].Plan.Trainer.Seed,
+                        job.DefaultsRevision
                     ),
                 _ => sizeof(int) * (long)GetTrainingRows(0).Rows
             );

@@ -1,7 +1,9 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Datasets.Copies;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Engines.Torch.Estimators;
@@ -50,7 +52,8 @@ internal sealed class FoldPlan
         CrossValidationConfig config,
         SplitTable table,
         ModelPlan model,
-        long seed
+        long seed,
+        int revision = DefaultsRevisions.RepeatedRows
     )
     {
         if (table.Rows < 2 * config.Folds)
@@ -59,22 +62,24 @@ internal sealed class FoldPlan
             );
 
         var order = Shuffled(table.Rows, seed);
-        var duplicates = IdenticalInputs.Find(table, model);
+        var copies = RowCopies.Find(table, model, revision);
         // A later row with the same inputs but its own outcome is a new observation.
-        if (config.Time is not null && duplicates is { AreCopies: false })
+        var duplicates = config.Time is null ? copies?.Relatives : copies?.Originals;
+        var count = duplicates?.Where((first, row) => first != row).Count() ?? 0;
+        if (count == 0)
             duplicates = null;
 
         var notes = Describe(config, table);
         if (duplicates is not null && Assign(config, table, order, duplicates) is { } together)
         {
             notes.Add(
-                $"Rows with the same inputs were kept in the same fold ({duplicates.Count:N0} duplicates)."
+                $"Rows with the same inputs were kept in the same fold ({count:N0} duplicates)."
             );
             return new FoldPlan(together, config, notes);
         }
         if (duplicates is not null)
             notes.Add(
-                $"{duplicates.Count:N0} duplicate rows could not be kept in the same fold as their originals, because at least one fold would then be empty. The scores may be optimistic; remove the duplicates or use fewer folds."
+                $"{count:N0} duplicate rows could not be kept in the same fold as their originals, because at least one fold would then be empty. The scores may be optimistic; remove the duplicates or use fewer folds."
             );
 
         var folds =
@@ -120,7 +125,7 @@ internal sealed class FoldPlan
         CrossValidationConfig config,
         SplitTable table,
         int[] order,
-        IdenticalInputs? duplicates
+        int[]? duplicates
     )
     {
         var folds = new int[table.Rows];

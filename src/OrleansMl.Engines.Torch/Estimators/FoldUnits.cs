@@ -31,10 +31,10 @@ internal sealed class FoldUnits(int rows)
     }
 
     /// <summary>Joins each row with its duplicates.</summary>
-    public void JoinDuplicates(IdenticalInputs duplicates)
+    public void JoinDuplicates(int[] originals)
     {
         for (var row = 0; row < rows; row++)
-            Join(row, duplicates.First[row]);
+            Join(row, originals[row]);
     }
 
     private void Join(int row, int other) => _parents[Of(row)] = Of(other);

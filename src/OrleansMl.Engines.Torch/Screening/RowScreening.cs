@@ -9,7 +9,6 @@ using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Schedules;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Datasets.Embeddings;
-using OrleansMl.Engines.Torch.Diagnostics;
 using OrleansMl.Engines.Torch.Estimators;
 
 namespace OrleansMl.Engines.Torch.Screening;

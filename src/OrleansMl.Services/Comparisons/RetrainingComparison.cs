@@ -95,7 +95,10 @@ internal sealed class RetrainingComparison(IGrainFactory grains, RunTasks tasks)
         var comparison = check.Comparison;
         var reason =
             $"it is not clearly worse than {comparison.Against}: {Promotions.Describe(comparison.Slices)}";
-        if (await MayHaveSeenAsync(trained, comparison.Dataset, cancellationToken))
+        if (
+            check.RecognizesTestRows()
+            || await MayHaveSeenAsync(trained, comparison.Dataset, cancellationToken)
+        )
         {
             check = check with { UsesOwnScores = true };
             reason +=

@@ -3,6 +3,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.DryRuns;
 using OrleansMl.Core.Effects;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Datasets.Browsing;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Validation;
@@ -19,7 +20,8 @@ public sealed class ImportDryRun(
     IRowExpressions sql,
     TimeProvider time,
     ImportSuppression? suppression = null,
-    Lazy<IChangeEffects>? effects = null
+    Lazy<IChangeEffects>? effects = null,
+    IClusterUpgrade? upgrade = null
 )
 {
     private const int ShownRows = 5;
@@ -48,7 +50,13 @@ public sealed class ImportDryRun(
             await protection.PlanAsync(import, parent, cancellationToken),
             suppression is null
                 ? null
-                : await suppression.FindAsync(import.Dataset, cancellationToken)
+                : await suppression.FindAsync(import.Dataset, cancellationToken),
+            await ImportRequests.ChooseRepeatsAsync(
+                import.Dataset,
+                privateDatasets,
+                upgrade,
+                cancellationToken
+            )
         );
 
         using var scratch = importers.Create();

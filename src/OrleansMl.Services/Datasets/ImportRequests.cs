@@ -2,7 +2,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Core.Datasets.Splitting.Repeats;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Datasets;
@@ -27,12 +29,27 @@ internal static class ImportRequests
             $"dataset '{name}' has no version to append to: import it first."
         );
 
+    public static async Task<RepeatHandling> ChooseRepeatsAsync(
+        string dataset,
+        PrivateDatasets privateDatasets,
+        IClusterUpgrade? upgrade,
+        CancellationToken cancellationToken
+    )
+    {
+        if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
+            return RepeatHandling.KeepTogether;
+        return await privateDatasets.ContainsAsync(dataset, cancellationToken)
+            ? RepeatHandling.Spread
+            : RepeatHandling.Analyze;
+    }
+
     public static DatasetImportRequest Create(
         ImportSpec import,
         IReadOnlyList<DatasetSourceFile> files,
         DatasetManifest? parent,
         PersonalDataPlan personalData,
-        ErasedValues? erased
+        ErasedValues? erased,
+        RepeatHandling repeats
     ) =>
         new()
         {
@@ -45,6 +62,7 @@ internal static class ImportRequests
             ClassNames = import.Options.ClassNames ?? [],
             SkipBadImages = import.Options.SkipBadImages,
             AppendTo = parent,
+            Repeats = repeats,
             PersonalData = personalData,
             CreateFilter = erased is null ? null : schema => new RowEraser(erased, schema),
         };

@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Core.Datasets.Splitting.Repeats;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
@@ -23,6 +24,8 @@ internal sealed class ImportStages(
     IDatasetImporter importer,
     DataValidation validation,
     ImportSuppression? suppression,
+    PrivateDatasets privateDatasets,
+    IClusterUpgrade? upgrade,
     TimeProvider time
 )
 {
@@ -30,6 +33,17 @@ internal sealed class ImportStages(
 
     public async Task<ErasedValues?> FindErasedAsync(ImportSpec import, CancellationToken stop) =>
         suppression is null ? null : await suppression.FindAsync(import.Dataset, stop);
+
+    public Task<RepeatHandling> ChooseRepeatsAsync(
+        ImportSpec import,
+        CancellationToken cancellationToken
+    ) =>
+        ImportRequests.ChooseRepeatsAsync(
+            import.Dataset,
+            privateDatasets,
+            upgrade,
+            cancellationToken
+        );
 
     public async Task<DatasetImportResult> ReadAsync(
         DatasetImportRequest request,

@@ -6,7 +6,9 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Core.Datasets.Splitting.Repeats;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Datasets.Sources;
@@ -30,7 +32,8 @@ public sealed class ImportWork(
     PrivateDatasets privateDatasets,
     TimeProvider time,
     ImportSuppression? suppression = null,
-    SourceImport? sources = null
+    SourceImport? sources = null,
+    IClusterUpgrade? upgrade = null
 ) : IWork<ImportSpec, ImportedDataset>
 {
     public const string Kind = "import";
@@ -38,7 +41,15 @@ public sealed class ImportWork(
     /// <summary>The progress counter reported in addition to bytes.</summary>
     public const string Rows = "rows";
 
-    private readonly ImportStages _stages = new(grains, importer, validation, suppression, time);
+    private readonly ImportStages _stages = new(
+        grains,
+        importer,
+        validation,
+        suppression,
+        privateDatasets,
+        upgrade,
+        time
+    );
 
     public static WorkTraits Traits =>
         new()
@@ -116,7 +127,8 @@ public sealed class ImportWork(
     {
         var options = work.Document.Options;
         var personalData = await protection.PlanAsync(import, parent, stop);
-        var origin = OriginOf(import, personalData);
+        var repeats = await _stages.ChooseRepeatsAsync(import, stop);
+        var origin = OriginOf(import, personalData, repeats);
         var erased = await _stages.FindErasedAsync(import, stop);
         if (
             origin is not null
@@ -155,7 +167,7 @@ public sealed class ImportWork(
                     ],
                 };
             result = await _stages.ReadAsync(
-                ImportRequests.Create(import, files, parent, personalData, erased),
+                ImportRequests.Create(import, files, parent, personalData, erased, repeats),
                 work,
                 stop
             );
@@ -186,7 +198,11 @@ public sealed class ImportWork(
     /// Computes the version's origin. It includes the reader, since another build may parse the same files differently. Returns null if a
     /// file's content hash is unknown.
     /// </summary>
-    private DatasetOrigin? OriginOf(ImportSpec spec, PersonalDataPlan personalData)
+    private DatasetOrigin? OriginOf(
+        ImportSpec spec,
+        PersonalDataPlan personalData,
+        RepeatHandling repeats
+    )
     {
         if (spec.Files.Any(file => file.Artifact is null))
             return null;
@@ -201,6 +217,7 @@ public sealed class ImportWork(
             Hash = Derivations.HashOf([
                 Kind,
                 $"{importer.GetType().Module.ModuleVersionId}",
+                $"{repeats}",
                 JsonSerializer.Serialize(options, ContractsJson.Options),
                 .. spec.Files.Select(file => $"{file.Name}/{file.Artifact}"),
                 .. projects.CacheScopeOf(spec.Dataset),

@@ -56,6 +56,7 @@ public sealed class LabeledDatasetWriter(ILocalArtifacts artifacts, IDatasetShar
             Splits = source.Splits with
             {
                 StratifyBy = kept.Find(column => column.Name == source.Splits.StratifyBy)?.Name,
+                Key = kept.Find(column => column.Name == source.Splits.Key)?.Name,
             },
             Statistics = groups
                 .Select(group => group.ToStatistics())

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Splitting.Repeats;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Leakage;
@@ -191,6 +192,23 @@ public sealed class LeakageChecksTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(20)]
+    [InlineData(500)]
+    public async Task A_split_that_kept_coinciding_rows_together_is_reported_until_they_are_imported_again(
+        int products
+    )
+    {
+        var rows = Draw(3_000, _ => _random.Next(products))
+            .Select(id => $"{Math.Sin(id)},{Math.Cos(id)},{_random.Next(2)}");
+        string[] lines = ["price,weight,y", .. rows];
+
+        var stored = await CheckAsync(lines, "binary", repeats: RepeatHandling.KeepTogether);
+
+        Assert.Equal(TrainingWarningCodes.BiasedSplit, Assert.Single(stored).Code);
+        Assert.Empty(await CheckAsync(lines, "binary"));
+    }
+
     private static List<T> Draw<T>(int rows, Func<int, T> row) =>
         [.. Enumerable.Range(0, rows).Select(row)];
 
@@ -198,7 +216,8 @@ public sealed class LeakageChecksTests : IDisposable
         IEnumerable<string> lines,
         string type,
         SplitPolicy? splits = null,
-        string keys = ""
+        string keys = "",
+        RepeatHandling repeats = RepeatHandling.Analyze
     )
     {
         var request = new DatasetImportRequest
@@ -206,6 +225,7 @@ public sealed class LeakageChecksTests : IDisposable
             Name = "d",
             Files = [_import.File("d.csv", string.Join('\n', lines))],
             Splits = splits ?? new SplitPolicy(),
+            Repeats = repeats,
         };
         var dataset = Import.Commit(await _import.RunAsync(request));
         var job = new TrainingJob

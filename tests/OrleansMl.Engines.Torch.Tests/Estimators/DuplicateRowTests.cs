@@ -78,6 +78,26 @@ public sealed class DuplicateRowTests : IDisposable
         Assert.InRange(Scores(outcome, "cross_validation").Metrics["accuracy"], 0.86, 0.94);
     }
 
+    [Fact]
+    public void Orders_of_one_product_are_no_copies_even_if_they_mostly_agree()
+    {
+        var random = new Random(4);
+        var products = Enumerable.Range(0, 2_000).Select(_ => random.Next(500)).ToArray();
+        var won = Array.ConvertAll(
+            products,
+            product => random.NextDouble() < (product % 2 == 0 ? 0.05 : 0.95)
+        );
+        var data = new MemoryDataset(1_600, 0, 400)
+            .Integer("id", row => row)
+            .Number("price", row => Math.Sin(products[row]))
+            .Number("weight", row => Math.Cos(products[row]))
+            .Boolean("won", row => won[row]);
+
+        var outcome = _bench.Train(data, Trees, _observer);
+
+        Assert.Equal(1_600, Scores(outcome, "train").Examples);
+    }
+
     private static Evaluation Scores(TrainingOutcome outcome, string split) =>
         outcome.Evaluations.Single(evaluation => evaluation.Split == split);
 

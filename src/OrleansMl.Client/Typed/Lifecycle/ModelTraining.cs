@@ -153,6 +153,16 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
                     options,
                     cancellationToken
                 );
+                if (
+                    spool.HasKeys
+                    && data.Schema.Any(column => column.Name == SplitPolicy.TransientKey)
+                )
+                {
+                    // A silo of 0.7.0 or earlier stores the keys, which could then become an input.
+                    await spool.RemoveKeysAsync(cancellationToken);
+                    continue;
+                }
+
                 _notes.AddRange(data.Reading);
                 _imported[hash] = data.Id;
                 return data.Id;

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Security.Cryptography;
+using System.Text;
 using OrleansMl.Client.Grains;
 
 namespace OrleansMl.Client.Typed.Lifecycle;
@@ -9,12 +10,18 @@ namespace OrleansMl.Client.Typed.Lifecycle;
 internal sealed class RowSpool : IAsyncDisposable
 {
     private const int MaxBytesInMemory = 16 << 20;
+    private const int MaxCheckedKeys = 50_000;
+
+    /// <summary>Keys that repeat more identify no rows. Entities that were never saved all have the key 0.</summary>
+    private const double MinDistinctKeys = 0.9;
 
     private Stream _content = new MemoryStream();
     private UInt128 _sum;
 
-    /// <summary>A hash of the rows that does not depend on their order.</summary>
+    /// <summary>A hash of the rows that does not depend on their order or keys, which may be generated at every start.</summary>
     public string Hash => _sum.ToString(CultureInfo.InvariantCulture);
+
+    public bool HasKeys { get; private set; }
 
     public async Task AddAsync(
         IAsyncEnumerable<ReadOnlyMemory<byte>> rows,
@@ -22,15 +29,37 @@ internal sealed class RowSpool : IAsyncDisposable
     )
     {
         var hash = new byte[SHA256.HashSizeInBytes];
+        List<string> keys = [];
         await foreach (var row in rows.WithCancellation(cancellationToken))
         {
-            SHA256.HashData(row.Span, hash);
+            var key = RowKeys.Find(row.Span);
+            if (key is not null && keys.Count < MaxCheckedKeys)
+                keys.Add(key);
+            SHA256.HashData(key is null ? row.Span : RowKeys.Remove(row.Span), hash);
             _sum = unchecked(_sum + BinaryPrimitives.ReadUInt128LittleEndian(hash));
-            await _content.WriteAsync(row, cancellationToken);
-            await _content.WriteAsync(DatasetImportGrainExtensions.LineEnd, cancellationToken);
-            if (_content is MemoryStream { Length: > MaxBytesInMemory })
-                await MoveToFileAsync(cancellationToken);
+            await WriteAsync(row, cancellationToken);
         }
+
+        HasKeys = keys.Count > 0;
+        if (keys.Distinct(StringComparer.Ordinal).Count() < MinDistinctKeys * keys.Count)
+            await RemoveKeysAsync(cancellationToken);
+    }
+
+    public async Task RemoveKeysAsync(CancellationToken cancellationToken)
+    {
+        using var keyed = new StreamReader(Rewind());
+        _content = new MemoryStream();
+        HasKeys = false;
+        while (await keyed.ReadLineAsync(cancellationToken) is { } line)
+            await WriteAsync(RowKeys.Remove(Encoding.UTF8.GetBytes(line)), cancellationToken);
+    }
+
+    private async Task WriteAsync(ReadOnlyMemory<byte> row, CancellationToken cancellationToken)
+    {
+        await _content.WriteAsync(row, cancellationToken);
+        await _content.WriteAsync(DatasetImportGrainExtensions.LineEnd, cancellationToken);
+        if (_content is MemoryStream { Length: > MaxBytesInMemory })
+            await MoveToFileAsync(cancellationToken);
     }
 
     /// <summary>Returns the rows from their beginning. The spool keeps owning the stream.</summary>

@@ -91,7 +91,7 @@ public static class PersonalDataChecks
         if (name == splits.Time || name == splits.Column)
             return "the splits are based on its values. Split by another column, or store this column unchanged.";
         if (action is PersonalDataAction.Drop)
-            return name == splits.Group || name == splits.StratifyBy
+            return name == splits.Group || name == splits.StratifyBy || name == splits.Key
                 ? "the splits are based on its values. Pseudonymize it instead."
                 : null;
 

@@ -23,11 +23,18 @@ public static class SplitColumns
 
     /// <summary>Returns why a column cannot be a group column, or null if it can.</summary>
     public static string? FindGroupProblem(IReadOnlyList<DatasetColumn> schema, string name) =>
+        FindIdentifierProblem(schema, name, "group");
+
+    private static string? FindIdentifierProblem(
+        IReadOnlyList<DatasetColumn> schema,
+        string name,
+        string role
+    ) =>
         schema.FirstOrDefault(column => column.Name == name)?.Kind switch
         {
             null => NoColumn(schema, name),
             ColumnKind.Image or ColumnKind.Vector or ColumnKind.Tensor =>
-                $"expected identifiers in the group column '{name}', got images or vectors.",
+                $"expected identifiers in the {role} column '{name}', got images or vectors.",
             _ => null,
         };
 
@@ -40,6 +47,11 @@ public static class SplitColumns
             throw new InvalidInputException($"splits.time: {timeProblem}");
         if (policy.Group is { } group && FindGroupProblem(schema, group) is { } groupProblem)
             throw new InvalidInputException($"splits.group: {groupProblem}");
+        if (
+            policy.Key is { } key and not SplitPolicy.TransientKey
+            && FindIdentifierProblem(schema, key, "key") is { } keyProblem
+        )
+            throw new InvalidInputException($"splits.key: {keyProblem}");
     }
 
     /// <summary>Returns the policy that an import uses. An append keeps its parent's time and group columns and boundaries.</summary>
@@ -47,17 +59,17 @@ public static class SplitColumns
     public static SplitPolicy Resolve(SplitPolicy requested, DatasetManifest? parent)
     {
         ArgumentNullException.ThrowIfNull(requested);
-        var own = WithoutBoundaries(requested);
+        var own = WithoutComputed(requested);
         if (parent?.Splits is not { } kept)
             return own;
         if ((kept.Time ?? kept.Group ?? own.Time ?? own.Group) is null)
-            return own;
+            return own with { SpreadsRepeats = kept.SpreadsRepeats };
 
         var namesColumnsOnly =
             own == new SplitPolicy { Time = own.Time, Group = own.Group }
             && (own.Time ?? kept.Time) == kept.Time
             && (own.Group ?? kept.Group) == kept.Group;
-        if (namesColumnsOnly || own == WithoutBoundaries(kept))
+        if (namesColumnsOnly || own == WithoutComputed(kept))
             return kept;
         throw new InvalidInputException(
             $"splits: an append cannot change how {parent.Id} is split. Current split: {Describe(kept)}. Requested split: {Describe(own)}. Omit the split options, or import all rows again."
@@ -70,7 +82,7 @@ public static class SplitColumns
     public static string? DescribeChange(SplitPolicy resolved, DatasetManifest? parent)
     {
         ArgumentNullException.ThrowIfNull(resolved);
-        if (parent is null || WithoutBoundaries(resolved) == WithoutBoundaries(parent.Splits))
+        if (parent is null || WithoutComputed(resolved) == WithoutComputed(parent.Splits))
             return null;
         return $"warning: this append changes the split options of {parent.Id} from ({DescribeFully(parent.Splits)}) to ({DescribeFully(resolved)}). Existing rows stay in their splits. The appended rows and later appends use the new options, so a copy of a training row can end up in the test split. To keep a dataset's split options, omit them when you append.";
 
@@ -93,16 +105,20 @@ public static class SplitColumns
             parts.Add($"time column '{time}'");
         if (policy.Group is { } group)
             parts.Add($"group column '{group}'");
+        if (policy.Key is { } key)
+            parts.Add(key is SplitPolicy.TransientKey ? "entity key" : $"key column '{key}'");
         if (policy is not { Time: not null, Group: null })
             parts.Add($"seed {policy.Seed}");
         return string.Join(", ", parts);
     }
 
-    private static SplitPolicy WithoutBoundaries(SplitPolicy policy) =>
+    private static SplitPolicy WithoutComputed(SplitPolicy policy) =>
         policy with
         {
             TrainUntil = null,
             ValidationUntil = null,
+            SpreadsRepeats = false,
+            Key = policy.Key is SplitPolicy.TransientKey ? null : policy.Key,
         };
 
     private static string NoColumn(IReadOnlyList<DatasetColumn> schema, string name) =>

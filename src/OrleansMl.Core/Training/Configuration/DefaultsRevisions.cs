@@ -17,6 +17,9 @@ public static class DefaultsRevisions
     /// <summary>Counts vocabularies in the training rows, learns from IDs that repeat, and trains linear models alike at every size.</summary>
     public const int CountedVocabularies = 3;
 
+    /// <summary>Distinguishes copies from rows that are equal by chance as an import does, for folds and held-out rows.</summary>
+    public const int RepeatedRows = 3;
+
     /// <summary>The revision of this release.</summary>
     public const int Current = CountedVocabularies;
 

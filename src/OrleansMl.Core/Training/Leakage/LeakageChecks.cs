@@ -46,7 +46,8 @@ public static class LeakageChecks
                 pulse?.Invoke();
             }
         );
-        var (sample, overlap) = TrainingRowScan.Run(data);
+        var bias = new BiasedSplitCheck(job.Dataset);
+        var (sample, overlap) = TrainingRowScan.Run(data, bias);
 
         var leaks = TargetLeakageCheck.Run(data, sample);
         var ownLabels = OwnLabelCheck
@@ -58,9 +59,10 @@ public static class LeakageChecks
             .Any(labels => labels.HasFunctionRows);
         List<TrainingWarning> warnings =
         [
+            .. bias.Run(),
             .. leaks,
             .. ownLabels,
-            .. OverlapCheck.Run(data, sample, overlap),
+            .. OverlapCheck.Run(data, overlap),
             .. SplitWarnings.Of(
                 plan,
                 job.Dataset,

@@ -15,6 +15,10 @@ public sealed class LeakageFindings(
     /// <summary>Returns all warnings, including those that the scores raise.</summary>
     public IReadOnlyList<TrainingWarning> With(IReadOnlyList<Evaluation> evaluations)
     {
+        // A biased split causes the same gap as overfitting, and has another remedy.
+        if (warnings.Any(warning => warning.Code == TrainingWarningCodes.BiasedSplit))
+            return warnings;
+
         // A gap between the functions' labels in training and people's labels in the test shows poor functions, not overfitting.
         var comparable = evaluations
             .Where(evaluation => !hasWeakLabels || evaluation.Split != "test")

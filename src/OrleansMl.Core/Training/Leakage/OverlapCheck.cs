@@ -1,5 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Splitting.Repeats;
 using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Training.Leakage;
@@ -14,7 +16,7 @@ internal static class OverlapCheck
 
     private const double MinStandardErrors = 4;
 
-    /// <summary>By how much held-out rows must repeat more often than independent columns would. Real columns are correlated, so this is generous.</summary>
+    /// <summary>The fraction of held-out rows that must be copies. Some rows that are equal by chance look like copies, so this is generous.</summary>
     private const double MinDuplicatedFraction = 0.2;
 
     /// <summary>Returns the columns in which two rows must agree to be the same row, the inputs first.</summary>
@@ -28,7 +30,6 @@ internal static class OverlapCheck
     /// <summary>Checks the counts of the training rows, whose other table is the held-out split.</summary>
     public static IEnumerable<TrainingWarning> Run(
         CheckedData data,
-        RowSample sample,
         DuplicateCounter<ulong> occurrences
     )
     {
@@ -36,7 +37,7 @@ internal static class OverlapCheck
         var heldOut = occurrences.OtherRows;
         if (
             repeated < MinRows
-            || (FindExcessCopies(occurrences) ?? FindExcessDuplicates(data, sample, occurrences))
+            || (FindExcessCopies(occurrences) ?? FindExcessDuplicates(data, occurrences))
                 is not { } expected
         )
             yield break;
@@ -77,7 +78,6 @@ internal static class OverlapCheck
     /// <returns>The fraction that chance explains; null if chance explains the overlap.</returns>
     private static double? FindExcessDuplicates(
         CheckedData data,
-        RowSample sample,
         DuplicateCounter<ulong> occurrences
     )
     {
@@ -85,22 +85,44 @@ internal static class OverlapCheck
         if (observed < MinDuplicatedFraction)
             return null;
 
-        // Correlated answers to a questionnaire coincide far more often than any simple estimate predicts.
-        if (
-            data.Inputs.All(input => sample.Values(input).Distinct().Count() <= InputView.FewValues)
-        )
-            return null;
+        DatasetColumn[] columns = [.. ComparedColumns(data)];
+        var analysis = RepeatAnalysis.Of(
+            data.Read(columns).Select(Encode),
+            [.. columns.Select(column => RoleOf(data, column))]
+        );
+        var copies = 0.0;
+        foreach (var batch in data.Read(columns))
+        {
+            var (hashes, readCells) = Encode(batch);
+            copies += Enumerable
+                .Range(0, batch.Rows)
+                .Where(row =>
+                    data.IsHeldOut(batch.Splits[row]) && occurrences.IsInBoth(hashes[row])
+                )
+                .Count(row => analysis.IsCopied(hashes[row], row, readCells));
+        }
 
-        var matchProbability = ComparedColumns(data)
-            .Aggregate(1.0, (product, column) => product * MatchProbability(sample.Values(column)));
-        var expected = 1 - Math.Exp(-occurrences.AllRows * matchProbability);
-        return observed - expected >= MinDuplicatedFraction && observed >= 2 * expected
-            ? expected
-            : null;
+        var copied = copies / occurrences.OtherRows;
+        return copied >= MinDuplicatedFraction ? observed - copied : null;
     }
 
-    /// <summary>Estimates the probability that two different rows have the same value.</summary>
-    private static double MatchProbability(double[] values) =>
-        values.CountBy(value => value).Sum(value => (double)value.Value * (value.Value - 1))
-        / ((double)values.Length * (values.Length - 1));
+    private static (ulong[] Hashes, Func<int, ulong[]> ReadCells) Encode(DatasetBatch batch) =>
+        (
+            TrainingRowScan.Hash(batch, 0, batch.Columns.Count, new ulong[batch.Rows]),
+            row =>
+                [
+                    .. batch.Columns.Select(column =>
+                        CellCodes.Combine(0, CellCodes.Read(column, row, batch.Rows))
+                    ),
+                ]
+        );
+
+    private static ValueRole RoleOf(CheckedData data, DatasetColumn column) =>
+        column.Kind switch
+        {
+            ColumnKind.Text when !data.IsFreeText(column) => ValueRole.Code,
+            ColumnKind.Integer or ColumnKind.Boolean => ValueRole.Code,
+            ColumnKind.Number or ColumnKind.Date => ValueRole.Measurement,
+            _ => ValueRole.Content,
+        };
 }

@@ -11,7 +11,10 @@ internal static class TrainingRowScan
 {
     private const int MaxDistinctRows = 200_000;
 
-    public static (RowSample Sample, DuplicateCounter<ulong> Occurrences) Run(CheckedData data)
+    public static (RowSample Sample, DuplicateCounter<ulong> Occurrences) Run(
+        CheckedData data,
+        BiasedSplitCheck bias
+    )
     {
         DatasetColumn[] compared = [.. OverlapCheck.ComparedColumns(data)];
         DatasetColumn[] columns =
@@ -32,6 +35,7 @@ internal static class TrainingRowScan
             var rowHashes = Hash(batch, data.Inputs.Count, compared.Length, [.. inputHashes]);
             for (var row = 0; row < batch.Rows; row++)
             {
+                bias.Add(inputHashes[row], rowHashes[row], batch.Splits[row]);
                 if (data.IsHeldOut(batch.Splits[row]))
                 {
                     occurrences.AddOther(rowHashes[row]);
@@ -47,7 +51,7 @@ internal static class TrainingRowScan
         return (sample, occurrences);
     }
 
-    private static ulong[] Hash(DatasetBatch batch, int firstColumn, int endColumn, ulong[] hashes)
+    public static ulong[] Hash(DatasetBatch batch, int firstColumn, int endColumn, ulong[] hashes)
     {
         for (var column = firstColumn; column < endColumn; column++)
         {

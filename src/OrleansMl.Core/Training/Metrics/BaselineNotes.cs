@@ -38,7 +38,8 @@ public static class BaselineNotes
         DatasetManifest dataset,
         IReadOnlyList<Evaluation> evaluations,
         IReadOnlyList<double> losses,
-        long steps
+        long steps,
+        IReadOnlyList<TrainingWarning>? warnings = null
     )
     {
         ArgumentNullException.ThrowIfNull(model);
@@ -74,6 +75,9 @@ public static class BaselineNotes
 
         string Cause(Scores scores)
         {
+            if (warnings?.Any(warning => warning.Code == TrainingWarningCodes.BiasedSplit) is true)
+                return "the dataset's split is biased; import all rows again";
+
             var inputs = model
                 .Inputs.Select(input => statistics.FirstOrDefault(s => s.Column == input.Column))
                 .OfType<ColumnStatistics>()

@@ -151,7 +151,13 @@ internal static class PrivacyPlanner
         if (config.StartFrom is { } start)
             yield return $"the training of {start.Model}, from which this model starts";
         if (PrivacyPolicies.FindUncoveredSplit(dataset) is { } split)
-            yield return $"the dataset's {split}, in which one added row can change several training rows (import the dataset with the default split by hash)";
+        {
+            var remedy =
+                split is PrivacyPolicies.SplitOfRepeats
+                    ? "import the rows with --key, or again once the dataset is private"
+                    : "import the dataset with the default split by hash";
+            yield return $"the dataset's {split}, in which one added row can change several training rows ({remedy})";
+        }
         if (dataset.Policy is not null)
         {
             yield return "the dataset's schema and declared row count, which are public";

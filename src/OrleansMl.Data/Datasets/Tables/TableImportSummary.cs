@@ -28,6 +28,7 @@ internal sealed class TableImportSummary(
         var kept = Enumerable
             .Range(0, readings.Count)
             .Where(c => readings[c] is { IsLeftOut: false, IsProtected: false })
+            .Where(c => table.Names[c] != SplitPolicy.TransientKey)
             .ToList();
         // For a wide table, show further columns only if they have a note.
         var shown = kept.Where((c, i) => i < MaxColumns || readings[c].Note is not null)

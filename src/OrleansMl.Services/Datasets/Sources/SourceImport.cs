@@ -122,7 +122,8 @@ public sealed class SourceImport(
                 content.Files,
                 plan.Parent,
                 personalData,
-                erased
+                erased,
+                await stages.ChooseRepeatsAsync(import, cancellationToken)
             ) with
             {
                 Rows = content.Rows,

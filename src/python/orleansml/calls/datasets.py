@@ -30,6 +30,7 @@ class DatasetCalls(TaskCalls):
         *,
         time: str | None = None,
         group: str | None = None,
+        key: str | None = None,
         stratify: str | None = None,
         split_by: str | None = None,
         validation: float | None = None,
@@ -46,7 +47,8 @@ class DatasetCalls(TaskCalls):
 
         The fractions `validation` and `test` (0.1 each) are held out: the latest rows if `time` names a column,
         whole groups if `group` does, otherwise rows chosen by a hash. Alternatively, `split_by` names a column that
-        holds each row's split. `kinds` overrides the kinds of columns.
+        holds each row's split. With a `key` column, a row keeps its split when its other values change.
+        `kinds` overrides the kinds of columns.
 
         `unpivot` lists columns that hold one series each. The columns `series` and `value` replace them.
 
@@ -59,7 +61,9 @@ class DatasetCalls(TaskCalls):
         Columns that look like personal data cause a `DataWarning`, unless `personal_data` says what to do with them.
         `personal_columns` sets the action of single columns. The dataset applies the same actions to later imports.
         """
-        splits = given(time=time, group=group, stratifyBy=stratify, validation=validation, test=test, seed=seed)
+        splits = given(
+            time=time, group=group, key=key, stratifyBy=stratify, validation=validation, test=test, seed=seed
+        )
         if split_by is not None:
             splits |= {"kind": "given", "column": split_by}
         options = given(

@@ -1,18 +1,23 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Datasets.Splitting.Repeats;
 using OrleansMl.Core.Training.Configuration;
 
-namespace OrleansMl.Engines.Torch.Datasets;
+namespace OrleansMl.Engines.Torch.Datasets.Copies;
 
 /// <summary>
 /// Removes the training rows that are copies of validation or test rows. An import cannot keep these together when they
 /// differ in a column that is no input, such as an ID. The held-out rows stay as they are, so that every later
 /// evaluation of a split sees the same rows.
 /// </summary>
-internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget)
+internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget, int revision)
 {
-    /// <summary>If fewer training rows remained, the model would suffer more than the score gains; the overlap is then only reported.</summary>
-    private const double MinRemaining = 0.25;
+    /// <summary>The fraction of a class whose removal would cost the model more than the score gains. Its copies are then only reported.</summary>
+    private static readonly Ramp TooMany = new(0.6, 0.9);
 
+    /// <summary>The same as a hard limit for the whole table, before <see cref="DefaultsRevisions.RepeatedRows"/>.</summary>
+    private const double EarlierLimit = 0.75;
+
+    private int _remaining;
     private (int[] Train, int[] Validation)? _kept;
     private bool _hasSearched;
 
@@ -25,7 +30,7 @@ internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget)
     /// <summary>Rewords the warning on overlapping splits if the copies were removed, because the scores are then not inflated.</summary>
     public TrainingWarning Revise(TrainingWarning warning)
     {
-        if (Removed == 0 || warning.Code != TrainingWarningCodes.TrainTestOverlap)
+        if (Removed == 0 || _remaining > 0 || warning.Code != TrainingWarningCodes.TrainTestOverlap)
             return warning;
 
         var finding =
@@ -63,6 +68,28 @@ internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget)
     private static SplitTable Take(SplitTable table, int[] rows) =>
         rows.Length == table.Rows ? table : table.Take(rows);
 
+    private bool[] ChooseRemoved(SplitTable all, RowCopies copies, bool[] isCopy, int train)
+    {
+        if (revision < DefaultsRevisions.RepeatedRows)
+            return isCopy.Take(train).Count(flag => flag) > EarlierLimit * train
+                ? new bool[isCopy.Length]
+                : isCopy;
+
+        var isRemoved = new bool[isCopy.Length];
+        var label = all.Targets[0];
+        foreach (
+            var rows in Enumerable
+                .Range(0, isCopy.Length)
+                .GroupBy(row => label is TargetColumn.Number ? 0 : label.Read(row))
+        )
+        {
+            var spared = TooMany.At(rows.Average(row => isCopy[row] ? 1 : 0));
+            foreach (var row in rows)
+                isRemoved[row] = isCopy[row] && Ramp.Draw((ulong)copies.Originals[row]) >= spared;
+        }
+        return isRemoved;
+    }
+
     private (int[] Train, int[] Validation)? Search(TrainingTables tables)
     {
         var train = tables.Train.Rows;
@@ -70,19 +97,23 @@ internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget)
         // Cross-validation trains on the validation rows too.
         var trained = plan.CrossValidation is null ? train : train + validation;
         var all = tables.Train.Concat(tables.Validation.Concat(tables.Test));
-        if (
-            trained == all.Rows
-            || IdenticalInputs.Find(all, plan.Model) is not { AreCopies: true } copies
-        )
+        if (trained == all.Rows || RowCopies.Find(all, plan.Model, revision) is not { } copies)
             return null;
 
-        var heldOut = copies.First[trained..].ToHashSet();
+        var heldOut = copies.Originals[trained..].ToHashSet();
+        var isCopy = Array.ConvertAll(copies.Originals[..trained], heldOut.Contains);
+        var isRemoved = ChooseRemoved(all, copies, isCopy, train);
         var kept = Enumerable
             .Range(0, train + validation)
-            .Where(row => row >= trained || !heldOut.Contains(copies.First[row]))
+            .Where(row => row >= trained || !isRemoved[row])
             .ToLookup(row => row < train);
-        if (kept[true].Count() < MinRemaining * train)
-            return null;
+
+        _remaining = isCopy.Count(flag => flag) - isRemoved.Count(flag => flag);
+        if (_remaining > 0)
+            Notes =
+            [
+                $"{_remaining:N0} training rows duplicate a held-out row, so the scores may be optimistic. Training would lose too many rows without them. Remove the duplicates before importing, or import with --group COLUMN.",
+            ];
 
         var count = train + validation - kept.Sum(rows => rows.Count());
         if (count == 0)
@@ -104,6 +135,7 @@ internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget)
         Notes =
         [
             $"{(Removed == 1 ? "1 row was" : $"{Removed:N0} rows were")} excluded from training because a held-out row has the same inputs. To train on all rows, remove the duplicates, or import the dataset with --group COLUMN so that duplicates stay in the same split. In C#, set Splits.Group.",
+            .. Notes,
         ];
         return ([.. kept[true]], [.. kept[false].Select(row => row - train)]);
     }

@@ -1,7 +1,6 @@
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Engines.Torch.Datasets;
 
-namespace OrleansMl.Engines.Torch.Diagnostics;
+namespace OrleansMl.Engines.Torch.Datasets;
 
 /// <summary>The values of one input in a table, as the model receives them.</summary>
 /// <param name="Input">The input.</param>

@@ -1,12 +1,10 @@
-using System.Runtime.InteropServices;
 using OrleansMl.Core.Training.Architectures;
 
-namespace OrleansMl.Engines.Torch.Datasets;
+namespace OrleansMl.Engines.Torch.Datasets.Copies;
 
 /// <summary>
-/// The rows of a table whose inputs are identical as the model sees them. Equal inputs are not always duplicates: in a
-/// table with three categorical columns, different passengers share a combination, and so will new ones. Keeping such
-/// rows together would validate on unseen combinations only and bias the scores downwards.
+/// The search for duplicates of runs before <see cref="Core.Training.Configuration.DefaultsRevisions.RepeatedRows"/>, which must resume
+/// with the same rows and folds. Later runs use <see cref="CopySearch"/>.
 /// </summary>
 internal sealed class IdenticalInputs
 {
@@ -30,9 +28,6 @@ internal sealed class IdenticalInputs
 
     /// <summary>Whether the targets repeat too, so that a model would be rewarded for memorizing.</summary>
     public bool AreCopies { get; }
-
-    /// <summary>The number of rows that repeat an earlier row.</summary>
-    public int Count => First.Where((first, row) => first != row).Count();
 
     /// <summary>Finds the duplicates; null if there are none, or if equal inputs are expected in this table.</summary>
     public static IdenticalInputs? Find(SplitTable table, ModelPlan plan)
@@ -137,23 +132,14 @@ internal sealed class IdenticalInputs
     private sealed class InputComparer(SplitTable table) : IEqualityComparer<int>
     {
         public bool Equals(int x, int y) =>
-            table.Features.All(feature => BytesOf(feature, x).SequenceEqual(BytesOf(feature, y)));
+            table.Features.All(feature => feature.BytesOf(x).SequenceEqual(feature.BytesOf(y)));
 
         public int GetHashCode(int row)
         {
             var hash = new HashCode();
             foreach (var feature in table.Features)
-                hash.AddBytes(BytesOf(feature, row));
+                hash.AddBytes(feature.BytesOf(row));
             return hash.ToHashCode();
         }
-
-        private static ReadOnlySpan<byte> BytesOf(FeatureColumn feature, int row) =>
-            feature switch
-            {
-                FeatureColumn.Image image => image.Rows[row],
-                FeatureColumn.Category category => MemoryMarshal.AsBytes(category.Index[row]),
-                FeatureColumn.Sparse sparse => MemoryMarshal.AsBytes(sparse.Values[row]),
-                _ => MemoryMarshal.AsBytes(((FeatureColumn.Dense)feature).Values[row]),
-            };
     }
 }

@@ -1,0 +1,84 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Splitting;
+using OrleansMl.Core.Datasets.Splitting.Repeats;
+
+namespace OrleansMl.Data.Datasets.Splitting;
+
+/// <summary>Computes the hash that decides a row's split while it is read: that of its key, or else that of its values.</summary>
+internal sealed class SplitHashes
+{
+    private readonly RowHasher _hasher;
+    private readonly OccurrenceCounter _counts = new();
+    private readonly SplitPolicy _policy;
+    private readonly RepeatHandling _handling;
+    private readonly int _key;
+    private readonly int _parentVersion;
+
+    public SplitHashes(
+        DatasetImportRequest request,
+        IReadOnlyList<DatasetColumn> sourceSchema,
+        IReadOnlyList<DatasetColumn> schema
+    )
+    {
+        _hasher = new RowHasher(schema);
+        _parentVersion = request.AppendTo?.Id.Version ?? 0;
+        List<string> names = [.. sourceSchema.Select(column => column.Name)];
+        _policy = request.Splits with { Key = ChooseKey(request, names) };
+        _key = names.FindIndex(name => name == _policy.Key);
+
+        var hasImages = schema.Any(column =>
+            column.Kind is ColumnKind.Image or ColumnKind.ImageFile
+        );
+        _handling = request.Repeats;
+        if (hasImages || _policy is { Validation: 0, Test: 0 })
+            _handling = RepeatHandling.KeepTogether;
+        else if (_policy.Key is not (null or SplitPolicy.TransientKey))
+            _handling = RepeatHandling.Spread;
+    }
+
+    /// <summary>The policy that describes the rows so far.</summary>
+    public SplitPolicy Policy =>
+        _handling is RepeatHandling.Spread && !_counts.IsExact && _counts.HasRepeats
+            ? _policy with
+            {
+                SpreadsRepeats = true,
+            }
+            : _policy;
+
+    /// <summary>The counts for <see cref="RepeatSpreader"/>; null if the splits are final.</summary>
+    public OccurrenceCounter? Counts => _handling is RepeatHandling.Analyze ? _counts : null;
+
+    /// <param name="columns">The batch's columns in dataset schema order.</param>
+    public ulong Next(SourceBatch batch, ColumnBatch[] columns, int row)
+    {
+        var key = _key < 0 ? null : SplitKeys.GroupOf(batch.Columns[_key], row);
+        if (key is not null && _handling is not RepeatHandling.Analyze)
+            return key.Value;
+
+        var hash = _hasher.Hash(columns, row);
+        if (_handling is RepeatHandling.KeepTogether)
+            return hash;
+
+        var earlier = _counts.Add(hash);
+        return _handling is RepeatHandling.Spread
+            ? OccurrenceHashes.Of(hash, _parentVersion, earlier)
+            : key ?? hash;
+    }
+
+    private static string? ChooseKey(DatasetImportRequest request, List<string> columns)
+    {
+        var isUpgrading = request.Repeats is RepeatHandling.KeepTogether;
+        if (request.Splits.Key is null or SplitPolicy.TransientKey)
+            return !isUpgrading && columns.Contains(SplitPolicy.TransientKey)
+                ? SplitPolicy.TransientKey
+                : null;
+
+        return isUpgrading
+            ? throw new InvalidInputException(
+                "splits.key: silos of the previous release cannot split by a key. Run 'oml upgrade finish' first, or split by group."
+            )
+            : request.Splits.Key;
+    }
+}

@@ -1,0 +1,167 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Splitting.Repeats;
+
+namespace OrleansMl.Data.Datasets.Splitting;
+
+/// <summary>The blocking part of <see cref="RepeatSpreader"/>: decides the split of each added row.</summary>
+/// <param name="import">The added rows, split by their hashes or keys alone.</param>
+/// <param name="counts">The counts of the added rows, to which those of the history are added.</param>
+internal sealed class SpreadRun(
+    DatasetImportResult import,
+    DatasetManifest? parent,
+    RowHistory history,
+    OccurrenceCounter counts,
+    Func<DatasetShard, string> pathOf,
+    CancellationToken cancellationToken
+)
+{
+    /// <summary>One neighbor in a column of up to 50 classes is enough, since that column may be the label.</summary>
+    private const double MinExpectedRepeats = 0.02;
+
+    /// <summary>Fewer rows say too little about a larger dataset, so its earlier verdict applies.</summary>
+    private const int MinRowsToJudge = 256;
+
+    private const int MinLengthOfFreeText = 25;
+
+    /// <summary>How often a row is expected among the rows that were not compared with it.</summary>
+    private static readonly Ramp UnseenRepeats = new(0.05, 0.3);
+
+    private readonly RowHasher _hasher = new(import.Schema);
+    private readonly SplitAssigner _assigner = new(import.Splits);
+    private readonly OccurrenceCounter _earlier = new();
+    private RepeatAnalysis? _analysis;
+    private double _unseenFraction;
+    private long _position;
+
+    /// <summary>Analyzes the rows, and returns whether any may change its split.</summary>
+    public bool Analyze()
+    {
+        if (
+            parent is { Splits.SpreadsRepeats: true }
+            && history.UnreadRows > 0
+            && history.Rows + counts.Rows < MinRowsToJudge
+        )
+            return true;
+
+        foreach (var batch in history.Read(import.Schema, pathOf))
+        {
+            foreach (var hash in Hash(batch))
+            {
+                counts.Add(hash);
+                _earlier.Add(hash);
+            }
+        }
+        if (!counts.HasRepeats)
+            return false;
+
+        _analysis = AnalyzeRows();
+        var growth = 1 + ((double)history.UnreadRows / counts.Rows);
+        _unseenFraction = UnseenRepeats.At(_analysis.RepeatsOfRareRow * growth);
+        return true;
+    }
+
+    /// <summary>Returns the splits of an added shard's rows; null if none changes. The shards must be passed in order.</summary>
+    public byte[]? Assign(DatasetShard shard)
+    {
+        var splits = new byte[shard.Rows];
+        var next = 0;
+        var isChanged = false;
+        foreach (var batch in Read(shard))
+        {
+            var readCells = CellsOf(batch);
+            foreach (var (row, hash) in Hash(batch).Index())
+            {
+                splits[next] = KeepsKey(hash, row, readCells)
+                    ? batch.Splits[row]
+                    : _assigner.Assign(HashOccurrence(hash, row, readCells), "");
+                isChanged |= splits[next] != batch.Splits[row];
+                next++;
+            }
+        }
+        return isChanged ? splits : null;
+    }
+
+    // A key that the user did not choose must not separate the copies of a record that was saved twice.
+    private bool KeepsKey(ulong hash, int row, Func<int, ulong[]> readCells)
+    {
+        if (import.Splits.Key is null)
+            return false;
+        if (_analysis is not { } analysis || counts.CountOf(hash) == 1)
+            return true;
+        return analysis.Multiplicity == 1 && IsChance(analysis, hash, row, readCells);
+    }
+
+    private static bool IsChance(
+        RepeatAnalysis analysis,
+        ulong hash,
+        int row,
+        Func<int, ulong[]> readCells
+    ) =>
+        analysis.ExpectedRepeats(hash) >= MinExpectedRepeats
+        || Ramp.Draw(hash) < analysis.ChanceOf(hash, row, readCells);
+
+    private ulong HashOccurrence(ulong hash, int row, Func<int, ulong[]> readCells)
+    {
+        _position++;
+        if (_analysis is not { } analysis)
+            return ByPosition();
+
+        var earlier = _earlier.Add(hash);
+        var isKnown = history.UnreadRows == 0 && _earlier.IsExact;
+
+        // A second copy of the whole table repeats the occurrences of the first.
+        var occurrence = counts.IsExact
+            ? earlier % Math.Max(1, counts.CountOf(hash) / analysis.Multiplicity)
+            : earlier / analysis.Multiplicity;
+        if (occurrence == 0 && (isKnown || Ramp.Draw(hash) >= _unseenFraction))
+            return hash;
+
+        if (!IsChance(analysis, hash, row, readCells))
+            return hash;
+        return isKnown ? OccurrenceHashes.Of(hash, occurrence) : ByPosition();
+
+        ulong ByPosition() => OccurrenceHashes.Of(hash, parent?.Id.Version ?? 0, _position);
+    }
+
+    private RepeatAnalysis AnalyzeRows()
+    {
+        var sample = new DistinctRows(counts, import.Schema.Count);
+        var excessLengths = new long[import.Schema.Count];
+        foreach (
+            var batch in history.Read(import.Schema, pathOf).Concat(import.Shards.SelectMany(Read))
+        )
+        {
+            sample.Add(Hash(batch), CellsOf(batch));
+            foreach (var (column, values) in batch.Columns.Index())
+                excessLengths[column] +=
+                    values.Texts?.Sum(text => (long?)text?.Length - MinLengthOfFreeText) ?? 0;
+        }
+        return new RepeatAnalysis(sample, [.. import.Schema.Zip(excessLengths, RoleOf)]);
+    }
+
+    private static ValueRole RoleOf(DatasetColumn column, long excessLength) =>
+        column.Kind switch
+        {
+            ColumnKind.Text when excessLength >= 0 => ValueRole.Content,
+            ColumnKind.Vector or ColumnKind.Tensor => ValueRole.Content,
+            ColumnKind.Number or ColumnKind.Date => ValueRole.Measurement,
+            _ => ValueRole.Code,
+        };
+
+    private IEnumerable<DatasetBatch> Read(DatasetShard shard) =>
+        ShardReader.Read(pathOf(shard), import.Schema, 0, long.MaxValue);
+
+    private Func<int, ulong[]> CellsOf(DatasetBatch batch) =>
+        row => _hasher.HashCells(batch.Columns, row);
+
+    private ulong[] Hash(DatasetBatch batch)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        ColumnBatch[] columns = [.. batch.Columns];
+        var hashes = new ulong[batch.Rows];
+        for (var row = 0; row < hashes.Length; row++)
+            hashes[row] = _hasher.Hash(columns, row);
+        return hashes;
+    }
+}
