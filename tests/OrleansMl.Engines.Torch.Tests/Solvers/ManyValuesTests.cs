@@ -1,3 +1,4 @@
+using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Categories;

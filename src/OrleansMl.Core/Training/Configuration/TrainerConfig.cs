@@ -10,7 +10,7 @@ public sealed record TrainerConfig
     /// <summary>The optimizer.</summary>
     [Key(
         "The optimizer.",
-        Unset = "adam; linear and logistic models use newton, unless a setting requires gradient descent or the dataset is very large"
+        Unset = "adam; linear and logistic models use newton, unless a setting requires gradient descent or there are very many images or pretrained embeddings"
     )]
     public OptimizerConfig Optimizer { get; init; } = new();
 
