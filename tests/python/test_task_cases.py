@@ -395,7 +395,7 @@ def test_later_byte_order_marks_are_no_values_and_infinity_is_named(cases):
     assert "line 3" in error and "Infinity" in error and "LineNumber" not in error
 
 
-def test_all_inputs_warn_of_dropped_text_and_of_ids(cases):
+def test_all_inputs_warn_of_dropped_text_and_read_ids_as_categories(cases):
     rng = np.random.default_rng(0)
     texts = [" ".join(rng.choice(["late", "parcel", "was", "very", "broken", "fine"], 12)) for _ in range(200)]
     frame = pd.DataFrame({"store_id": rng.integers(1, 30, 200), "review": texts, "y": rng.random(200)})
@@ -404,7 +404,7 @@ def test_all_inputs_warn_of_dropped_text_and_of_ids(cases):
     output = cases.train("stores", features("all", "y", "number"))
 
     assert "ignores the free text in 'review'" in output
-    assert "'store_id' looks like an ID" in output
+    assert "'store_id' looks like an ID" not in output
 
 
 @pytest.mark.filterwarnings("ignore::orleansml.DeploymentWarning")

@@ -1,10 +1,12 @@
-using OrleansMl.Engines.Torch.Training;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Categories;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Tests.Training;
+using OrleansMl.Engines.Torch.Training;
 
 namespace OrleansMl.Engines.Torch.Tests.Solvers;
 
@@ -114,7 +116,7 @@ public sealed class ManyValuesTests : IDisposable
             DefaultsRevision = DefaultsRevisions.AdjustedForecasts,
         };
 
-        var input = Assert.Single(TrainingPlanner.Plan(config, Shop.Manifest).Model.Inputs);
+        var input = Assert.Single(TrainingPlanner.Plan(config, AsImported(Shop)).Model.Inputs);
 
         Assert.IsType<NumberTransform>(input.Transform);
     }
@@ -197,6 +199,30 @@ public sealed class ManyValuesTests : IDisposable
     private TrainingOutcome Train(MemoryDataset data, string keys, StartInput? start = null)
     {
         using var observer = new RecordingObserver();
-        return _bench.Train(data, Config(keys), observer, start: start);
+        return TrainingBench
+            .Engine(data)
+            .Train(
+                _bench.Job(data, Config(keys), start: start) with
+                {
+                    Dataset = AsImported(data),
+                },
+                observer
+            );
+    }
+
+    /// <summary>Returns the manifest with an import's statistics, which list only 100 values of a large column.</summary>
+    private static DatasetManifest AsImported(MemoryDataset data)
+    {
+        var manifest = data.Manifest;
+        var statistics = new DatasetStatistics(manifest.Schema, new StatisticsLimits());
+        foreach (
+            var batch in data.ReadShard(
+                "0",
+                manifest.Schema,
+                [.. manifest.Schema.Select(column => column.Name)]
+            )
+        )
+            statistics.Add(batch);
+        return manifest with { Statistics = statistics.ToStatistics() };
     }
 }

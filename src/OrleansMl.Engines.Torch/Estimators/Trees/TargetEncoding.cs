@@ -1,5 +1,3 @@
-using System.IO.Hashing;
-using System.Runtime.InteropServices;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Engines.Torch.Datasets;
 
@@ -24,7 +22,7 @@ internal static class TargetEncoding
         if (encoded.Count == 0)
             return (model, table);
 
-        var folds = table.Spill is null ? InnerFolds.Of(table, model, Folds) : HashFolds(table);
+        var folds = InnerFolds.Of(table, model, Folds);
         var rows = Copy(table, _ => { });
         var features = FeaturesOf(rows);
         var targets = TargetsOf(model, table);
@@ -158,21 +156,6 @@ internal static class TargetEncoding
             if (rows[(int)features[row][offset]] < MinRowsToSplit)
                 features[row][offset] = float.NaN;
         }
-    }
-
-    /// <summary>Rows on disk can only be read in order, so a hash keeps groups, equal times or equal inputs together.</summary>
-    private static int[] HashFolds(SplitTable table)
-    {
-        var keys = table.Groups ?? table.Times;
-        var folds = new int[table.Rows];
-        for (var row = 0; row < folds.Length; row++)
-        {
-            var bytes = keys is null
-                ? MemoryMarshal.AsBytes(FeaturesOf(table)[row])
-                : MemoryMarshal.AsBytes(keys[row]);
-            folds[row] = (int)(XxHash3.HashToUInt64(bytes) % Folds);
-        }
-        return folds;
     }
 
     private static SplitTable Copy(SplitTable table, Action<Span<float>> change)

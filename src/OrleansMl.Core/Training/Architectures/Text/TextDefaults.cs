@@ -88,8 +88,12 @@ internal static class TextDefaults
         if (text.Omitted is var (texts, terms))
             return $"The vocabulary of '{input.Column}' holds its {text.Width:N0} most frequent terms (preprocessing.vocabulary_size). About {100 * texts:0.#}% of the training rows have a rarer term, and the model ignores {100 * terms:0.#}% of all terms.";
 
-        return config is { CountsVocabularies: true, Task: not TableTask, StartFrom: null, Online: null } && !text.HasVocabulary && !config.HasKey($"{path}.preprocessing")
-? $"The terms of '{input.Column}' share {text.Width:N0} hash buckets. A linear model with the newton optimizer has a weight for each term, and is usually better if the text matters most."
+        return
+            config
+                is { CountsVocabularies: true, Task: not TableTask, StartFrom: null, Online: null }
+            && !text.HasVocabulary
+            && !config.HasKey($"{path}.preprocessing")
+            ? $"The terms of '{input.Column}' share {text.Width:N0} hash buckets. A linear model with the newton optimizer has a weight for each term, and is usually better if the text matters most."
             : null;
     }
 
