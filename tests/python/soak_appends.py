@@ -96,8 +96,7 @@ def append_cpu_ms(dataset: Dataset) -> float:
 def measure(silo: Silo, options: argparse.Namespace) -> bool:
     old = Dataset(silo, "old", options.table, by_time=options.time)
     before = disk_mib(silo.data)
-    for _ in range(DISK_APPENDS):
-        old.append()
+    cold = [append_cpu_ms(old) for _ in range(DISK_APPENDS)]
     growth = disk_mib(silo.data) - before
     print(f"disk: {growth:.1f} MiB more after {DISK_APPENDS} appends (at most {MAX_DISK_MIB})", flush=True)
     if options.appends <= DISK_APPENDS + NEIGHBORS:
@@ -113,8 +112,10 @@ def measure(silo: Silo, options: argparse.Namespace) -> bool:
     pairs = [(append_cpu_ms(young), append_cpu_ms(old)) for _ in range(2 * NEIGHBORS + 1)]
     early, late = map(statistics.median, zip(*pairs, strict=True))
     print(f"CPU: {early:.1f} ms for append {EARLY_APPEND}, {late:.1f} ms for append {options.appends}")
+    first = statistics.median(cold[EARLY_APPEND - NEIGHBORS - 1 : EARLY_APPEND + NEIGHBORS])
+    print(f"CPU: {first:.1f} ms for append {EARLY_APPEND} on the new silo")
     print(f"ratio: {late / early:.2f} (at most {MAX_SLOWDOWN})")
-    return growth <= MAX_DISK_MIB and late <= MAX_SLOWDOWN * early
+    return growth <= MAX_DISK_MIB and late <= MAX_SLOWDOWN * min(early, first)
 
 
 def main() -> int:

@@ -77,7 +77,11 @@ internal sealed record DatasetState
     [Id(111)]
     public IReadOnlyList<int>? VersionRanges { get; init; }
 
-    /// <summary>The verdicts on the versions in <see cref="VersionRanges"/>.</summary>
+    /// <summary>The verdicts on the versions in <see cref="VersionRanges"/> and <see cref="TrashedRanges"/>.</summary>
     [Id(112)]
     public IReadOnlyList<DatasetVerdict>? Verdicts { get; init; }
+
+    /// <summary>Like <see cref="VersionRanges"/>, for <see cref="Trashed"/>.</summary>
+    [Id(113)]
+    public IReadOnlyList<int>? TrashedRanges { get; init; }
 }

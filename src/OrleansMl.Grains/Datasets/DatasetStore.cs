@@ -43,11 +43,14 @@ internal sealed class DatasetStore
         foreach (var entry in shown.OfType<DatasetVersionEntry>().Distinct())
             summaries.Add(await WithSummaryAsync(entry));
 
+        var all = state.Versions.Concat(state.Trashed ?? []);
         return state with
         {
             Versions = summaries,
             VersionRanges = ToRanges(state.Versions),
-            Verdicts = [.. state.Versions.Select(entry => entry.Verdict).OfType<DatasetVerdict>()],
+            Trashed = null,
+            TrashedRanges = state.Trashed is { } trashed ? ToRanges(trashed) : null,
+            Verdicts = [.. all.Select(entry => entry.Verdict).OfType<DatasetVerdict>()],
         };
     }
 
@@ -70,6 +73,10 @@ internal sealed class DatasetStore
         return ranges;
     }
 
+    private static IEnumerable<int> FromRanges(IReadOnlyList<int> ranges) =>
+        ranges.Chunk(2).SelectMany(range => Enumerable.Range(range[0], range[1] - range[0] + 1));
+
+    /// <summary>Reverses <see cref="CompactAsync"/>.</summary>
     /// <param name="stored">The state as it is stored.</param>
     /// <param name="known">The same versions if they are in memory, so that a commit need not allocate them all again.</param>
     private static DatasetState Expand(
@@ -82,12 +89,13 @@ internal sealed class DatasetStore
 
         var summaries = stored.Versions.ToDictionary(entry => entry.Version);
         var verdicts = stored.Verdicts!.ToDictionary(verdict => verdict.Version);
-        var numbers = ranges
-            .Chunk(2)
-            .SelectMany(range => Enumerable.Range(range[0], range[1] - range[0] + 1));
         return stored with
         {
-            Versions = [.. numbers.Select(EntryOf)],
+            Versions = [.. FromRanges(ranges).Select(EntryOf)],
+            Trashed = stored.TrashedRanges is { } trashed
+                ? [.. FromRanges(trashed).Select(Create)]
+                : null,
+            TrashedRanges = null,
             VersionRanges = null,
             Verdicts = null,
         };
@@ -99,7 +107,10 @@ internal sealed class DatasetStore
 
             return index < known.Count && !known[index].HasSummary()
                 ? known[index]
-                : DatasetVersionEntry.WithoutSummary(version, verdicts.GetValueOrDefault(version));
+                : Create(version);
         }
+
+        DatasetVersionEntry Create(int version) =>
+            DatasetVersionEntry.WithoutSummary(version, verdicts.GetValueOrDefault(version));
     }
 }

@@ -58,8 +58,13 @@ internal sealed class TrashRows(ICatalog catalog)
         CancellationToken cancellationToken
     )
     {
+        var parts = await ListPartsAsync(root.Resource, cancellationToken);
+        // Purging a dataset's oldest version first would store every later manifest again.
+        if (root.Resource.Kind is DeletionKinds.Dataset)
+            parts = parts.Reverse();
+
         List<TrashRow> rows = [];
-        foreach (var part in await ListPartsAsync(root.Resource, cancellationToken))
+        foreach (var part in parts)
             rows.AddRange(await ListTreeAsync(part, cancellationToken));
 
         rows.Add(root);

@@ -208,6 +208,19 @@ public sealed class DatasetStatisticsTests
     }
 
     [Fact]
+    public void The_total_length_of_counted_values_is_bounded_by_truncating_the_longest_columns_first()
+    {
+        var limits = new StatisticsLimits(KeptWhenTruncated: 3, ValueCharactersInAll: 200);
+        var rows = Enumerable
+            .Range(0, 40)
+            .Select(i => new Row(0, null, i, null, $"{i % 10:D20}", [0, 0], [0, 0, 0]))
+            .ToArray();
+        var columns = Sum(rows, limits)[0].Columns;
+        Assert.Equal((false, 40), (columns[1].ValuesTruncated, columns[1].Values.Count));
+        Assert.Equal((true, 3), (columns[3].ValuesTruncated, columns[3].Values.Count));
+    }
+
+    [Fact]
     public void Counting_stops_at_the_memory_limit()
     {
         var limits = new StatisticsLimits(BytesOfDistinctValues: 64 * 10);

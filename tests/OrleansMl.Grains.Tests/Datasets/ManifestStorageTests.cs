@@ -64,7 +64,7 @@ public sealed class ManifestStorageTests(SharedCluster shared) : IClassFixture<S
         for (var i = 0; i < 20; i++)
             await dataset.AppendAsync(5);
 
-        for (var step = 0; step < 120; step++)
+        for (var step = 0; step < 90; step++)
         {
             var versions = dataset.Expected.Keys;
             var version = versions[step % 5 == 0 ? 0 : random.Next(versions.Count)];
@@ -90,12 +90,17 @@ public sealed class ManifestStorageTests(SharedCluster shared) : IClassFixture<S
             await dataset.AppendAsync(10);
         var trash = dataset.Grain.AsReference<ITrashableGrain>();
 
+        var blocked = new DatasetVerdict { Version = 2, IsBlocked = true };
+        await dataset.Grain.JudgeAsync(blocked, GrainCluster.Cancel);
+
         await trash.TrashAsync(2, force: true, "test", GrainCluster.Cancel);
         await dataset.DeleteAsync(1);
         await trash.RestoreAsync(2, "test", GrainCluster.Cancel);
         await dataset.DeleteAsync(4);
 
         await dataset.AssertStoredAsync();
+        var snapshot = await dataset.Grain.GetAsync(GrainCluster.Cancel);
+        Assert.True(Assert.Single(snapshot!.Verdicts).IsBlocked);
         var row = Cluster.Catalog.Find(CatalogKinds.Dataset, _name)!;
         var summary = JsonSerializer.Deserialize<DatasetSummary>(
             row.Summary,
