@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Privacy;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Privacy;
@@ -91,10 +92,17 @@ internal sealed partial class DatasetGrain
     private async Task RewriteLineageAsync(CancellationToken cancellationToken)
     {
         await Protection.HideImportsAsync(_state.Current, cancellationToken);
-        foreach (var entry in _state.Current.Versions)
+        foreach (var batch in _state.Current.Versions.Chunk(DatasetProtection.ConcurrentSteps))
         {
-            if (await GetPublicVersionAsync(entry.Version, cancellationToken) is { } manifest)
-                await derivations.RecordAsync(LineageNodeIds.Describe(manifest), cancellationToken);
+            List<Derivation> steps = [];
+            foreach (var entry in batch)
+            {
+                if (await GetPublicVersionAsync(entry.Version, cancellationToken) is { } manifest)
+                    steps.Add(LineageNodeIds.Describe(manifest));
+            }
+            await Task.WhenAll(
+                steps.Select(step => derivations.RecordAsync(step, cancellationToken))
+            );
         }
     }
 

@@ -10,6 +10,9 @@ namespace OrleansMl.Grains.Datasets;
 /// <summary>Decides whether a dataset can become private, and removes what its lineage would reveal.</summary>
 internal sealed class DatasetProtection(string name, Derivations derivations, IProjects projects)
 {
+    /// <summary>The lineage steps that are changed at once. They share commits, so that thousands of versions fit in one grain call.</summary>
+    public const int ConcurrentSteps = 64;
+
     /// <summary>Returns the privacy ledger under a new policy.</summary>
     public async Task<DatasetPrivacy> ApplyAsync(
         DatasetState state,
@@ -37,13 +40,13 @@ internal sealed class DatasetProtection(string name, Derivations derivations, IP
         var imports = await derivations
             .ListDerivationsAsync($"data/{name}@", "import", cancellationToken)
             .ToListAsync(cancellationToken);
-        foreach (
-            var step in imports.Where(step =>
-                state.ActivePolicy() is not null
-                && (step.Text.Length > 0 || step.Sources is not null)
-            )
-        )
-            await derivations.RemoveAsync(step, cancellationToken);
+        var revealing = imports.Where(step =>
+            state.ActivePolicy() is not null && (step.Text.Length > 0 || step.Sources is not null)
+        );
+        foreach (var batch in revealing.Chunk(ConcurrentSteps))
+            await Task.WhenAll(
+                batch.Select(step => derivations.RemoveAsync(step, cancellationToken))
+            );
     }
 
     /// <summary>Rejects a dataset whose rows live on elsewhere, such as in a model's golden inputs or a scoring job's output.</summary>
