@@ -119,18 +119,21 @@ public sealed class RepeatedRowTests : IDisposable
         }
     }
 
-    [Fact]
-    public async Task A_transient_key_is_not_stored_and_separates_no_copies()
+    [Theory]
+    [InlineData(SplitPolicy.TransientKey, 4)]
+    [InlineData("id", 5)]
+    public async Task Copies_with_ids_of_their_own_stay_together(string key, int storedColumns)
     {
         var lines = Draw("measurements", 300);
         var keyed = lines.Concat(lines[..100]).Select((line, id) => $"{id},{line}");
 
         var result = await _import.RunAsync(
-            _import.File("t.csv", "__key,a,b,c,d\n" + string.Join('\n', keyed))
+            _import.File("t.csv", $"{key},a,b,c,d\n" + string.Join('\n', keyed))
         );
 
-        Assert.Equal(4, result.Schema.Count);
-        Assert.Equal(0, SeparatedFraction(Read(Import.Commit(result))));
+        Assert.Equal(storedColumns, result.Schema.Count);
+        var splits = Read(Import.Commit(result)).ConvertAll(row => row.Split);
+        Assert.Equal(splits[..100], splits[300..]);
     }
 
     [Fact]

@@ -2,7 +2,6 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Datasets.Splitting.Repeats;
 
 namespace OrleansMl.Data.Datasets.Splitting;
 
@@ -21,19 +20,19 @@ internal sealed class RepeatSpreader(
     private readonly Dictionary<ArtifactId, IArtifactLease> _leases = [];
 
     /// <summary>Returns the import's shards with their new splits; null if no row moved.</summary>
-    /// <param name="counts">The counts of the import's rows.</param>
+    /// <param name="added">The counts of the import's rows.</param>
     /// <param name="statistics">Receives the import's rows, if any moved.</param>
     public async Task<IReadOnlyList<DatasetShard>?> SpreadAsync(
         DatasetImportResult import,
         DatasetManifest? parent,
-        OccurrenceCounter counts,
+        CountedRows added,
         DatasetStatistics statistics
     )
     {
-        if (parent is null && !counts.HasRepeats)
+        if (parent is null && !added.Counts.HasRepeats)
             return null;
 
-        var history = new RowHistory(parent, counts.Rows);
+        var history = new RowHistory(parent, added.Counts.Rows);
         foreach (
             var id in history
                 .Shards.Concat(import.Shards)
@@ -41,7 +40,7 @@ internal sealed class RepeatSpreader(
                 .Distinct()
         )
             _leases[id] = await artifacts.AcquireAsync(id, cancellationToken);
-        var run = new SpreadRun(import, parent, history, counts, PathOf, cancellationToken);
+        var run = new SpreadRun(import, parent, history, added, PathOf, cancellationToken);
         if (!await OffPoolAsync(run.Analyze))
             return null;
 

@@ -9,12 +9,13 @@ namespace OrleansMl.Data.Datasets.Splitting;
 /// <summary>Computes the hash that decides a row's split while it is read: that of its key, or else that of its values.</summary>
 internal sealed class SplitHashes
 {
-    private readonly RowHasher _hasher;
-    private readonly OccurrenceCounter _counts = new();
+    private readonly IReadOnlyList<DatasetColumn> _schema;
+    private readonly CountedRows _rows;
     private readonly SplitPolicy _policy;
     private readonly RepeatHandling _handling;
     private readonly int _key;
     private readonly int _parentVersion;
+    private CountedRows? _withoutIds;
 
     public SplitHashes(
         DatasetImportRequest request,
@@ -22,7 +23,8 @@ internal sealed class SplitHashes
         IReadOnlyList<DatasetColumn> schema
     )
     {
-        _hasher = new RowHasher(schema);
+        _schema = schema;
+        _rows = new CountedRows(schema, [.. Enumerable.Range(0, schema.Count)]);
         _parentVersion = request.AppendTo?.Id.Version ?? 0;
         List<string> names = [.. sourceSchema.Select(column => column.Name)];
         _policy = request.Splits with { Key = ChooseKey(request, names) };
@@ -40,7 +42,7 @@ internal sealed class SplitHashes
 
     /// <summary>The policy that describes the rows so far.</summary>
     public SplitPolicy Policy =>
-        _handling is RepeatHandling.Spread && !_counts.IsExact && _counts.HasRepeats
+        _handling is RepeatHandling.Spread && _rows.Counts is { IsExact: false, HasRepeats: true }
             ? _policy with
             {
                 SpreadsRepeats = true,
@@ -48,7 +50,13 @@ internal sealed class SplitHashes
             : _policy;
 
     /// <summary>The counts for <see cref="RepeatSpreader"/>; null if the splits are final.</summary>
-    public OccurrenceCounter? Counts => _handling is RepeatHandling.Analyze ? _counts : null;
+    public CountedRows? Counts =>
+        _handling switch
+        {
+            not RepeatHandling.Analyze => null,
+            _ when _rows.Counts.HasRepeats => _rows,
+            _ => _withoutIds ?? _rows,
+        };
 
     /// <param name="columns">The batch's columns in dataset schema order.</param>
     public ulong Next(SourceBatch batch, ColumnBatch[] columns, int row)
@@ -57,11 +65,16 @@ internal sealed class SplitHashes
         if (key is not null && _handling is not RepeatHandling.Analyze)
             return key.Value;
 
-        var hash = _hasher.Hash(columns, row);
+        var hash = _rows.Hash(columns, row);
         if (_handling is RepeatHandling.KeepTogether)
             return hash;
 
-        var earlier = _counts.Add(hash);
+        // An append cannot follow existing rows that were split by their IDs.
+        if (_rows.Counts.Rows == 0 && _parentVersion == 0 && _handling is RepeatHandling.Analyze)
+            _withoutIds = CountedRows.WithoutIds(_schema, columns, batch.Rows);
+        _withoutIds?.Counts.Add(_withoutIds.Hash(columns, row));
+
+        var earlier = _rows.Counts.Add(hash);
         return _handling is RepeatHandling.Spread
             ? OccurrenceHashes.Of(hash, _parentVersion, earlier)
             : key ?? hash;

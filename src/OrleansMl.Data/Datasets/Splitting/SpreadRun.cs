@@ -6,12 +6,12 @@ namespace OrleansMl.Data.Datasets.Splitting;
 
 /// <summary>The blocking part of <see cref="RepeatSpreader"/>: decides the split of each added row.</summary>
 /// <param name="import">The added rows, split by their hashes or keys alone.</param>
-/// <param name="counts">The counts of the added rows, to which those of the history are added.</param>
+/// <param name="added">The counts of the added rows, to which those of the history are added.</param>
 internal sealed class SpreadRun(
     DatasetImportResult import,
     DatasetManifest? parent,
     RowHistory history,
-    OccurrenceCounter counts,
+    CountedRows added,
     Func<DatasetShard, string> pathOf,
     CancellationToken cancellationToken
 )
@@ -22,12 +22,17 @@ internal sealed class SpreadRun(
     /// <summary>Fewer rows say too little about a larger dataset, so its earlier verdict applies.</summary>
     private const int MinRowsToJudge = 256;
 
+    /// <summary>Fewer copies with IDs of their own stay where they are, because training loses little by dropping them.</summary>
+    private const double MinCopiesWithIds = 0.1;
+
     private const int MinLengthOfFreeText = 25;
 
     /// <summary>How often a row is expected among the rows that were not compared with it.</summary>
     private static readonly Ramp UnseenRepeats = new(0.05, 0.3);
 
-    private readonly RowHasher _hasher = new(import.Schema);
+    private readonly DatasetColumn[] _columns = added.Select(import.Schema);
+    private readonly OccurrenceCounter _counts = added.Counts;
+    private readonly RowHasher _hasher = new(added.Select(import.Schema));
     private readonly SplitAssigner _assigner = new(import.Splits);
     private readonly OccurrenceCounter _earlier = new();
     private RepeatAnalysis? _analysis;
@@ -40,25 +45,26 @@ internal sealed class SpreadRun(
         if (
             parent is { Splits.SpreadsRepeats: true }
             && history.UnreadRows > 0
-            && history.Rows + counts.Rows < MinRowsToJudge
+            && history.Rows + _counts.Rows < MinRowsToJudge
         )
             return true;
 
-        foreach (var batch in history.Read(import.Schema, pathOf))
+        foreach (var batch in history.Read(_columns, pathOf))
         {
             foreach (var hash in Hash(batch))
             {
-                counts.Add(hash);
+                _counts.Add(hash);
                 _earlier.Add(hash);
             }
         }
-        if (!counts.HasRepeats)
+        var minCopies = added.IgnoresIds ? MinCopiesWithIds * _counts.Rows : 1;
+        if (_counts.Rows - _counts.DistinctRows < minCopies)
             return false;
 
         _analysis = AnalyzeRows();
-        var growth = 1 + ((double)history.UnreadRows / counts.Rows);
+        var growth = 1 + ((double)history.UnreadRows / _counts.Rows);
         _unseenFraction = UnseenRepeats.At(_analysis.RepeatsOfRareRow * growth);
-        return true;
+        return !added.IgnoresIds || import.Shards.SelectMany(Read).Sum(CountCopies) >= minCopies;
     }
 
     /// <summary>Returns the splits of an added shard's rows; null if none changes. The shards must be passed in order.</summary>
@@ -82,12 +88,20 @@ internal sealed class SpreadRun(
         return isChanged ? splits : null;
     }
 
-    // A key that the user did not choose must not separate the copies of a record that was saved twice.
+    private double CountCopies(DatasetBatch batch)
+    {
+        var readCells = CellsOf(batch);
+        return Hash(batch)
+            .Where((hash, row) => !KeepsKey(hash, row, readCells))
+            .Sum(hash => 1 - (1.0 / _counts.CountOf(hash)));
+    }
+
+    // An ID or key that the user did not choose must not separate the copies of a record that was saved twice.
     private bool KeepsKey(ulong hash, int row, Func<int, ulong[]> readCells)
     {
-        if (import.Splits.Key is null)
+        if (import.Splits.Key is null && !added.IgnoresIds)
             return false;
-        if (_analysis is not { } analysis || counts.CountOf(hash) == 1)
+        if (_analysis is not { } analysis || _counts.CountOf(hash) == 1)
             return true;
         return analysis.Multiplicity == 1 && IsChance(analysis, hash, row, readCells);
     }
@@ -111,8 +125,8 @@ internal sealed class SpreadRun(
         var isKnown = history.UnreadRows == 0 && _earlier.IsExact;
 
         // A second copy of the whole table repeats the occurrences of the first.
-        var occurrence = counts.IsExact
-            ? earlier % Math.Max(1, counts.CountOf(hash) / analysis.Multiplicity)
+        var occurrence = _counts.IsExact
+            ? earlier % Math.Max(1, _counts.CountOf(hash) / analysis.Multiplicity)
             : earlier / analysis.Multiplicity;
         if (occurrence == 0 && (isKnown || Ramp.Draw(hash) >= _unseenFraction))
             return hash;
@@ -126,18 +140,16 @@ internal sealed class SpreadRun(
 
     private RepeatAnalysis AnalyzeRows()
     {
-        var sample = new DistinctRows(counts, import.Schema.Count);
-        var excessLengths = new long[import.Schema.Count];
-        foreach (
-            var batch in history.Read(import.Schema, pathOf).Concat(import.Shards.SelectMany(Read))
-        )
+        var sample = new DistinctRows(_counts, _columns.Length);
+        var excessLengths = new long[_columns.Length];
+        foreach (var batch in history.Read(_columns, pathOf).Concat(import.Shards.SelectMany(Read)))
         {
             sample.Add(Hash(batch), CellsOf(batch));
             foreach (var (column, values) in batch.Columns.Index())
                 excessLengths[column] +=
                     values.Texts?.Sum(text => (long?)text?.Length - MinLengthOfFreeText) ?? 0;
         }
-        return new RepeatAnalysis(sample, [.. import.Schema.Zip(excessLengths, RoleOf)]);
+        return new RepeatAnalysis(sample, [.. _columns.Zip(excessLengths, RoleOf)]);
     }
 
     private static ValueRole RoleOf(DatasetColumn column, long excessLength) =>
@@ -150,7 +162,7 @@ internal sealed class SpreadRun(
         };
 
     private IEnumerable<DatasetBatch> Read(DatasetShard shard) =>
-        ShardReader.Read(pathOf(shard), import.Schema, 0, long.MaxValue);
+        ShardReader.Read(pathOf(shard), _columns, 0, long.MaxValue);
 
     private Func<int, ulong[]> CellsOf(DatasetBatch batch) =>
         row => _hasher.HashCells(batch.Columns, row);
