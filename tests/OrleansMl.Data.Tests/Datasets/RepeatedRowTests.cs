@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Splitting.Repeats;
@@ -88,6 +89,16 @@ public sealed class RepeatedRowTests : IDisposable
         Assert.Equal([.. rows, .. rows], Read(await ImportAsync([.. lines, .. lines])));
         Assert.Equal([.. rows, .. rows], Read(await ImportAsync(lines, first)));
         Assert.Equal(rows, Read(await ImportAsync([.. lines, .. Draw(shape, 500)]))[..2_000]);
+    }
+
+    [Fact]
+    public async Task An_append_does_not_need_the_existing_shards()
+    {
+        var dataset = await ImportAsync(Draw("combinations", 100));
+        var missing = ArtifactId.FromDigest(new byte[32]);
+        dataset = dataset with { Shards = [dataset.Shards[0] with { Artifact = missing }] };
+
+        Assert.Equal(110, (await ImportAsync(Draw("combinations", 10), dataset)).Rows);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
@@ -32,14 +33,8 @@ internal sealed class RepeatSpreader(
         if (parent is null && !added.Counts.HasRepeats)
             return null;
 
-        var history = new RowHistory(parent, added.Counts.Rows);
-        foreach (
-            var id in history
-                .Shards.Concat(import.Shards)
-                .Select(shard => shard.Artifact)
-                .Distinct()
-        )
-            _leases[id] = await artifacts.AcquireAsync(id, cancellationToken);
+        await AcquireAsync(import.Shards);
+        var history = await OpenHistoryAsync(parent, added.Counts.Rows);
         var run = new SpreadRun(import, parent, history, added, PathOf, cancellationToken);
         if (!await OffPoolAsync(run.Analyze))
             return null;
@@ -72,6 +67,31 @@ internal sealed class RepeatSpreader(
     {
         foreach (var lease in _leases.Values)
             lease.Dispose();
+    }
+
+    private async Task<RowHistory> OpenHistoryAsync(DatasetManifest? parent, long addedRows)
+    {
+        var existingRows = parent?.Rows ?? 0;
+        var history = new RowHistory(parent?.Shards ?? [], existingRows, addedRows);
+        try
+        {
+            await AcquireAsync(history.Shards);
+            return history;
+        }
+        catch (Exception error) when (error is ArtifactNotFoundException or UnavailableException)
+        {
+            // An append must succeed while the silo that holds older rows is down, or an erasure replaces them.
+            return new RowHistory([], existingRows, addedRows);
+        }
+    }
+
+    private async Task AcquireAsync(IEnumerable<DatasetShard> shards)
+    {
+        foreach (var shard in shards.Where(shard => !_leases.ContainsKey(shard.Artifact)))
+            _leases[shard.Artifact] = await artifacts.AcquireAsync(
+                shard.Artifact,
+                cancellationToken
+            );
     }
 
     private string PathOf(DatasetShard shard) => _leases[shard.Artifact].Path;

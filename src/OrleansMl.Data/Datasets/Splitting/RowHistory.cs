@@ -15,16 +15,16 @@ internal sealed class RowHistory
 
     private readonly List<(DatasetShard Shard, long Rows)> _parts = [];
 
-    public RowHistory(DatasetManifest? parent, long addedRows)
+    public RowHistory(IEnumerable<DatasetShard> shards, long existingRows, long addedRows)
     {
         var wanted = Math.Max(MinRows, RowsPerAddedRow * addedRows);
-        var largest = (parent?.Shards ?? []).OrderByDescending(shard => shard.Rows).Take(MaxShards);
+        var largest = shards.OrderByDescending(shard => shard.Rows).Take(MaxShards);
         foreach (var shard in largest.TakeWhile(_ => Rows < wanted))
         {
             _parts.Add((shard, Math.Min(shard.Rows, wanted - Rows)));
             Rows += _parts[^1].Rows;
         }
-        UnreadRows = (parent?.Rows ?? 0) - Rows;
+        UnreadRows = existingRows - Rows;
     }
 
     public long Rows { get; }

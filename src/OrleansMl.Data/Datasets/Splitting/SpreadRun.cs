@@ -20,7 +20,7 @@ internal sealed class SpreadRun(
     private const double MinExpectedRepeats = 0.02;
 
     /// <summary>Fewer rows say too little about a larger dataset, so its earlier verdict applies.</summary>
-    private const int MinRowsToJudge = 256;
+    private const int MinRowsToJudge = 1_024;
 
     /// <summary>Fewer copies with IDs of their own stay where they are, because training loses little by dropping them.</summary>
     private const double MinCopiesWithIds = 0.1;
@@ -39,15 +39,14 @@ internal sealed class SpreadRun(
     private double _unseenFraction;
     private long _position;
 
-    /// <summary>Analyzes the rows, and returns whether any may change its split.</summary>
+    /// <summary>Returns whether any row may change its split. If that is decided without an analysis, all rows are spread.</summary>
     public bool Analyze()
     {
-        if (
-            parent is { Splits.SpreadsRepeats: true }
-            && history.UnreadRows > 0
-            && history.Rows + _counts.Rows < MinRowsToJudge
-        )
+        var hasFewRows = history.UnreadRows > 0 && history.Rows + _counts.Rows < MinRowsToJudge;
+        if (hasFewRows && parent is { Splits.SpreadsRepeats: true })
             return true;
+
+        var distinctAdded = _counts.DistinctRows;
 
         foreach (var batch in history.Read(_columns, pathOf))
         {
@@ -57,6 +56,12 @@ internal sealed class SpreadRun(
                 _earlier.Add(hash);
             }
         }
+
+        // A batch that is sent again matches as a whole. One match among a few old rows implies many among the unread ones.
+        var matches = distinctAdded + _earlier.DistinctRows - _counts.DistinctRows;
+        if (hasFewRows && matches == 1 && history.UnreadRows > history.Rows)
+            return true;
+
         var minCopies = added.IgnoresIds ? MinCopiesWithIds * _counts.Rows : 1;
         if (_counts.Rows - _counts.DistinctRows < minCopies)
             return false;
