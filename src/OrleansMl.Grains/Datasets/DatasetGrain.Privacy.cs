@@ -1,11 +1,9 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Privacy;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Security;
-using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Grains.Datasets;
@@ -65,7 +63,7 @@ internal sealed partial class DatasetGrain
         else
             await ProtectAsync(policy, cancellationToken);
 
-        await RewriteLineageAsync(cancellationToken);
+        await Protection.RewriteLineageAsync(_state.Current, Manifests, cancellationToken);
         await _catalog.PublishAsync(BuildCatalogChange);
         return projects.HideRuns(_state.Current.Privacy!, ChangeNotes.Grant);
     }
@@ -86,24 +84,6 @@ internal sealed partial class DatasetGrain
         var privacy = state.Privacy ?? throw NeverPrivate();
         await _state.CommitAsync(state with { Privacy = privacy with { IsPrivate = false } });
         await privateDatasets.RemoveAsync(Name, cancellationToken);
-    }
-
-    /// <summary>Removes the hashes and sizes of the imported files from the lineage while the dataset is private, and restores them afterwards.</summary>
-    private async Task RewriteLineageAsync(CancellationToken cancellationToken)
-    {
-        await Protection.HideImportsAsync(_state.Current, cancellationToken);
-        foreach (var batch in _state.Current.Versions.Chunk(DatasetProtection.ConcurrentSteps))
-        {
-            List<Derivation> steps = [];
-            foreach (var entry in batch)
-            {
-                if (await GetPublicVersionAsync(entry.Version, cancellationToken) is { } manifest)
-                    steps.Add(LineageNodeIds.Describe(manifest));
-            }
-            await Task.WhenAll(
-                steps.Select(step => derivations.RecordAsync(step, cancellationToken))
-            );
-        }
     }
 
     private void RequirePublic()

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Privacy;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Security;
@@ -11,7 +12,7 @@ namespace OrleansMl.Grains.Datasets;
 internal sealed class DatasetProtection(string name, Derivations derivations, IProjects projects)
 {
     /// <summary>The lineage steps that are changed at once. They share commits, so that thousands of versions fit in one grain call.</summary>
-    public const int ConcurrentSteps = 64;
+    private const int ConcurrentSteps = 64;
 
     /// <summary>Returns the privacy ledger under a new policy.</summary>
     public async Task<DatasetPrivacy> ApplyAsync(
@@ -34,8 +35,30 @@ internal sealed class DatasetProtection(string name, Derivations derivations, IP
         return PrivacyLedger.Apply(name, state.Privacy, policy);
     }
 
+    /// <summary>Removes the hashes and sizes of the imported files from the lineage while the dataset is private, and restores them afterwards.</summary>
+    public async Task RewriteLineageAsync(
+        DatasetState state,
+        ManifestStore manifests,
+        CancellationToken cancellationToken
+    )
+    {
+        await HideImportsAsync(state, cancellationToken);
+        foreach (var batch in state.Versions.Chunk(ConcurrentSteps))
+        {
+            List<Derivation> steps = [];
+            foreach (var entry in batch)
+            {
+                if (await manifests.ReadAsync(entry.Version, cancellationToken) is { } manifest)
+                    steps.Add(LineageNodeIds.Describe(state.Conceal(manifest)));
+            }
+            await Task.WhenAll(
+                steps.Select(step => derivations.RecordAsync(step, cancellationToken))
+            );
+        }
+    }
+
     /// <summary>Removes the lineage steps that describe imported files, if the dataset is private.</summary>
-    public async Task HideImportsAsync(DatasetState state, CancellationToken cancellationToken)
+    private async Task HideImportsAsync(DatasetState state, CancellationToken cancellationToken)
     {
         var imports = await derivations
             .ListDerivationsAsync($"data/{name}@", "import", cancellationToken)
