@@ -53,6 +53,9 @@ internal sealed class SqlArtifactReferences(Database database, PendingArtifacts 
             );
         await _ranges.AddNextAsync(prefix, version, artifacts, previous, cancellationToken);
         pending.MarkReferenced(artifacts);
+
+        // Small appends would otherwise grow SQLite's log to 4 MiB. A lower limit for all writes would slow down bulk inserts.
+        await database.CheckpointAsync(cancellationToken);
     }
 
     public Task RemoveAsync(

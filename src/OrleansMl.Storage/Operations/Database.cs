@@ -47,6 +47,9 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
     /// <summary>Builds a condition that the column's value is in the parameter's JSON string array.</summary>
     public abstract string InJsonArray(string column, string parameter);
 
+    /// <summary>Lets an embedded database reuse its write-ahead log from the start. Waits for no reader or writer.</summary>
+    public virtual Task CheckpointAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>An expression: the 1-based position of a character's first occurrence in a string, or 0.</summary>
     public abstract string Position(string text, char character);
 

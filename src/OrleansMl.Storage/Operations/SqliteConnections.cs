@@ -10,9 +10,6 @@ internal sealed class SqliteConnections(string connectionString) : DbDataSource
 {
     private const int TurnMilliseconds = 5_000;
 
-    // The write-ahead log never shrinks while the silo runs. This keeps it near 1 MiB instead of 4.
-    private const int CheckpointPages = 256;
-
     public override string ConnectionString => connectionString;
 
     protected override DbConnection CreateDbConnection()
@@ -24,11 +21,7 @@ internal sealed class SqliteConnections(string connectionString) : DbDataSource
 
     private static void OnStateChange(object sender, StateChangeEventArgs change)
     {
-        if (change.CurrentState is not ConnectionState.Open)
-            return;
-
-        var handle = ((SqliteConnection)sender).Handle;
-        raw.sqlite3_busy_timeout(handle, TurnMilliseconds);
-        raw.sqlite3_wal_autocheckpoint(handle, CheckpointPages);
+        if (change.CurrentState is ConnectionState.Open)
+            raw.sqlite3_busy_timeout(((SqliteConnection)sender).Handle, TurnMilliseconds);
     }
 }

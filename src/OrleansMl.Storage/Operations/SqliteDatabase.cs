@@ -57,6 +57,9 @@ internal sealed class SqliteDatabase : Database
         await connection.ScalarAsync("PRAGMA journal_mode = WAL", cancellationToken);
     }
 
+    public override Task CheckpointAsync(CancellationToken cancellationToken) =>
+        ScalarAsync("checkpoint the log", "PRAGMA wal_checkpoint(PASSIVE)", cancellationToken);
+
     /// <summary>The transaction's BEGIN IMMEDIATE is the lock.</summary>
     public override Task LockMigrationsAsync(
         DbConnection connection,
