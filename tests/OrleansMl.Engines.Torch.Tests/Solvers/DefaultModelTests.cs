@@ -55,6 +55,30 @@ public sealed class DefaultModelTests
                 : $"w{random.Next(200)}";
     }
 
+    [Theory]
+    [InlineData(true, ModelType.Network)]
+    [InlineData(false, ModelType.Trees)]
+    public void Auto_notices_words_that_are_too_rare_for_its_sample_but_not_those_of_copies(
+        bool wordsMatter,
+        ModelType expected
+    )
+    {
+        // Each word has two rows, which are either copies or differ in x.
+        const int Words = 40_000;
+        var data = new MemoryDataset(2 * Words)
+            .Text("text", row => $"a b c d e w{row / 2}")
+            .Number("x", row => (wordsMatter ? row : row / 2) % 997)
+            .Boolean("label", row => row / 2 % 2 == 0);
+
+        var resolved = AutoModelType.Resolve(
+            TrainingConfigParser.Parse(Config("auto")),
+            data.Manifest,
+            columns => data.ReadShard("0", data.Manifest.Schema, columns)
+        );
+
+        Assert.Equal(expected, resolved.ModelType);
+    }
+
     [Fact]
     public void Sentences_that_repeat_are_free_text_unless_an_earlier_release_submitted_the_run()
     {

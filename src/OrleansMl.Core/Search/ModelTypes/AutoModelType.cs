@@ -63,9 +63,9 @@ public static class AutoModelType
         if (texts.Length == 0 || others.Length == 0)
             return texts.Length > 0;
 
-        var sample = new LabeledSample(dataset, output, [.. texts, .. others], read);
+        var sample = new LabeledSample(dataset, output, texts, others, read);
         return TextProbe.PrefersLinear(
-            sample.Encode([.. texts, .. others]),
+            sample.EncodeWithEvidence([.. texts, .. others]),
             sample.Encode(others),
             sample.Rows
         );

@@ -20,18 +20,25 @@ internal sealed class LabeledSample
     /// <summary>Bounds the stored size of the sampled rows.</summary>
     private const double MaxBytes = 16 << 20;
 
+    /// <summary>Bounds the stored size of the rows whose words are counted.</summary>
+    private const double MaxCountedBytes = 64 << 20;
+
     private readonly Dictionary<string, (DatasetColumn Column, ColumnBatch Values)> _columns;
+    private readonly (DatasetColumn Column, ColumnBatch Values) _evidence;
 
     public LabeledSample(
         DatasetManifest dataset,
         OutputFeatureConfig output,
-        IReadOnlyList<string> inputs,
+        IReadOnlyList<string> texts,
+        IReadOnlyList<string> others,
         Func<IReadOnlyList<string>, IEnumerable<DatasetBatch>> read
     )
     {
+        string[] inputs = [.. texts, .. others];
         var size = (int)
             Math.Clamp(MaxBytes * dataset.Rows / Math.Max(1, dataset.Bytes), MaxClasses, MaxRows);
-        var classes = Draw(read([output.Column]), output.Type is FeatureType.Number, size);
+        var byClass = Classify(read([output.Column]), output.Type is FeatureType.Number);
+        var classes = Draw(byClass, size);
         Rows =
         [
             .. classes.OrderBy(row => row.Key).Select((row, i) => new LabeledRow(i, row.Value)),
@@ -61,24 +68,88 @@ internal sealed class LabeledSample
                         ColumnBatch.Join(parts.ConvertAll(part => part.Columns[column.Index]))
                     )
             );
+
+        var counted = Draw(
+            byClass,
+            (int)Math.Min(int.MaxValue, MaxCountedBytes * dataset.Rows / Math.Max(1, dataset.Bytes))
+        );
+        var width = Math.Max(1, byClass.Count);
+        _evidence = (
+            new DatasetColumn
+            {
+                Name = "evidence",
+                Kind = ColumnKind.Vector,
+                Shape = [width],
+            },
+            new ColumnBatch
+            {
+                Vectors = ScoreWords(parts, read(inputs), counted, texts.Count, width),
+            }
+        );
     }
 
     public IReadOnlyList<LabeledRow> Rows { get; }
 
     /// <summary>Encodes some of the sampled columns.</summary>
     public RowFeatures Encode(IReadOnlyList<string> columns) =>
+        Encode(columns.Select(name => _columns[name]).ToList());
+
+    /// <summary>Encodes the given columns, and what the rows outside the sample say of each row's words.</summary>
+    public RowFeatures EncodeWithEvidence(IReadOnlyList<string> columns) =>
+        Encode([_evidence, .. columns.Select(name => _columns[name])]);
+
+    private RowFeatures Encode(List<(DatasetColumn Column, ColumnBatch Values)> columns) =>
         RowFeaturizer.Build(
-            [.. columns.Select(name => _columns[name].Column)],
-            [.. columns.Select(name => _columns[name].Values)],
+            columns.ConvertAll(each => each.Column),
+            columns.ConvertAll(each => each.Values),
             Rows.Count,
             keepsDigits: true
         );
 
-    /// <summary>Returns the classes of the sampled rows by position. Each class has the same quota, so that a rare one is not missed.</summary>
-    private static Dictionary<int, int> Draw(
+    /// <summary>Returns sampled rows × classes. No row with the inputs of a sampled one is counted, because a copy would reveal its class.</summary>
+    private static float[] ScoreWords(
+        List<DatasetBatch> sample,
+        IEnumerable<DatasetBatch> all,
+        Dictionary<int, int> labels,
+        int texts,
+        int classes
+    )
+    {
+        var sampled = RowsOf(sample).Select(HashOf).ToHashSet();
+        var evidence = new WordEvidence(classes);
+        foreach (var (position, row) in RowsOf(all).Take(MaxScannedRows).Index())
+        {
+            if (labels.TryGetValue(position, out var label) && !sampled.Contains(HashOf(row)))
+                evidence.Add(TextsOf(row), label);
+        }
+        return [.. RowsOf(sample).SelectMany(row => evidence.Score(TextsOf(row)))];
+
+        IEnumerable<string?> TextsOf((DatasetBatch Batch, int Row) at) =>
+            at.Batch.Columns.Take(texts).Select(column => column.Texts![at.Row]);
+
+        static IEnumerable<(DatasetBatch Batch, int Row)> RowsOf(
+            IEnumerable<DatasetBatch> batches
+        ) =>
+            batches.SelectMany(batch =>
+                Enumerable.Range(0, batch.Rows).Select(row => (batch, row))
+            );
+
+        static ulong HashOf((DatasetBatch Batch, int Row) at) =>
+            at
+                .Batch.Columns.Where(column =>
+                    column is { Vectors: null, Pixels: null, Tensors: null }
+                )
+                .Aggregate(
+                    0UL,
+                    (hash, column) =>
+                        SplitAssigner.Mix(hash ^ (SplitKeys.GroupOf(column, at.Row) ?? 0))
+                );
+    }
+
+    /// <summary>Returns the positions of the training rows of each class.</summary>
+    private static List<IGrouping<double, int>> Classify(
         IEnumerable<DatasetBatch> targets,
-        bool isNumber,
-        int size
+        bool isNumber
     )
     {
         var rows = targets
@@ -91,14 +162,18 @@ internal sealed class LabeledSample
             .Select(row => (Position: row.Index, Value: row.Item!.Value))
             .ToList();
         var limits = isNumber ? QuantilesOf([.. rows.Select(row => row.Value)]) : null;
-        var classes = rows.GroupBy(
+        return rows.GroupBy(
                 row => limits?.Count(limit => row.Value > limit) ?? row.Value,
                 row => row.Position
             )
             .OrderByDescending(positions => positions.Count())
             .Take(MaxClasses)
             .ToList();
-        return classes
+    }
+
+    /// <summary>Returns the classes of the sampled rows by position. Each class has the same quota, so that a rare one is not missed.</summary>
+    private static Dictionary<int, int> Draw(List<IGrouping<double, int>> classes, int size) =>
+        classes
             .SelectMany(
                 (positions, label) =>
                     positions
@@ -107,7 +182,6 @@ internal sealed class LabeledSample
                         .Select(position => (position, label))
             )
             .ToDictionary();
-    }
 
     private static double[] QuantilesOf(double[] values)
     {

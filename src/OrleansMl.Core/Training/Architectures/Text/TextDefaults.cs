@@ -93,7 +93,7 @@ internal static class TextDefaults
                 is { CountsVocabularies: true, Task: not TableTask, StartFrom: null, Online: null }
             && !text.HasVocabulary
             && !config.HasKey($"{path}.preprocessing")
-            ? $"The terms of '{input.Column}' share {text.Width:N0} hash buckets. A linear model with the newton optimizer has a weight for each term, and is usually better if the text matters most."
+            ? $"The terms of '{input.Column}' share {text.Width:N0} hash buckets. A linear model with the newton optimizer has a weight for each term, and is usually better if the text matters most. If the values are names that repeat, use type: category."
             : null;
     }
 
