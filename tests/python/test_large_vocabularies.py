@@ -1,5 +1,7 @@
 """Default models on either side of the sizes at which a dataset's statistics or its dense rows run out."""
 
+import re
+
 import numpy as np
 import pandas as pd
 
@@ -62,3 +64,18 @@ def test_an_integer_id_is_a_category_unless_callers_already_send_it_as_a_number(
 
     assert any("'product' looks like an ID" in note for note in retrained.notes)
     assert new.metrics["test"]["roc_auc"] > retrained.metrics["test"]["roc_auc"] + 0.05
+
+
+def test_a_missing_id_and_the_baseline_of_explanations_are_an_unknown_id(silo, oml, tmp_path):
+    rows = shop(2_000, 800, 1)
+    rows["product"] = rows["product"].str[1:].astype(int)
+    rows.to_csv(tmp_path / "rows.csv", index_label="id")
+    oml("dataset", "import", "unknown-ids", tmp_path / "rows.csv", "--split-key", "id")
+    train(orleansml.Client(silo.url, silo.key), "unknown-ids")
+    (tmp_path / "new.csv").write_text("product,x\n,1\n")
+
+    scored = oml("predict", "unknown-ids", "--file", tmp_path / "new.csv")
+    explained = oml("predict", "unknown-ids", "--row", "product=5000", "x=1", "--explain", "occlusion")
+
+    assert "imputed '-1'" in scored.stdout + scored.stderr
+    assert float(re.search(r"^product +(\S+)", explained.stdout, re.MULTILINE)[1]) == 0

@@ -13,7 +13,7 @@ pytestmark = pytest.mark.filterwarnings("ignore::orleansml.DataWarning", "ignore
 
 FEATURES = ["f1", "f2", "f3"]
 LISTED = {"input_features": [{"name": name, "type": "number"} for name in FEATURES]}
-TREES = {"model_type": "trees", "trees": {"num_iterations": 20}}
+TREES = {"model_type": "trees", "trees": {"num_iterations": 20, "lambda_l2": 0}}
 SIZE = {"name": "size", "type": "category", "sample_weight": "share"}
 CLAIMS = {"name": "claims", "type": "number", "loss": {"type": "poisson"}, "exposure": "days insured"}
 

@@ -27,7 +27,7 @@ internal static class SplitOptions
             "Column to stratify the splits by."
         );
         var key = command.Option<string?>(
-            "--key COLUMN",
+            "--split-key COLUMN",
             "Column that identifies each row. A row then keeps its split when its other values change."
         );
         var time = AddTime(command);

@@ -44,6 +44,8 @@ internal static class BaselineRows
         var feature = profile?.Features.FirstOrDefault(f => !f.IsOutput && f.Name == row.Name);
         if (feature is { IsCategory: true, Expected.Count: > 0 })
             return Category(row, feature.Categories[0], elements);
+        if (feature?.ImputedInteger is { } imputed)
+            return Category(row, imputed, elements);
         if (feature?.Mean is { } mean)
             return Number(row, mean / feature.Scale);
         throw new InvalidInputException(

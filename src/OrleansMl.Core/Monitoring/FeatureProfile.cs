@@ -84,6 +84,9 @@ public sealed record FeatureProfile
         : Edges.Count == 0 ? 0
         : Edges.Count + 1;
 
+    /// <summary>The value that replaces a missing one of an integer input. Explanations use it, because the mean of IDs is an arbitrary ID.</summary>
+    internal string? ImputedInteger { get; init; }
+
     /// <summary>
     /// Returns whether values repeat so rarely, as in free text or identifiers, that nearly all rows from the reference's own source
     /// would fall into the same bin as any other value. Distances then say nothing about drift.

@@ -150,6 +150,9 @@ public static class ProfileBuilder
             IsOutput = isOutput,
             Datatype = isDescribed ? "FP64" : tensor.Datatype,
             IsCategory = isText,
+            ImputedInteger = tensor is { Datatype: "INT64", Kind: ColumnKind.Integer }
+                ? tensor.ImputedValue
+                : null,
         };
         if (isOutput && columns.FlagsAnomalies && tensor.Datatype == "BOOL")
         {

@@ -117,6 +117,7 @@ internal sealed class DatasetImporter(
                     .. imageNotes,
                     .. ImageNames.FindPathColumns(schema, statistics),
                     .. Spellings.Notes(schema, statistics),
+                    .. KeyWarnings.Of(request.Splits, statistics),
                 ],
                 ImagePacks = DatasetSchemas.HasImageFiles(schema) ? packs : null,
                 Form = source.Form,

@@ -31,9 +31,10 @@ internal static class CategoryPenalties
         Action pulse
     )
     {
-        if (optimizer.CategoryPenalties is not { } penalties || table.Rows < 2 * Folds)
+        if (optimizer.CategoryPenalties is null || table.Rows < 2 * Folds)
             return optimizer;
 
+        var penalties = optimizer.CategoryPenalties.ToDictionary();
         var folds = TuningFold.Of(
             model,
             table.Rows > MaxRows ? table.Sample(MaxRows) : table,

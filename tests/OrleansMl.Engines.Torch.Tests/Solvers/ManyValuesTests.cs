@@ -40,6 +40,18 @@ public sealed class ManyValuesTests : IDisposable
     }
 
     [Fact]
+    public void The_refit_learns_IDs_that_only_validation_rows_have()
+    {
+        var data = new MemoryDataset(1_000, 200, 200)
+            .Text("id", row => $"v{IdOf(row)}")
+            .Number("y", row => IdOf(row) % 11);
+
+        Assert.InRange(Rmse(Train(data, "input_features: all")), 0, 0.3);
+
+        static int IdOf(int row) => row < 1_000 ? row % 200 : 200 + (row % 40);
+    }
+
+    [Fact]
     public void Cross_validation_of_trees_does_not_see_a_fold_through_the_target_means()
     {
         var outcome = Train(

@@ -1,5 +1,7 @@
 using System.Globalization;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Training.Architectures.Categories;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Architectures;
@@ -14,7 +16,8 @@ internal static class ImputedValues
         InputFeatureConfig input,
         PlannedColumn column,
         InputTransform transform,
-        InputPlan? earlier
+        InputPlan? earlier,
+        TrainingConfig config
     )
     {
         var isRejected =
@@ -34,6 +37,9 @@ internal static class ImputedValues
             ),
             BinaryTransform binary => binary.Fill ? "true" : "false",
             _ when column.Missing > 0 => null,
+            // The most frequent of many IDs is one particular entity, so an unknown value takes its place.
+            CategoryTransform category when CategoryDefaults.IsId(config, column) =>
+                category.FromInteger ? UnknownInteger(category) : "",
             CategoryTransform => column
                 .TrainCounts.OrderByDescending(count => count.Value)
                 .ThenBy(count => count.Key, StringComparer.Ordinal)
@@ -44,6 +50,13 @@ internal static class ImputedValues
             _ => null,
         };
     }
+
+    private static string UnknownInteger(CategoryTransform category) =>
+        Enumerable
+            .Range(1, category.Values.Count + 1)
+            .Select(number => (-number).ToString(CultureInfo.InvariantCulture))
+            .Except(category.Values, StringComparer.Ordinal)
+            .First();
 
     private static string Format(NumberTransform number, double value) =>
         number.Datatype switch

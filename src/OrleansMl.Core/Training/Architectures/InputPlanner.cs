@@ -88,6 +88,8 @@ internal static class InputPlanner
             && TextDefaults.DescribeLimit(input, path, fitted, config) is { } note
         )
             columns.Notes.Add(note);
+        if (CategoryDefaults.DescribeNewIds(config, column, transform, then) is { } newIds)
+            columns.Notes.Add(newIds);
         var encoderPath = path + ".encoder";
         var (layers, width) =
             then is not null && !columns.Reading.Places.ContainsKey(encoderPath)
@@ -96,7 +98,7 @@ internal static class InputPlanner
         return new InputPlan(input.Name, column.Name, transform, layers, width)
         {
             Source = column.Column,
-            ImputedValue = ImputedValues.Of(input, column, transform, then),
+            ImputedValue = ImputedValues.Of(input, column, transform, then, config),
         };
     }
 

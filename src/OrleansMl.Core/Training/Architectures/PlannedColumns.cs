@@ -40,6 +40,12 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
     public ColumnKind? KindOf(string column) =>
         dataset.Schema.FirstOrDefault(each => each.Name == column)?.Kind;
 
+    /// <summary>Returns a column's statistics over the validation rows, or null if there are none.</summary>
+    public ColumnStatistics? ValidationOf(string column) =>
+        dataset
+            .Statistics.FirstOrDefault(s => s.Split == ValidationSplit)
+            ?.Columns.FirstOrDefault(c => c.Column == column);
+
     public string? TimeZoneOf(string column) =>
         dataset.Schema.FirstOrDefault(each => each.Name == column)?.TimeZone;
 

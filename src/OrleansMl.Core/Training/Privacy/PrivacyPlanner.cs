@@ -154,7 +154,7 @@ internal static class PrivacyPlanner
         {
             var remedy =
                 split is PrivacyPolicies.SplitOfRepeats
-                    ? "import the rows with --key, or again once the dataset is private"
+                    ? "import the rows with --split-key, or again once the dataset is private"
                     : "import the dataset with the default split by hash";
             yield return $"the dataset's {split}, in which one added row can change several training rows ({remedy})";
         }

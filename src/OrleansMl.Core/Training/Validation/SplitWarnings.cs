@@ -59,7 +59,7 @@ internal static class SplitWarnings
                 TrainingWarningCodes.GroupLeakage,
                 group,
                 $"Rows with the same '{group.Column}' have similar '{group.Target}' values (correlation {group.Correlation:0.00}). These related rows occur on both sides of the split. As a result, the scores are probably too optimistic for unseen values of '{group.Column}'.",
-                groupFix(group.Column)
+                $"{groupFix(group.Column)} Keep the split if the model will mostly predict for known values."
             ),
         ];
     }

@@ -37,7 +37,8 @@ internal static class TrainingVocabularies
                             reader,
                             job,
                             pulse,
-                            startProgress($"counting the values of '{counter.Column}'")
+                            startProgress($"counting the values of '{counter.Column}'"),
+                            counter.IncludesValidation
                         )
                     );
                 return counted[counter];
@@ -94,7 +95,8 @@ internal static class TrainingVocabularies
         IDatasetReader reader,
         TrainingJob job,
         WorkerPulse pulse,
-        PreparationProgress progress
+        PreparationProgress progress,
+        bool includesValidation = false
     )
     {
         var source = job.Dataset.Schema.First(each => each.Name == column);
@@ -106,7 +108,12 @@ internal static class TrainingVocabularies
         )
         {
             pulse.Beat();
-            foreach (var row in batch.RowsOf("train"))
+            var lastSplit = includesValidation ? DatasetSplits.Validation : DatasetSplits.Train;
+            foreach (
+                var row in Enumerable
+                    .Range(0, batch.Rows)
+                    .Where(row => batch.Splits[row] <= lastSplit)
+            )
             {
                 progress.Report(position + row);
                 yield return CategoryText.Of(source, batch.Columns[0], row);

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures.Kernels;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
@@ -93,6 +94,25 @@ internal static class CategoryDefaults
             ),
         ];
     }
+
+    /// <summary>Returns whether a categorical input has so many values that none of them is typical.</summary>
+    public static bool IsId(TrainingConfig config, PlannedColumn column) =>
+        config is { CountsVocabularies: true, Task: not TableTask }
+        && (column.Train.ValuesTruncated || column.Train.Values.Count > MaxUnencodedValues);
+
+    /// <summary>Returns a note if a warm start meets IDs that its version does not know; otherwise null.</summary>
+    public static string? DescribeNewIds(
+        TrainingConfig config,
+        PlannedColumn column,
+        InputTransform transform,
+        InputPlan? then
+    ) =>
+        config.Online is null
+        && IsId(config, column)
+        && (transform, then?.Transform) is (CategoryTransform now, CategoryTransform earlier)
+        && now.Values.Count - earlier.Values.Count is > 0 and var added
+            ? $"'{column.Name}' has {Plurals.Count(added, "new value")}. A warm start learns little from the few rows of a new value; to learn them fully, train without start_from."
+            : null;
 
     /// <summary>Reserves the features for the target encoding of trees that are trained from scratch.</summary>
     public static ModelPlan WithTargetMeans(ModelPlan model)

@@ -20,6 +20,9 @@ public sealed record ValueCounter(string Column, int MaxValues, char? Separator 
 
     private const long MinBytes = 32L << 20;
 
+    /// <summary>Whether the validation rows are counted too.</summary>
+    public bool IncludesValidation { get; init; }
+
     /// <summary>The memory for the counts.</summary>
     public long MaxBytes { get; init; } = Math.Max(MinBytes, BytesPerValue * MaxValues);
 

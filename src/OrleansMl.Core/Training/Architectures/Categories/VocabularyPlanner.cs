@@ -21,7 +21,21 @@ internal static class VocabularyPlanner
     {
         var keys = (CategoryPreprocessing)input.Preprocessing;
         var maxValues = CategoryDefaults.MaxValuesOf(keys, config, column, columns.Manifest, then);
-        var counted = Count(new ValueCounter(column.Name, maxValues), config, column);
+
+        // The final fit includes the validation rows, and many IDs occur nowhere else.
+        var isRefitted =
+            CategoryDefaults.IsId(config, column)
+            && (
+                config.Trainer.Optimizer.Kind is OptimizerKind.Newton
+                || config.CrossValidation is not null
+            );
+        var validation = isRefitted ? columns.ValidationOf(column.Name) : null;
+        var counter = new ValueCounter(column.Name, maxValues)
+        {
+            IncludesValidation = validation is not null,
+        };
+        var counted = Count(counter, config, column);
+        var alsoCounted = counted is null ? null : validation;
         var counts = counted ?? column.TrainCounts;
         var values = MostFrequent(counts, keys.MinCount, maxValues);
         if (values.Count == 0)
@@ -32,7 +46,11 @@ internal static class VocabularyPlanner
             );
 
         var blanks = counts.Keys.Where(string.IsNullOrWhiteSpace).ToList();
-        var unknownRows = column.Train.Count - values.Concat(blanks).Sum(value => counts[value]);
+        var rows = columns.TrainRows + (alsoCounted is null ? 0 : columns.ValidationRows);
+        var unknownRows =
+            column.Train.Count
+            + (alsoCounted?.Count ?? 0)
+            - values.Concat(blanks).Sum(value => counts[value]);
         var isComplete = counted is null
             ? !column.Train.ValuesTruncated && values.Count + blanks.Count == counts.Count
             : unknownRows == 0;
@@ -42,12 +60,15 @@ internal static class VocabularyPlanner
             && (counted is not null || !column.Train.ValuesTruncated)
         )
             columns.Notes.Add(
-                $"The vocabulary of '{column.Name}' holds its {values.Count:N0} most frequent values (preprocessing.max_values and min_count). The other values count as unknown, which affects {100.0 * unknownRows / columns.TrainRows:0.##}% of the training rows ({unknownRows:N0})."
+                $"The vocabulary of '{column.Name}' holds its {values.Count:N0} most frequent values (preprocessing.max_values and min_count). The other values count as unknown, which affects {100.0 * unknownRows / rows:0.##}% of the training rows ({unknownRows:N0})."
             );
 
         // Without a listed vocabulary, serving can only normalize a value.
-        if (!isComplete || !PlanSignature.CanList(values))
-            values = values.ConvertAll(ValueText.Normalize);
+        var spelled = counted is null ? values : values.ConvertAll(column.FormatValue);
+        values =
+            isComplete && PlanSignature.CanList(spelled)
+                ? spelled
+                : values.ConvertAll(ValueText.Normalize);
 
         // Missingness can be informative. Networks still map it to the unknown index, because their weight shapes must stay compatible for
         // resuming and federation.
@@ -108,7 +129,7 @@ internal static class VocabularyPlanner
         TrainingConfig config,
         PlannedColumn column
     ) =>
-        config.CountsVocabularies && column.Train.ValuesTruncated
+        config.CountsVocabularies && (column.Train.ValuesTruncated || counter.IncludesValidation)
             ? config.CountValues?.Invoke(counter)
             : null;
 
