@@ -1,5 +1,6 @@
 """Default models on either side of the sizes at which a dataset's statistics or its dense rows run out."""
 
+import json
 import re
 
 import numpy as np
@@ -79,3 +80,25 @@ def test_a_missing_id_and_the_baseline_of_explanations_are_an_unknown_id(silo, o
 
     assert "imputed '-1'" in scored.stdout + scored.stderr
     assert float(re.search(r"^product +(\S+)", explained.stdout, re.MULTILINE)[1]) == 0
+
+
+def test_devices_train_a_linear_model_with_many_ids_and_missing_numbers(silo, oml, tmp_path):
+    client = orleansml.Client(silo.url, silo.key)
+    rows = shop(40_000, 30_000, 1)
+    client.import_dataset("device-ids", rows.assign(x=rows.x.mask(rows.x > 1)))
+    start = train(client, "device-ids").metrics["test"]["roc_auc"]
+    job = {
+        "name": "device-ids",
+        "model": {"start": "device-ids@1", "register_as": "federated-ids"},
+        "cohort": {"size": 2, "quorum": 2, "overprovision": 1},
+        "work": {"learning_rate": 0.01},
+        "evaluation": {"dataset": "device-ids", "split": "test"},
+        "stop": {"rounds": 1},
+    }
+    data = {"type": "dataset", "name": "device-ids", "split": "validation", "inputs": ["product", "x"], "target": "y"}
+    (tmp_path / "job.yaml").write_text(json.dumps(job))
+    (tmp_path / "fleet.yaml").write_text(json.dumps({"job": "job.yaml", "data": data, "devices": 2, "pacing": "skip"}))
+
+    output = oml("federated-job", "simulate", "fleet.yaml", cwd=tmp_path).stdout
+
+    assert float(re.search(r"roc_auc ([\d.]+)", output)[1]) > start - 0.01

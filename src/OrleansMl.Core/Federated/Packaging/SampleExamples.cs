@@ -260,7 +260,11 @@ public sealed class SampleExamples(PackagePlan plan, int rows, int tokens)
         var values = Each(_ => Round(Around(number.Shift, number.Scale, random), input.Datatype));
         return new(
             [Tensor(input.Tensor!, input.Datatype, [1], values)],
-            Array.ConvertAll(values, number.Apply)
+            [
+                .. values.SelectMany(value =>
+                    (float[])[number.Apply(value), .. new float[number.Width - 1]]
+                ),
+            ]
         );
     }
 
