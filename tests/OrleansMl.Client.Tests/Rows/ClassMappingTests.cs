@@ -23,7 +23,7 @@ public sealed class ClassMappingTests
         var columns = new TrainingColumns<Order>(Label, new() { Ignore = [order => order.From] });
 
         Assert.Equal(
-            """{"Price":8,"CustomerId":"7","Seller":"3","Product":"5","Paid":1,"To_Country":"NO","To_Box_Id":"2","Window":5400,"Took":null,"Flags":[1,0],"Seconds":60}""",
+            """{"__key":"tdjcnhfmnhbbbmps","Price":8,"CustomerId":"7","Seller":"3","Product":"5","Paid":1,"To_Country":"NO","To_Box_Id":"2","Window":5400,"Took":null,"Flags":[1,0],"Seconds":60}""",
             Encoding.UTF8.GetString(columns.Write(new Order()).Span)
         );
         Assert.All(

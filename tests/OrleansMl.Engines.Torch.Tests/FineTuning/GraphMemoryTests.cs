@@ -34,7 +34,8 @@ public sealed partial class GraphMemoryTests : IDisposable
         var kept = Train(start, $"trainer: {{ {Steps} }}");
         var recomputed = Train(start, $"trainer: {{ {Steps}, gradient_checkpointing: true }}");
 
-        Assert.Equal(12, kept.Losses.Count);
+        // An epoch has five batches, because the copies of test rows are dropped.
+        Assert.Equal(10, kept.Losses.Count);
         Assert.Equal(kept.Losses, recomputed.Losses, (a, b) => Math.Abs(a - b) < 1e-4);
         var weights = TinyGraph.WeightsOf(recomputed.Outcome.OnnxPath);
         Assert.NotEqual(0, weights["block.0.bn.running_mean"][0]);
