@@ -156,7 +156,7 @@ write(
         "dataset": "fares",
         "input_features": "all",
         "output_features": features("number", "y"),
-        "trainer": {"epochs": 30, "optimizer": {"learning_rate": 0.05}},
+        "trainer": {"epochs": 30, "optimizer": {"learning_rate": 0.05}, "schedule": {"type": "cosine"}},
     },
 )
 write(
