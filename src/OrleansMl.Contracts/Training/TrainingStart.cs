@@ -45,4 +45,9 @@ public sealed record TrainingStart
     [Id(13)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Models.ModelSignature? GraphSignature { get; init; }
+
+    /// <summary>The rows that the version has seen; null if they are unknown, or if release 0.7.0 or earlier submitted the run.</summary>
+    [Id(14)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Models.SeenRows? Seen { get; init; }
 }

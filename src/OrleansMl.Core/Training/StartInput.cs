@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Core.Training;
 
@@ -20,6 +21,9 @@ public abstract record StartInput
 
     /// <summary>If that dataset is split by time: the end of the rows that it was trained on.</summary>
     public SplitBoundary? TrainedUntil { get; init; }
+
+    /// <summary>The rows that it has seen; null if they are unknown, or if an earlier release submitted the run.</summary>
+    public SeenRows? Seen { get; init; }
 
     /// <summary>Whether the version was cross-validated, and therefore also trained on the validation rows.</summary>
     public bool IsCrossValidated { get; init; }

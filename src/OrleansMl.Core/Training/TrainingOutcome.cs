@@ -24,6 +24,9 @@ public sealed record TrainingOutcome : WorkerOutcome
     /// <summary>The file of out-of-fold predictions and ground truth for all rows; empty without cross-validation.</summary>
     public string HeldOutPath { get; init; } = "";
 
+    /// <summary>The file of <see cref="JudgedPredictions"/>; empty unless the model was refitted on the rows that scored it.</summary>
+    public string JudgedPath { get; init; } = "";
+
     /// <summary>The best number of trees or epochs, averaged over cross-validation folds; 0 if fixed by the configuration.</summary>
     public double Length { get; init; }
 

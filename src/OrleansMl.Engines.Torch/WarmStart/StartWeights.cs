@@ -25,6 +25,7 @@ internal static class StartWeights
         return version with
         {
             TrainedUntil = start.TrainedUntil,
+            Seen = start.Seen,
             IsCrossValidated = start.IsCrossValidated,
             KeepsInputTypes = start.KeepsInputTypes,
         };

@@ -47,6 +47,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
         {
             Dataset = start.Dataset,
             TrainedUntil = start.TrainedUntil,
+            Seen = start.Seen,
             IsCrossValidated = start.IsCrossValidated,
             KeepsInputTypes = start.KeepsInputTypes,
         };

@@ -69,6 +69,7 @@ public sealed class TrainingStarts(
             plan(
                 described with
                 {
+                    Seen = start.Seen,
                     IsCrossValidated = start.IsCrossValidated,
                     KeepsInputTypes = start.KeepsInputTypes,
                 }

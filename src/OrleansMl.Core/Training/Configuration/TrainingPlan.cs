@@ -32,6 +32,9 @@ public sealed record TrainingPlan(string Name, ModelPlan Model, TrainerConfig Tr
     /// <summary>The fine-tuning plan; null to train from scratch.</summary>
     public Continuation? Continuation { get; init; }
 
+    /// <summary>Whether one fit is scored on held-out rows, and a second fit, which also learns those rows, is served.</summary>
+    public bool Refits { get; init; }
+
     /// <summary>Whether the training is checked for faults. The checks report exact statistics of the rows, so private training has none.</summary>
     public bool Diagnoses { get; init; } = true;
 

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.FineTuning;
@@ -42,6 +43,9 @@ public sealed record ModelStart(string Version, ModelPlan Plan, DatasetVersionId
 
     /// <summary>If its dataset is split by time: the end of the rows that it was trained on.</summary>
     public SplitBoundary? TrainedUntil { get; init; }
+
+    /// <summary>The rows that it has seen; null if they are unknown, or if an earlier release submitted the run.</summary>
+    public SeenRows? Seen { get; init; }
 
     /// <summary>Whether the version was cross-validated, and therefore also trained on the validation rows.</summary>
     public bool IsCrossValidated { get; init; }

@@ -1,0 +1,64 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Updates.Safetensors;
+
+namespace OrleansMl.Core.Training;
+
+/// <summary>
+/// The predictions of a run's judged fit for the rows that it held out. The served refit has learned those rows, so only these predictions
+/// can be compared with another version's.
+/// </summary>
+/// <param name="Rows">The positions of the rows in the run's dataset version, counted over its shards from 0, ascending.</param>
+/// <param name="Outputs">Every output of the version's signature for those rows, as it would be served.</param>
+public sealed record JudgedPredictions(long[] Rows, IReadOnlyList<InferenceTensor> Outputs)
+{
+    private const string RowsName = "rows";
+    private const string OutputPrefix = "outputs.";
+
+    /// <summary>Reads what <see cref="Write"/> wrote.</summary>
+    /// <exception cref="InvalidDataException">The file is damaged.</exception>
+    public static JudgedPredictions Read(string path)
+    {
+        var file = SafetensorsFile.Read(path);
+        var outputs = file.Tensors.Where(array => array.Name != RowsName);
+        return new(
+            MemoryMarshal.Cast<byte, long>(file.Get(RowsName).Data.Span).ToArray(),
+            [.. outputs.Select(array => ToTensor(array, file.Metadata[array.Name]))]
+        );
+    }
+
+    /// <summary>Writes a safetensors file. That format has no strings, so each output is stored as bytes, with its type and shape as metadata.</summary>
+    public void Write(string path)
+    {
+        var rows = MemoryMarshal.AsBytes(Rows.AsSpan()).ToArray();
+        var outputs = Outputs.Select(output => new SafetensorsTensor(
+            OutputPrefix + output.Name,
+            SafetensorsType.U8,
+            [output.Data.Length],
+            output.Data
+        ));
+        var types = Outputs.ToDictionary(
+            output => OutputPrefix + output.Name,
+            output => string.Join(' ', output.Shape.Select(Format).Prepend(output.Datatype))
+        );
+        new SafetensorsFile(
+            [new(RowsName, SafetensorsType.I64, [Rows.Length], rows), .. outputs],
+            types
+        ).Write(path);
+    }
+
+    private static string Format(long length) => length.ToString(CultureInfo.InvariantCulture);
+
+    private static InferenceTensor ToTensor(SafetensorsTensor array, string type)
+    {
+        var words = type.Split(' ');
+        return new()
+        {
+            Name = array.Name[OutputPrefix.Length..],
+            Datatype = words[0],
+            Shape = [.. words[1..].Select(word => long.Parse(word, CultureInfo.InvariantCulture))],
+            Data = array.Data,
+        };
+    }
+}
