@@ -95,4 +95,9 @@ public sealed record ModelLineage
     [Id(150)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BundleOrigin? Bundle { get; init; }
+
+    /// <summary>The rows that the version was trained on; null if it was not trained on a dataset in this cluster, or by release 0.7.0 or earlier.</summary>
+    [Id(220)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SeenRows? Seen { get; init; }
 }

@@ -91,4 +91,9 @@ public sealed record ModelRegistration
     /// <summary>An optional guard against a concurrent promotion, rollback or registration.</summary>
     [Id(170)]
     public Training.Online.RegistrationGuard? Guard { get; init; }
+
+    /// <summary>The fit that was evaluated before the model was refitted on the evaluated rows; null if the served model itself was evaluated.</summary>
+    [Id(220)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JudgedFit? Judged { get; init; }
 }

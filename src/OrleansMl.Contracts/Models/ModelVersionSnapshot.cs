@@ -86,6 +86,11 @@ public sealed record ModelVersionSnapshot
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ChangeEffect>? Effects { get; init; }
 
+    /// <summary>The fit that was evaluated before the model was refitted on the evaluated rows; null if the served model itself was evaluated.</summary>
+    [Id(220)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JudgedFit? Judged { get; init; }
+
     /// <summary>Returns the files that belong to the version.</summary>
     public IReadOnlyList<Artifacts.ArtifactId> GetFiles() =>
         [
