@@ -70,6 +70,8 @@ internal sealed class ComparisonText : IResultText<ModelComparison>, IResultText
             session.Line($"{result.Model}: {imputed}");
         if (Imputations.Summarize(result.AgainstImputed ?? []) is { } othersImputed)
             session.Line($"{result.Against}: {othersImputed}");
+        if (result.RowNote is { } rows)
+            session.Line(rows);
         if (result.LabelNote is { } labels)
             session.Line(labels);
         foreach (var warning in result.Warnings ?? [])

@@ -1,5 +1,6 @@
 using OrleansMl.Cli.Work;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Quantization;
 
 [assembly: ResultText<QuantizationText, QuantizationResult>(QuantizeDocument.Kind)]
@@ -35,9 +36,9 @@ internal sealed class QuantizationText : IResultText<QuantizationResult>
             session.Line(
                 $"scored on {scores.Slices.Max(slice => slice.Rows):N0} rows of {scores.Dataset}"
             );
-            var against = QuantizedEvaluations.Metrics(scores, slice => slice.Against);
+            var against = ComparedEvaluations.Metrics(scores, slice => slice.Against);
             foreach (
-                var (name, after) in QuantizedEvaluations.Metrics(scores, slice => slice.Metrics)
+                var (name, after) in ComparedEvaluations.Metrics(scores, slice => slice.Metrics)
             )
             {
                 if (against.TryGetValue(name, out var before))

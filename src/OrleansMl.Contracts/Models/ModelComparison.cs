@@ -31,6 +31,14 @@ public sealed record ModelComparison
     /// <summary>The dataset version that the rows come from.</summary>
     public required Datasets.DatasetVersionId Dataset { get; init; }
 
+    /// <summary>A note that says which rows and which fits the scores describe. Null if the served models were scored on the whole split.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RowNote { get; init; }
+
+    /// <summary>The versions whose scores describe their <see cref="JudgedFit"/> instead of the served model; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ModelVersionId>? JudgedFits { get; init; }
+
     /// <summary>
     /// The number of rows that <see cref="Against"/> can score but <see cref="Model"/> cannot. These rows are excluded from the comparison.
     /// </summary>

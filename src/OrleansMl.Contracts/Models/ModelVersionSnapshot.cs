@@ -94,7 +94,15 @@ public sealed record ModelVersionSnapshot
     /// <summary>Returns the files that belong to the version.</summary>
     public IReadOnlyList<Artifacts.ArtifactId> GetFiles() =>
         [
-            .. new[] { Onnx, Weights, Golden, Lineage.Original, Lineage.Bundle?.Reference }
+            .. new[]
+            {
+                Onnx,
+                Weights,
+                Golden,
+                Lineage.Original,
+                Lineage.Bundle?.Reference,
+                Judged?.Predictions,
+            }
                 .OfType<Artifacts.ArtifactId>()
                 .Distinct(),
         ];

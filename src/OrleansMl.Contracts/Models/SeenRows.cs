@@ -15,7 +15,8 @@ public sealed record SeenRows
     public required Datasets.DatasetVersionId Dataset { get; init; }
 
     /// <summary>
-    /// The first dataset version whose test rows are held out; null if no row is held out, or if the dataset is split by time.
+    /// The first dataset version whose test rows are held out; null if no row is held out. If the dataset is split by time, it is null
+    /// unless all rows of the earlier dataset versions were seen, even those after <see cref="Until"/>.
     /// </summary>
     [Id(1)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

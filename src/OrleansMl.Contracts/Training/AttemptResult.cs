@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>The model that a training attempt produced. The model's files must be in the artifact store before the result is reported.</summary>
@@ -44,4 +46,9 @@ public sealed record AttemptResult
     /// <summary>The findings of the leakage and sanity checks; null if they did not run.</summary>
     [Id(9)]
     public IReadOnlyList<TrainingWarning>? Warnings { get; init; }
+
+    /// <summary>The fit that was evaluated before the model was refitted on the evaluated rows; null if there was no refit.</summary>
+    [Id(220)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Models.JudgedFit? Judged { get; init; }
 }

@@ -160,4 +160,9 @@ public sealed record TrainingRunSpec
     [Id(171)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? EventsBefore { get; init; }
+
+    /// <summary>The rows that the run's version will have seen; null if release 0.7.0 or earlier submitted the run.</summary>
+    [Id(220)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Models.SeenRows? Seen { get; init; }
 }

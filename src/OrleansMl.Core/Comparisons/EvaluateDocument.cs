@@ -8,6 +8,9 @@ namespace OrleansMl.Core.Comparisons;
 /// <summary>A request to evaluate a model and compare it with another on the same rows.</summary>
 public record EvaluateDocument : IUsesResources
 {
+    /// <summary>The <see cref="Split"/> that selects the rows which were appended after the versions were trained.</summary>
+    public const string NewRows = "new";
+
     /// <summary>The model version to evaluate.</summary>
     [Key("The model version to evaluate, selected by number, by alias or with 'latest'.")]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
@@ -30,8 +33,10 @@ public record EvaluateDocument : IUsesResources
     public string? Dataset { get; init; }
 
     /// <summary>The split to evaluate on.</summary>
-    [Key("The split to evaluate. The value 'all' selects every row.")]
-    [Words("test", "validation", "train", "all")]
+    [Key(
+        "The split to evaluate. The value 'all' selects every row, and 'new' the rows that were appended after both versions were trained. A promotion leaves out the rows that either version has seen."
+    )]
+    [Words("test", "validation", "train", "all", NewRows)]
     public string Split { get; init; } = "test";
 
     /// <summary>Subsets of rows that are evaluated separately.</summary>

@@ -19,6 +19,15 @@ internal sealed record PromotionMetric(bool OfChampion, string? Split, string Me
     /// <summary>The metric of a report that the name means; null for any other name.</summary>
     public ReportedMetric? Reported { get; private init; }
 
+    /// <summary>Lists the splits in which to look for the metric. An update has no validation rows, so its test rows stand in for them.</summary>
+    public IEnumerable<string> SplitsIn(IEnumerable<Evaluation> evaluations) =>
+        Split switch
+        {
+            null => ["test", "validation", "cross_validation"],
+            "validation" when evaluations.All(each => each.Split != Split) => ["test"],
+            _ => [Split],
+        };
+
     /// <exception cref="ExpressionException">The name does not identify a metric.</exception>
     public static PromotionMetric Of(Expression name)
     {

@@ -228,22 +228,18 @@ public sealed class PromotionRule
             if (_isPaired && champion?.Paired is { } paired)
             {
                 evaluations = metric.OfChampion ? paired.Champion : paired.Candidate;
-                Sources.Add(
-                    string.Join(
-                            ' ',
-                            paired.Notes.Prepend(
-                                "both versions were scored again on the same rows and scale."
-                            )
-                        )
-                        .TrimEnd('.')
-                );
+                var notes =
+                    evaluations.Count == 0
+                        ? paired.Notes
+                        : paired.Notes.Prepend(
+                            "both versions were scored again on the same rows and scale."
+                        );
+                Sources.Add(string.Join(' ', notes).TrimEnd('.'));
+                if (evaluations.Count == 0)
+                    return (null, "");
             }
 
-            foreach (
-                var split in metric.Split is null
-                    ? ["test", "validation", "cross_validation"]
-                    : new[] { metric.Split }
-            )
+            foreach (var split in metric.SplitsIn(evaluations))
             {
                 var evaluation = evaluations.FirstOrDefault(e => e.Split == split);
                 if (evaluation is null || FindValue(evaluation, metric.Metric) is not { } value)

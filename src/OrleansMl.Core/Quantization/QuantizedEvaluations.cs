@@ -1,7 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparisons;
-using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Quantization;
 
@@ -17,6 +16,7 @@ public static class QuantizedEvaluations
         original.Evaluations.Count == 0
         || (
             split == "test"
+            && scores.Slices.Any(slice => slice.Rows > 0)
             && (
                 scores.Dataset == original.Lineage.Dataset
                 || scores.Dataset == original.Lineage.Data?.Source
@@ -52,26 +52,8 @@ public static class QuantizedEvaluations
             {
                 Split = "test",
                 Examples = test.Slices.Max(slice => slice.Rows),
-                Metrics = Metrics(test, slice => slice.Metrics),
-                Baseline = Metrics(test, slice => slice.Baseline),
+                Metrics = ComparedEvaluations.Metrics(test, slice => slice.Metrics),
+                Baseline = ComparedEvaluations.Metrics(test, slice => slice.Baseline),
             };
     }
-
-    /// <summary>Returns some of a comparison's metrics under the names that training and promotion rules use.</summary>
-    public static IReadOnlyDictionary<string, double> Metrics(
-        ModelComparison scores,
-        Func<SliceScore, IReadOnlyDictionary<string, double>> select
-    ) =>
-        scores
-            .Slices.SelectMany(slice =>
-                select(slice)
-                    .Select(metric =>
-                        (
-                            MetricNames.Prefix(slice.Output ?? "", scores.Slices.Count)
-                                + ComparedMetrics.ToTrainingName(metric.Key),
-                            metric.Value
-                        )
-                    )
-            )
-            .ToDictionary();
 }

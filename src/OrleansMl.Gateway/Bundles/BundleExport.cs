@@ -133,6 +133,8 @@ internal sealed class BundleExport(
                         Encoders = encoders.Count > 0 ? encoders : null,
                         Bundle = origin with { Reference = reference },
                     },
+                    // Its predictions describe single rows of the training data.
+                    Judged = null,
                     Notes = [.. version.Notes.Where(IsPortable)],
                 },
                 Reports = await ListReportsAsync(version.Id, notes),

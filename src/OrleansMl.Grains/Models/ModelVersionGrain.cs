@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Grains.Training;
@@ -18,6 +19,7 @@ internal sealed class ModelVersionGrain(
         IPersistentState<ModelVersionState> storage,
     ICatalog catalog,
     Derivations derivations,
+    IArtifactReferences references,
     IGrainContext context,
     ILogger<ModelVersionGrain> logger
 ) : Grain, IModelVersionGrain, IHeldVersion, ITrashableGrain, IMovableGrain
@@ -64,6 +66,17 @@ internal sealed class ModelVersionGrain(
         var decided = held with { Promotion = decision };
         await _state.CommitAsync(_state.Current with { Version = decided });
         await _catalog.PublishAsync(() => BuildCatalogChange(decided));
+    }
+
+    public async Task DropJudgedAsync(CancellationToken cancellationToken)
+    {
+        if (_state.Current.Version is not { Judged: { Predictions: { } file } judged } version)
+            return;
+
+        // The reference goes first: after a crash, only the record shows that something is left to do.
+        await references.RemoveAsync($"model/{version.Id}", [file], cancellationToken);
+        var dropped = version with { Judged = judged with { Predictions = null } };
+        await _state.CommitAsync(_state.Current with { Version = dropped });
     }
 
     public async Task DeleteAsync(CancellationToken cancellationToken)

@@ -3,9 +3,9 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Training.Online;
 using OrleansMl.Core.Bundles;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
-using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Reports.Automatic;
@@ -72,6 +72,7 @@ internal sealed class RegistrationPlanner(
             RegisteredBy = registration.RegisteredBy,
             Pipeline = registration.Pipeline,
             Golden = registration.Golden,
+            Judged = registration.Judged,
             Notes = [.. registration.Notes, .. succession.Notes],
             Warnings = registration.Warnings,
             Unbatched = registration.Unbatched,
@@ -110,9 +111,12 @@ internal sealed class RegistrationPlanner(
             rules.Count == 0 ? null : await FindChampionAsync(registration, cancellationToken);
         var needsComparison =
             champion is not null
-            && TaskRegistry
-                .Of(registration.Signature)
-                .NeedsRescoring(registration.Evaluations, champion.Evaluations);
+            && ComparedEvaluations.AreNeeded(
+                registration.Signature,
+                registration.Lineage,
+                registration.Evaluations,
+                champion
+            );
         var deferred = rules
             .Where(rule => rule.TestsReports || (needsComparison && rule.TestsChampion))
             .ToList();
@@ -121,7 +125,9 @@ internal sealed class RegistrationPlanner(
             previous,
             [.. rules.Except(deferred)],
             registration.Evaluations,
-            champion,
+            champion is null
+                ? null
+                : new(champion.Id.Version, champion.Evaluations, champion.Warnings),
             registration.Warnings
         );
         if (decision is { Promoted: false } || deferred.Count == 0)
@@ -217,7 +223,7 @@ internal sealed class RegistrationPlanner(
         registration.Guard is { } guard
         && guard.Expected != ServedVersions.Of(state.ToSnapshot(name), registration.PromotionAlias);
 
-    private async Task<PromotionChampion?> FindChampionAsync(
+    private async Task<ModelVersionSnapshot?> FindChampionAsync(
         ModelRegistration registration,
         CancellationToken cancellationToken
     )
@@ -225,10 +231,9 @@ internal sealed class RegistrationPlanner(
         var current =
             ModelAliases.Find(state.Aliases, PromotionPolicy.ChampionAlias)
             ?? FindImplicitChampion(registration);
-        if (current is not { } number || !state.ToSnapshot(name).IsServable(number))
-            return null;
-        var champion = await readVersion(number, cancellationToken);
-        return new PromotionChampion(number, champion.Evaluations, champion.Warnings);
+        return current is { } number && state.ToSnapshot(name).IsServable(number)
+            ? await readVersion(number, cancellationToken)
+            : null;
     }
 
     private async Task<ModelSuccession> DecideSuccessionAsync(

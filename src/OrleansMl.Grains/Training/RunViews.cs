@@ -45,7 +45,8 @@ internal static class RunViews
         TrainingRunId run,
         string owner,
         TrainingRunSpec spec,
-        AttemptResult result
+        AttemptResult result,
+        DateTimeOffset submittedAt
     ) =>
         new()
         {
@@ -53,6 +54,7 @@ internal static class RunViews
             Onnx = result.Onnx,
             Weights = result.Weights,
             Golden = result.Golden,
+            Judged = result.Judged is { } judged ? judged with { AsOf = submittedAt } : null,
             Signature = result.Signature,
             Lineage = new ModelLineage
             {
@@ -69,6 +71,7 @@ internal static class RunViews
                 Parent = spec.Start?.Version,
                 Encoders = spec.Encoders?.Select(encoder => encoder.Version).Distinct().ToArray(),
                 Privacy = spec.Privacy,
+                Seen = spec.Seen,
             },
             Evaluations = result.Evaluations,
             Notes = result.Notes,

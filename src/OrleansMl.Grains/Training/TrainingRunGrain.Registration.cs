@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
@@ -86,9 +87,15 @@ internal sealed partial class TrainingRunGrain : IOnlineRunGrain
         trained = await Inputs.WarnOfInputsAsync(trained, CancellationToken.None);
         await References.AddAsync(
             Owner,
-            trained.Golden is { } golden
-                ? [trained.Onnx, trained.Weights, golden]
-                : [trained.Onnx, trained.Weights],
+            [
+                .. new[]
+                {
+                    trained.Onnx,
+                    trained.Weights,
+                    trained.Golden,
+                    trained.Judged?.Predictions,
+                }.OfType<ArtifactId>(),
+            ],
             CancellationToken.None
         );
 
@@ -143,11 +150,15 @@ internal sealed partial class TrainingRunGrain : IOnlineRunGrain
         );
     }
 
-    private Task EndRegistrationAsync(TrainingRunState next, WorkPhase phase, string? error)
+    private async Task EndRegistrationAsync(TrainingRunState next, WorkPhase phase, string? error)
     {
+        // Only the version keeps the judged predictions, so that they go when it is deleted or erased.
+        if (next.Result?.Judged?.Predictions is { } judged)
+            await References.RemoveAsync(Owner, [judged], CancellationToken.None);
+
         _registerTimer?.Dispose();
         _registerTimer = null;
-        return CommitAsync(next with { Result = null }, next.Course.End(phase, error, Now));
+        await CommitAsync(next with { Result = null }, next.Course.End(phase, error, Now));
     }
 
     private async Task<ModelVersionSnapshot> RegisterVersionAsync(
@@ -156,7 +167,10 @@ internal sealed partial class TrainingRunGrain : IOnlineRunGrain
         CancellationToken cancellationToken
     )
     {
-        var registration = State.Guard(RunViews.Registration(RunId, Owner, Spec, result), step);
+        var registration = State.Guard(
+            RunViews.Registration(RunId, Owner, Spec, result, State.SubmittedAt),
+            step
+        );
         Initiators.Set(State.Initiators, Spec.SubmittedBy);
         return await GrainFactory
             .GetGrain<IModelGrain>(Spec.Model)

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Training.Diagnostics;
 using OrleansMl.Core.Artifacts;
@@ -228,10 +229,23 @@ internal sealed partial class AttemptReporter
                 ),
             TrainingSeconds = outcome.TrainingSeconds,
             Golden = golden?.Id,
+            Judged = await StoreJudgedAsync(outcome.JudgedPath, cancellationToken),
             Notes = outcome.Notes,
             Warnings = outcome.Warnings,
         };
     }
+
+    private async Task<JudgedFit?> StoreJudgedAsync(
+        string path,
+        CancellationToken cancellationToken
+    ) =>
+        path.Length == 0
+            ? null
+            : new()
+            {
+                Rows = JudgedPredictions.Read(path).Rows.Length,
+                Predictions = (await PutAsync(path, cancellationToken)).Id,
+            };
 
     private async Task<AttemptDirective> CallAsync(
         Func<CancellationToken, Task<AttemptDirective>> call,

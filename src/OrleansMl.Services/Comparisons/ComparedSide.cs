@@ -5,6 +5,7 @@ using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Services.Comparisons;
 
@@ -33,6 +34,12 @@ internal sealed record ComparedSide(
 
     /// <summary>Whether the version has scored any row so far.</summary>
     public bool HasScored { get; set; }
+
+    /// <summary>The predictions that replace the served model's on the rows that it has learned; null if there are none.</summary>
+    public JudgedRows? Judged { get; init; }
+
+    /// <summary>Whether any of those predictions was used so far.</summary>
+    public bool HasUsedJudged { get; set; }
 
     /// <summary>Counts imputed cells.</summary>
     public void CountImputed(IReadOnlyList<CellNote> cells)
@@ -91,6 +98,44 @@ internal sealed record ComparedSide(
         );
         Features = FeatureJoinSummary.Combine(Features, joined.Summarize(compared));
         return joined.WithImages(images);
+    }
+
+    /// <summary>Returns the scored predictions for each output, keyed by row.</summary>
+    public Dictionary<int, ScoredPrediction>[] Score(
+        Dictionary<string, ColumnBatch> columns,
+        IReadOnlyList<PredictedBatch> parts
+    )
+    {
+        foreach (var part in parts)
+        {
+            HasScored |= part.Rows.Length > 0;
+            CountImputed(part.Imputed);
+            CountRejected(part.Refused);
+        }
+        return [.. Outputs.Select(ScoreOutput)];
+
+        Dictionary<int, ScoredPrediction> ScoreOutput(ComparedOutput output)
+        {
+            var scored = new Dictionary<int, ScoredPrediction>();
+            foreach (
+                var (value, row) in parts.SelectMany(part =>
+                    output.Read(part.Outputs).Zip(part.Rows)
+                )
+            )
+            {
+                var query = output.QueryColumn is { } name
+                    ? ComparedOutput.TextOf(null, columns[name], row)
+                    : null;
+                var ranked = query is null ? value : value with { Unit = query };
+                if (output.Score(ranked, columns[output.Truth.Name], row) is not { } prediction)
+                    continue;
+
+                scored[row] = prediction;
+                if (prediction.UnknownLabel is { } label)
+                    CountUnknown(output, label);
+            }
+            return scored;
+        }
     }
 
     public void Dispose() => Inputs.Dispose();

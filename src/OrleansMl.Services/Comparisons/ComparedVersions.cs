@@ -68,6 +68,10 @@ public sealed class ComparedVersions(
 
         var (models, named) = await LoadAsync(found, cancellationToken);
         var rows = await UnseenRows.ChooseAsync(grains, named, models, document, cancellationToken);
+        if (document.Split == EvaluateDocument.NewRows && !models.TrueForAll(IsScoredByRow))
+            throw new InvalidInputException(
+                $"split: '{EvaluateDocument.NewRows}' is not available for forecasts, or for models that compute their own loss. Choose another split."
+            );
         if (ForecastComparer.Covers(models))
         {
             rows = await forecasts.ChooseRowsAsync(models, rows, document, cancellationToken);
@@ -98,6 +102,10 @@ public sealed class ComparedVersions(
     /// <inheritdoc cref="ModelComparer.OnSlot"/>
     internal ComparedVersions OnSlot(ISlotModels? slot) =>
         new(grains, comparer.OnSlot(slot), forecasts, artifacts, evaluator) { File = File };
+
+    /// <summary>Returns whether comparisons score a version's served predictions, and can therefore choose any rows.</summary>
+    internal static bool IsScoredByRow(ModelVersionSnapshot model) =>
+        TaskRegistry.Of(model.Signature) is { ReadsHistory: false } and not GraphTask;
 
     /// <summary>Returns the model versions among the results of <see cref="FindAsync"/>.</summary>
     internal static IEnumerable<ModelVersionId> ModelsOf(IReadOnlyList<string> found) =>
@@ -140,12 +148,14 @@ public sealed class ComparedVersions(
 
     /// <summary>Scores both versions on the same rows for the rules that compare them; null if their stored scores are comparable.</summary>
     /// <param name="dataset">The dataset that the promotion names, or null.</param>
-    /// <exception cref="InvalidInputException">The versions have no such rows.</exception>
+    /// <param name="split">The split of that dataset.</param>
+    /// <exception cref="InvalidInputException">The versions are forecasts and have no such rows.</exception>
     internal async Task<PairedEvaluations?> RescoreAsync(
         ModelVersionSnapshot candidate,
         ModelVersionSnapshot champion,
         IReadOnlyList<PromotionRule> rules,
         DatasetVersionId? dataset,
+        string split,
         CancellationToken cancellationToken
     )
     {
@@ -155,11 +165,17 @@ public sealed class ComparedVersions(
             .ToList();
         if (
             metrics.Count == 0
-            || !TaskRegistry
-                .Of(candidate.Signature)
-                .NeedsRescoring(candidate.Evaluations, champion.Evaluations)
+            || candidate.Id == champion.Id
+            || !ComparedEvaluations.AreNeeded(
+                candidate.Signature,
+                candidate.Lineage,
+                candidate.Evaluations,
+                champion
+            )
         )
             return null;
+        if (!ForecastComparer.Covers([candidate]))
+            return await PairAsync(candidate, champion, dataset, split, cancellationToken);
 
         var document = new EvaluateDocument
         {
@@ -175,6 +191,39 @@ public sealed class ComparedVersions(
             metrics.Select(metric => metric.Split),
             cancellationToken
         );
+    }
+
+    private async Task<PairedEvaluations?> PairAsync(
+        ModelVersionSnapshot candidate,
+        ModelVersionSnapshot champion,
+        DatasetVersionId? dataset,
+        string split,
+        CancellationToken cancellationToken
+    )
+    {
+        var document = new PromoteDocument
+        {
+            Model = $"{candidate.Id}",
+            Against = $"{champion.Id}",
+            Dataset = dataset?.ToString(),
+            Split = split,
+        };
+        try
+        {
+            var found = await FindAsync(document, PromotionPolicy.ChampionAlias, cancellationToken);
+            var scores = await CompareAsync(
+                found,
+                document,
+                _ => Task.CompletedTask,
+                cancellationToken
+            );
+            return ComparedEvaluations.Pair(scores, candidate, champion);
+        }
+        catch (InvalidInputException) when (dataset is null)
+        {
+            // The champion cannot score these rows, as after a column was dropped, so each version's own test scores are all there is.
+            return null;
+        }
     }
 
     private async Task<(List<ModelVersionSnapshot> Models, DatasetManifest Rows)> LoadAsync(

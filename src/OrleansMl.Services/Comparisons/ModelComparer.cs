@@ -31,21 +31,31 @@ public sealed class ModelComparer(
 
     private readonly ScoringCalls _calls = calls.WithoutMonitoring();
 
+    /// <summary>Whether another model stands in for the version, whose stored predictions then do not apply.</summary>
+    private bool ReplacesModel { get; init; }
+
     /// <inheritdoc cref="ScoringCalls.WithModel"/>
     internal ModelComparer WithModel(
         Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
-    ) => new(grains, _calls.WithModel(model), signatures, artifacts, shards, expressions);
+    ) =>
+        new(grains, _calls.WithModel(model), signatures, artifacts, shards, expressions)
+        {
+            ReplacesModel = true,
+        };
 
     /// <inheritdoc cref="ScoringCalls.OnSlot"/>
     internal ModelComparer OnSlot(ISlotModels? slot) =>
-        new(grains, _calls.OnSlot(slot), signatures, artifacts, shards, expressions);
+        new(grains, _calls.OnSlot(slot), signatures, artifacts, shards, expressions)
+        {
+            ReplacesModel = ReplacesModel,
+        };
 
     /// <summary>Evaluates a version, and optionally a baseline, on a dataset.</summary>
     /// <param name="other">The baseline version, or null.</param>
     /// <param name="featureSources">The versions of the feature views' tables, from <see cref="FindFeatureSourcesAsync"/>.</param>
     /// <param name="document">Selects the rows and slices.</param>
     /// <param name="report">Receives the number of rows processed.</param>
-    /// <exception cref="InvalidInputException">No rows match, or none has ground truth.</exception>
+    /// <exception cref="InvalidInputException">The split has no rows, or none has ground truth.</exception>
     public async Task<ModelComparison> CompareAsync(
         ModelVersionSnapshot model,
         ModelVersionSnapshot? other,
@@ -62,7 +72,55 @@ public sealed class ModelComparer(
         ArgumentNullException.ThrowIfNull(model);
         ModelVersionSnapshot[] models =
             other is null || other.Id == model.Id ? [model] : [model, other];
-        var sides = await SidesAsync(models, dataset, featureSources, cancellationToken);
+        var chosen = await ComparedRows.ChooseAsync(
+            grains,
+            ReplacesModel ? null : artifacts,
+            models,
+            dataset,
+            document,
+            cancellationToken
+        );
+        var comparison = await ScoreAsync(chosen);
+        if (IsEmpty(comparison) && chosen.Fallback is { } fallback)
+            comparison = await ScoreAsync(fallback);
+
+        comparison = comparison with { Against = other?.Id };
+        return IsEmpty(comparison) && chosen.IsFiltered
+            ? comparison with
+            {
+                RowNote = null,
+                Slices = [new() { Slice = OutputComparisonAccumulator.All, Rows = 0 }],
+                Warnings = [.. comparison.Warnings ?? [], chosen.ExplainAbsence()],
+            }
+            : comparison;
+
+        Task<ModelComparison> ScoreAsync(ComparedRows rows) =>
+            CompareOnAsync(
+                rows,
+                models,
+                dataset,
+                featureSources,
+                document,
+                report,
+                cancellationToken
+            );
+
+        static bool IsEmpty(ModelComparison scores) =>
+            scores.Unanswered == 0 && scores.Slices.All(slice => slice.Rows == 0);
+    }
+
+    private async Task<ModelComparison> CompareOnAsync(
+        ComparedRows chosen,
+        ModelVersionSnapshot[] models,
+        DatasetManifest dataset,
+        IReadOnlyList<string> featureSources,
+        EvaluateDocument document,
+        Func<long, Task> report,
+        CancellationToken cancellationToken
+    )
+    {
+        var model = models[0];
+        var sides = await SidesAsync(models, dataset, featureSources, chosen, cancellationToken);
         using var first = sides[0];
         using var second = sides.ElementAtOrDefault(1);
         using var program = PrepareSlices(document, dataset);
@@ -81,10 +139,15 @@ public sealed class ModelComparer(
         var withoutTruth = 0L;
         using var images = await DatasetImages.OpenAsync(artifacts, dataset, cancellationToken);
         await foreach (
-            var (batch, columns, parts) in ReadAsync(dataset, program, cancellationToken)
+            var (batch, shard, start, columns, parts) in ReadAsync(
+                dataset,
+                program,
+                chosen,
+                cancellationToken
+            )
         )
         {
-            var wanted = batch.RowsOf(document.Split == "all" ? null : document.Split);
+            var wanted = chosen.Select(batch, shard, start);
             foreach (var labels in document.Split == "test" ? weakLabels : [])
                 wanted = [.. wanted.Where(row => labels.IsScored(columns[labels.Source], row))];
             withoutTruth += wanted.Count(row =>
@@ -98,13 +161,14 @@ public sealed class ModelComparer(
                 );
             var scored = _calls.OverlapAsync(
                 SplitForAll(joined, wanted),
-                async rows => (rows, await PredictAsync(sides, joined, rows, cancellationToken)),
+                async rows =>
+                    (rows, await PredictAsync(sides, joined, start, rows, cancellationToken)),
                 () => sides.TrueForAll(side => side.HasScored)
             );
             await foreach (var (rows, predicted) in scored)
             {
                 var predictions = sides
-                    .Zip(predicted, (side, each) => ScoreOutputs(side, columns, each))
+                    .Zip(predicted, (side, each) => side.Score(columns, each))
                     .ToList();
                 unanswered += rows.Count(row =>
                     !Add(tallies, predictions, parts, row, RowKey.Of(dataset, model, columns, row))
@@ -135,19 +199,24 @@ public sealed class ModelComparer(
         if (unanswered == 0 && !first.HasScored && first.DescribeRejected() is { } rejection)
             throw new InvalidInputException(rejection);
 
-        // If the candidate failed to predict rows, report that instead.
-        if (unanswered == 0)
+        // If the candidate failed to predict rows, report that instead. Unseen rows may be too few to fill every slice.
+        if (unanswered == 0 && !chosen.IsFiltered)
             RequireRows(scores, dataset, document);
 
+        List<ModelVersionId> judged =
+        [
+            .. sides.Where(side => side.HasUsedJudged).Select(side => side.Model),
+        ];
         return new ModelComparison
         {
             Model = model.Id,
-            Against = other?.Id,
             Features = first.Features,
             AgainstFeatures = second?.Features,
             Imputed = first.Imputed,
             AgainstImputed = second?.Imputed,
             Dataset = dataset.Id,
+            RowNote = chosen.Describe(judged),
+            JudgedFits = judged.Count > 0 ? judged : null,
             Unanswered = unanswered,
             WithoutTruth = withoutTruth,
             Warnings = warnings.Count > 0 ? warnings : null,
@@ -200,6 +269,7 @@ public sealed class ModelComparer(
             [.. models.DistinctBy(model => model.Id)],
             dataset,
             featureSources: [],
+            chosen: null,
             cancellationToken
         );
         sides.ForEach(side => side.Dispose());
@@ -233,7 +303,12 @@ public sealed class ModelComparer(
         using var program = PrepareSlices(document, dataset);
         List<(string?[], RowKey?)> rows = [];
         await foreach (
-            var (batch, columns, parts) in ReadAsync(dataset, program, cancellationToken)
+            var (batch, _, _, columns, parts) in ReadAsync(
+                dataset,
+                program,
+                chosen: null,
+                cancellationToken
+            )
         )
         {
             foreach (var row in batch.RowsOf(document.Split == "all" ? null : document.Split))
@@ -263,17 +338,26 @@ public sealed class ModelComparer(
 
     private async IAsyncEnumerable<(
         DatasetBatch Batch,
+        DatasetShard Shard,
+        long Start,
         Dictionary<string, ColumnBatch> Columns,
         IReadOnlyList<ColumnBatch>? Slices
     )> ReadAsync(
         DatasetManifest dataset,
         IRowProgram? slices,
+        ComparedRows? chosen,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
         var single = SliceColumns(dataset);
+        var end = 0L;
         foreach (var shard in dataset.Shards)
         {
+            var start = end;
+            end += shard.Rows;
+            if (chosen?.MayInclude(shard, start) == false)
+                continue;
+
             using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
             using var batches = shards
                 .ReadRows(file.Path, dataset.Schema, 0, long.MaxValue)
@@ -286,9 +370,12 @@ public sealed class ModelComparer(
                     .ToDictionary(pair => pair.First.Name, pair => pair.Second);
                 yield return (
                     batch,
+                    shard,
+                    start,
                     columns,
                     slices?.Run([.. single.Select(column => columns[column.Name])], batch.Rows)
                 );
+                start += batch.Rows;
             }
         }
     }
@@ -346,6 +433,7 @@ public sealed class ModelComparer(
         ModelVersionSnapshot[] models,
         DatasetManifest dataset,
         IReadOnlyList<string> featureSources,
+        ComparedRows? chosen,
         CancellationToken cancellationToken
     )
     {
@@ -355,59 +443,41 @@ public sealed class ModelComparer(
         foreach (var (i, model) in models.Index())
         {
             var inputs = await signatures.OfRowsAsync(model.Id, rows, cancellationToken);
-            sides.Add(new ComparedSide(model.Id, inputs, outputs[i]));
+            sides.Add(
+                new ComparedSide(model.Id, inputs, outputs[i]) { Judged = chosen?.JudgedOf(i) }
+            );
         }
         return sides;
     }
 
-    /// <summary>Returns each version's predictions for the same rows.</summary>
-    private async Task<List<PredictedBatch>> PredictAsync(
+    /// <summary>Returns each version's predictions for the same rows of a batch that begins at a position.</summary>
+    private async Task<List<List<PredictedBatch>>> PredictAsync(
         List<ComparedSide> sides,
         List<InputBatch> joined,
+        long start,
         int[] positions,
         CancellationToken cancellationToken
     )
     {
-        List<PredictedBatch> predicted = [];
+        List<List<PredictedBatch>> predicted = [];
         foreach (var (side, inputs) in sides.Zip(joined))
         {
-            var rows = await inputs.ReadAsync(positions, cancellationToken);
-            predicted.Add(
-                await _calls.ScoreAsync(side.Model, rows, side.HasScored, cancellationToken)
-            );
+            var byJudged = positions.ToLookup(row => side.Judged?.Contains(start + row) == true);
+            List<PredictedBatch> parts = [];
+            if (byJudged.Contains(true))
+            {
+                side.HasUsedJudged = true;
+                parts.Add(side.Judged!.Take(start, [.. byJudged[true]]));
+            }
+            if (byJudged.Contains(false))
+            {
+                var rows = await inputs.ReadAsync([.. byJudged[false]], cancellationToken);
+                parts.Add(
+                    await _calls.ScoreAsync(side.Model, rows, side.HasScored, cancellationToken)
+                );
+            }
+            predicted.Add(parts);
         }
         return predicted;
-    }
-
-    /// <summary>Returns the scored predictions for each output, keyed by row.</summary>
-    private static Dictionary<int, ScoredPrediction>[] ScoreOutputs(
-        ComparedSide side,
-        Dictionary<string, ColumnBatch> columns,
-        PredictedBatch predicted
-    )
-    {
-        side.HasScored |= predicted.Rows.Length > 0;
-        side.CountImputed(predicted.Imputed);
-        side.CountRejected(predicted.Refused);
-        return [.. side.Outputs.Select(ScoreOutput)];
-
-        Dictionary<int, ScoredPrediction> ScoreOutput(ComparedOutput output)
-        {
-            var scored = new Dictionary<int, ScoredPrediction>();
-            foreach (var (value, row) in output.Read(predicted.Outputs).Zip(predicted.Rows))
-            {
-                var query = output.QueryColumn is { } name
-                    ? ComparedOutput.TextOf(null, columns[name], row)
-                    : null;
-                var ranked = query is null ? value : value with { Unit = query };
-                if (output.Score(ranked, columns[output.Truth.Name], row) is not { } prediction)
-                    continue;
-
-                scored[row] = prediction;
-                if (prediction.UnknownLabel is { } label)
-                    side.CountUnknown(output, label);
-            }
-            return scored;
-        }
     }
 }

@@ -322,7 +322,14 @@ public sealed class PromoteWork(
         if (holder is not null)
             holder = holder with
             {
-                Paired = await versions.RescoreAsync(version, champion!, parsed, dataset, stop),
+                Paired = await versions.RescoreAsync(
+                    version,
+                    champion!,
+                    parsed,
+                    dataset,
+                    request.Split,
+                    stop
+                ),
             };
 
         // No report is computed for a version that the other rules reject.

@@ -2,16 +2,16 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
-using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Tasks;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Training;
 
 namespace OrleansMl.Services.Comparisons;
 
 /// <summary>
-/// Keeps a comparison on test rows that neither version was trained on. In a dataset that is split by time, the test rows
-/// of one version are training rows of later ones.
+/// Finds a dataset version with rows that neither version was trained on. The test rows of one model version can be training rows of later
+/// ones, if the dataset is split by time or if they were refitted. <see cref="ComparedRows"/> then selects the rows.
 /// </summary>
 internal static class UnseenRows
 {
@@ -20,7 +20,7 @@ internal static class UnseenRows
     public static async Task<DatasetManifest> ChooseAsync(
         IGrainFactory grains,
         DatasetManifest rows,
-        IEnumerable<ModelVersionSnapshot> models,
+        IReadOnlyList<ModelVersionSnapshot> models,
         EvaluateDocument document,
         CancellationToken cancellationToken
     )
@@ -28,23 +28,37 @@ internal static class UnseenRows
         if (document.Split != "test")
             return rows;
 
+        var hasRefit = models.Any(model => TrainedRows.IncludeTestRows(model.Lineage.Seen));
         foreach (var model in models)
         {
+            var source = JoinedRows.SourceOf(rows) ?? rows.Id;
             if (
-                rows.Splits is not { Time: { } time, ValidationUntil: { } testStart }
-                || await TrainedPeriod.FindAsync(grains, model, cancellationToken)
+                await VersionRows.FindSeenAsync(grains, model, cancellationToken) is not { } seen
+                || seen.Dataset.Name != source.Name
+            )
+                continue;
+
+            var hasLearnedPeriod =
+                seen.Until is { } until
+                && rows.Splits is { Time: not null, ValidationUntil: { } testStart }
+                && TrainedRows.IsAfter(until, testStart);
+            var hasNewerRows =
+                hasRefit && document.Dataset is null && seen.Dataset.Version > source.Version;
+            if (
+                !(hasLearnedPeriod || hasNewerRows)
+                || await grains
+                    .GetGrain<IDatasetGrain>(seen.Dataset.Name)
+                    .DescribeVersionAsync(seen.Dataset.Version, cancellationToken)
                     is not { } trained
-                || trained.Dataset.Id.Name != (JoinedRows.SourceOf(rows) ?? rows.Id).Name
-                || trained.Dataset.Splits.Time != time
-                || !new SplitKey(trained.Until.Time, trained.Until.Group).IsAfter(testStart)
+                || trained.Splits.Time != rows.Splits.Time
             )
                 continue;
 
             if (document.Dataset is not null)
                 throw new InvalidInputException(
-                    $"dataset: {model.Id} was trained on test rows of {rows.Id}, so a comparison on those rows would be biased. The dataset is split by the time column '{time}', so old test rows become training rows as newer data is added. Set 'dataset' to {trained.Dataset.Id} or a later version, or omit 'dataset'."
+                    $"dataset: {model.Id} was trained on test rows of {rows.Id}, so a comparison on those rows would be biased. The dataset is split by the time column '{rows.Splits.Time}', so old test rows become training rows as newer data is added. Set 'dataset' to {trained.Id} or a later version, or omit 'dataset'."
                 );
-            rows = trained.Dataset;
+            rows = trained;
         }
         return rows;
     }
@@ -81,6 +95,13 @@ internal static class UnseenRows
             && !model.Evaluations.Any(each => each.Split == "test")
         )
             return $"{model.Id} forecasts, and was trained on all rows of {trained}, so its scores on those rows are too optimistic. Import the dataset with --time and a test split.";
+
+        if (
+            model.Lineage.Seen is { } seen
+            && TrainedRows.IncludeTestRows(seen)
+            && SeenShards.Of(seen, rows) is null
+        )
+            return $"{model.Id} has learned test rows of {trained}, and the dataset was imported again since. If {rows.Id} repeats those rows, the scores of {model.Id} are too optimistic. Append new rows instead.";
 
         return model.Lineage is { Run: null, Config: null }
             ? $"{model.Id} was trained outside the cluster on {trained}, so the evaluated rows of {rows.Id} may be training rows. The scores may therefore be too optimistic. Use a separate hold-out dataset: set 'dataset' to its name and 'split' to 'all'."

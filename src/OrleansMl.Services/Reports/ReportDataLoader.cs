@@ -65,7 +65,10 @@ internal sealed class ReportDataLoader(
         var limit = LimitOf(schema, request);
         List<ReportSample> samples =
         [
-            new(dataset, selection.Split, limit, request.Seed, weakLabels),
+            new(dataset, selection.Split, limit, request.Seed, weakLabels)
+            {
+                Learned = selection.Learned,
+            },
         ];
         if (selection.HasTraining && subject.Training is null)
             samples.Add(new(dataset, "train", limit, request.Seed));
@@ -286,7 +289,7 @@ internal sealed class ReportDataLoader(
                 var batch = batches.Current;
                 foreach (var sample in samples)
                 {
-                    if (sample.Draw(batch, read, first) is not { Length: > 0 } rows)
+                    if (sample.Draw(batch, shard, read, first) is not { Length: > 0 } rows)
                         continue;
 
                     var taken = read.Index()

@@ -3,6 +3,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
+using OrleansMl.Core.Training;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Services.Reports;
@@ -21,19 +22,32 @@ internal sealed class ReportSample(
     // As in training, test rows that labeling functions labeled are left out if people labeled enough others.
     private readonly ProbabilisticLabels? _humanOnly =
         split == "test" && weakLabels is { TestsOnHumanLabels: true } ? weakLabels : null;
+    private long? _total;
     private long _seen;
     private ulong? _firstQuery;
 
     /// <summary>The column whose rows are drawn together or not at all. The limit then holds only on average.</summary>
     public string? Query { get; init; }
 
+    /// <summary>The test rows to leave out; null to draw from all.</summary>
+    public SeenShards? Learned { get; init; }
+
     public List<long> RowNumbers { get; } = [];
 
     public List<ColumnBatch[]> Parts { get; } = [];
 
-    public int[] Draw(DatasetBatch batch, List<DatasetColumn> columns, long first)
+    public int[] Draw(
+        DatasetBatch batch,
+        DatasetShard shard,
+        List<DatasetColumn> columns,
+        long first
+    )
     {
-        var total = _humanOnly?.HumanTestRows ?? RowSelection.CountRows(dataset, split);
+        if (IsLearned(shard))
+            return [];
+
+        _total ??= EstimateTotal();
+        var total = _total.Value;
         var source = columns.FindIndex(column => column.Name == _humanOnly?.Source);
         var query = columns.FindIndex(column => column.Name == Query);
         List<int> drawn = [];
@@ -81,6 +95,17 @@ internal sealed class ReportSample(
             .. Enumerable.Range(0, rows.Count).Where(row => double.IsFinite(targets[row])),
         ];
         return labeled.Length == rows.Count ? rows : rows.Take(labeled);
+    }
+
+    private bool IsLearned(DatasetShard shard) =>
+        Learned?.Contains(shard, DatasetSplits.Test) == true;
+
+    // A manifest does not count each shard's test rows, so they are assumed to be spread evenly.
+    private long EstimateTotal()
+    {
+        var total = _humanOnly?.HumanTestRows ?? RowSelection.CountRows(dataset, split);
+        var learned = dataset.Shards.Where(IsLearned).Sum(shard => shard.Rows);
+        return total - (long)(total * ((double)learned / Math.Max(1, dataset.Rows)));
     }
 
     private bool DrawRow(long total)

@@ -10,6 +10,7 @@ using OrleansMl.Core.Models;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Search.ModelTypes;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Pretrained;
@@ -365,6 +366,7 @@ public sealed class RunSubmission(
                 Data = data.RequirementOf(PlanSignature.Of(plan.Model)),
                 DataDecides = true,
                 Start = start,
+                Seen = TrainedRows.Of(plan, data.AsSource(), start?.Seen),
                 Encoders = pinned.Length == 0 ? null : pinned,
                 Privacy = plan.Privacy?.Guarantee,
                 DatasetPolicy = data.Rows.Policy,

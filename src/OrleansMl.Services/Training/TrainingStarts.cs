@@ -144,6 +144,7 @@ public sealed class TrainingStarts(
             onnx = await StoreAsync(lease.Path, stored, cancellationToken);
         }
 
+        var seen = await VersionRows.FindSeenAsync(grains, version, cancellationToken);
         var start = new TrainingStart
         {
             Version = id,
@@ -151,10 +152,9 @@ public sealed class TrainingStarts(
             Weights = version.Weights ?? onnx,
             GraphSignature = isGraph ? version.Signature : null,
             Dataset = (await resolver.GetRequirementAsync(version, cancellationToken)).Source,
-            TrainedUntil = (
-                await TrainedPeriod.FindAsync(grains, version, cancellationToken)
-            )?.Until,
-            IsCrossValidated = await HasCrossValidatedWeightsAsync(version, cancellationToken),
+            Seen = seen,
+            TrainedUntil = seen?.Until,
+            IsCrossValidated = seen is { HoldsOutValidation: false },
             KeepsInputTypes = true,
         };
         return (start, stored);
@@ -178,31 +178,6 @@ public sealed class TrainingStarts(
         version.Lineage.Config is { } yaml
         && TrainingConfigParser.TryParse(yaml, out var config, out _)
         && config.Members.Count > 1;
-
-    /// <summary>Returns whether the version, or an ancestor that it was warm-started from on the same dataset, was cross-validated.</summary>
-    private async Task<bool> HasCrossValidatedWeightsAsync(
-        ModelVersionSnapshot version,
-        CancellationToken cancellationToken
-    )
-    {
-        var dataset = version.Lineage.Dataset?.Name;
-        HashSet<ModelVersionId> visited = [];
-        while (!version.Evaluations.Any(e => e.Split == "cross_validation"))
-        {
-            if (version.Lineage.Parent is not { } id || !visited.Add(id))
-                return false;
-
-            var parent = await grains
-                .GetGrain<IModelGrain>(id.Name)
-                .GetVersionAsync(id.Version, cancellationToken);
-            if (parent is null || parent.Lineage.Dataset?.Name != dataset)
-                return false;
-
-            version = parent;
-        }
-
-        return true;
-    }
 
     private static ModelPlan? ReadPlan(string path)
     {

@@ -1,6 +1,9 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Reports.Rows;
 
@@ -15,6 +18,9 @@ internal sealed record RowSelection(string Split, bool? IsHeldOut, string? Membe
 
     /// <summary>A caveat about the rows; null if there is none.</summary>
     public string? Note { get; private init; }
+
+    /// <summary>The rows to leave out because the model has learned them; null if it has learned no test rows.</summary>
+    public SeenShards? Learned { get; private init; }
 
     /// <summary>Whether the training split is a separate set of rows.</summary>
     public bool HasTraining => Split is "test" or "validation";
@@ -37,6 +43,49 @@ internal sealed record RowSelection(string Split, bool? IsHeldOut, string? Membe
                 $"split: {dataset.Id} has no rows in the split '{split}'. Choose another split, or 'all'."
             );
 
+        var selection = OfSplit(version, dataset, split, originals);
+        return
+            selection.Split == "test"
+            && TrainedRows.IncludeTestRows(version.Lineage.Seen)
+            && SeenShards.Of(version.Lineage.Seen, dataset) is { HasTestRows: true } seen
+            ? selection.Without(seen, version, dataset)
+            : selection;
+    }
+
+    private RowSelection Without(
+        SeenShards seen,
+        ModelVersionSnapshot version,
+        DatasetManifest dataset
+    )
+    {
+        const string Obstacle = "the model was refitted on test rows";
+
+        // Only the reports of tables can leave out some of a split's rows.
+        if (
+            TaskRegistry.Of(version.Signature).IsNamed
+            || dataset.Shards.All(shard => seen.Contains(shard, DatasetSplits.Test))
+        )
+            return new(Split, IsHeldOut: false, Obstacle)
+            {
+                Note =
+                    $"The model learned its test rows after it was scored on them. For its scores before that, run: oml model evaluate {version.Id}",
+            };
+
+        return new(Split, IsHeldOut: true, Obstacle)
+        {
+            Learned = seen,
+            Note =
+                $"Test rows that the model has learned were left out. For its scores on its newest rows, run: oml model evaluate {version.Id}",
+        };
+    }
+
+    private static RowSelection OfSplit(
+        ModelVersionSnapshot version,
+        DatasetManifest dataset,
+        string? split,
+        (DatasetVersionId Training, DatasetVersionId Evaluated)? originals
+    )
+    {
         var lineage = version.Lineage;
         if (lineage.Config is null)
             return OfImport(version, dataset, split);
@@ -123,9 +172,12 @@ internal sealed record RowSelection(string Split, bool? IsHeldOut, string? Membe
         string? split
     )
     {
-        // After a cross-validation, the final model is trained on the validation rows too.
+        // After a cross-validation, Newton's method or a refit, the final model is trained on the validation rows too.
         var config = ReportTarget.ConfigOf(version);
-        string[] heldOut = config?.CrossValidation is null ? ["test", "validation"] : ["test"];
+        string[] heldOut =
+            config?.CrossValidation is null && version.Lineage.Seen?.HoldsOutValidation != false
+                ? ["test", "validation"]
+                : ["test"];
         split ??= Array.Find(heldOut, each => CountRows(dataset, each) > 0) ?? "train";
         if (!heldOut.Contains(split))
             return new(split, IsHeldOut: false, "no held-out rows were evaluated");

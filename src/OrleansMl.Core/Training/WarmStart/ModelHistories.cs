@@ -51,7 +51,7 @@ public static class ModelHistories
                 .. versions.Select(version =>
                 {
                     var judged = FindEvaluation(version);
-                    var isOnline = IsOnline(version);
+                    var isOnline = IsOnline(version.Lineage);
                     return new ModelHistoryVersion
                     {
                         Version = version.Id.Version,
@@ -112,8 +112,8 @@ public static class ModelHistories
     private static DatasetVersionId? SourceOf(ModelVersionSnapshot version) =>
         version.Lineage.Data?.Source ?? version.Lineage.Dataset;
 
-    private static bool IsOnline(ModelVersionSnapshot version) =>
-        version.Lineage.Config is { } yaml
+    internal static bool IsOnline(ModelLineage lineage) =>
+        lineage.Config is { } yaml
         && TrainingConfigParser.TryParse(yaml, out var config, out _)
         && config.Online is not null;
 

@@ -60,7 +60,7 @@ internal static class StartNotes
         start.IsCrossValidated && start.Knows(dataset) && dataset.Splits.Validation > 0
             ?
             [
-                $"{start.Version} comes from a cross-validated run, so it was also trained on the validation rows of {start.Dataset}. The validation scores of this run are optimistic; compare test scores instead.",
+                $"{start.Version} was also trained on the validation rows of {start.Dataset}. The validation scores of this run are optimistic; compare test scores instead.",
             ]
             : [];
 

@@ -221,8 +221,13 @@ internal sealed class VersionRegistration(MlflowCall call)
             );
     }
 
-    private ModelRegistration CopyOf(ModelVersionSnapshot original, string model) =>
-        new()
+    private ModelRegistration CopyOf(ModelVersionSnapshot original, string model)
+    {
+        // A version pins its dataset, which a project may only do with datasets that it can read.
+        var keepsDataset =
+            original.Lineage.Dataset is { } dataset
+            && Projects.MayRead(Projects.OwnerOf(model), ResourceKind.Dataset, dataset.Name);
+        return new()
         {
             CommandId = _commandId,
             Onnx = original.Onnx,
@@ -244,14 +249,11 @@ internal sealed class VersionRegistration(MlflowCall call)
                     Projects.OwnerOf(model) == Projects.OwnerOf(original.Id.Name)
                         ? original.Lineage.Bundle
                         : null,
-                // A version pins its dataset, which a project may only do with datasets that it can read.
-                Dataset =
-                    original.Lineage.Dataset is { } dataset
-                    && Projects.MayRead(Projects.OwnerOf(model), ResourceKind.Dataset, dataset.Name)
-                        ? dataset
-                        : null,
+                Dataset = keepsDataset ? original.Lineage.Dataset : null,
+                Seen = keepsDataset ? original.Lineage.Seen : null,
             },
         };
+    }
 
     /// <summary>Adds the version to the tag that lists a logged model's versions, if the caller may change that model.</summary>
     private async Task LinkAsync(LoggedModel logged, string name, int version)

@@ -89,6 +89,7 @@ internal static class RoundVersions
                             KeepsNumericIds = origin.KeepsNumericIds,
                             Dataset = origin.Dataset,
                             Data = origin.Data,
+                            Seen = origin.Seen,
                             Encoders = origin.Encoders,
                             Source = command,
                         },

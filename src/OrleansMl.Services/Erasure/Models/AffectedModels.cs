@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Lineage;
 
 namespace OrleansMl.Services.Erasure.Models;
@@ -62,6 +63,7 @@ internal sealed class AffectedModels(
             {
                 Add(attempt, version.Id, reason);
                 copies.TryAdd(version.Onnx, $"is a copy of {version.Id}");
+                await DropJudgedAsync(attempt, version, cancellationToken);
             }
             else if (version.Lineage.Dataset is { } dataset && !datasets.Contains($"{dataset}"))
                 attempt.OutOfReach.Add(
@@ -87,6 +89,22 @@ internal sealed class AffectedModels(
             models[name] = model with { IsDeleted = !existing.Contains(name) };
         await attempt.SaveAsync();
     }
+
+    // They may include a prediction for an erased row, and their row positions are no longer valid.
+    private Task DropJudgedAsync(
+        ErasureAttempt attempt,
+        ModelVersionSnapshot version,
+        CancellationToken cancellationToken
+    ) =>
+        version.Judged?.Predictions is null
+            ? Task.CompletedTask
+            : attempt.EraseAsync(
+                new("predictions", $"{version.Id}", "the stored predictions for its held-out rows"),
+                () =>
+                    grains
+                        .GetGrain<IHeldVersion>($"{version.Id}")
+                        .DropJudgedAsync(cancellationToken)
+            );
 
     /// <summary>Follows the lineage through purged ancestors, whose weights live on in the version.</summary>
     private async Task<string?> FindPurgedAncestorAsync(

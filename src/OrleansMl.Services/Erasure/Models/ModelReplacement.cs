@@ -196,6 +196,10 @@ internal sealed class ModelReplacement(
                 .FirstOrDefault();
         }
 
+        // An update cannot be repeated without its parent, and fine-tuning an earlier ancestor on all rows would only grow the model.
+        if (version.Judged is not null && start != lineage.Parent)
+            start = null;
+
         var yaml = RetrainingConfig.Create(
             lineage.Config!,
             lineage.Data?.Source ?? lineage.Dataset!.Value,

@@ -1,0 +1,160 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Training;
+using OrleansMl.Services.Training;
+
+namespace OrleansMl.Services.Comparisons;
+
+/// <summary>
+/// Selects the rows of a comparison. A version is scored on a row only if it has not seen it, or if its judged fit predicted the row before
+/// the version learned it.
+/// </summary>
+internal sealed record ComparedRows
+{
+    private const string All = "all";
+    private const string Test = "test";
+
+    private ComparedRows(DatasetManifest dataset, IReadOnlyList<Side> sides, string split)
+    {
+        Dataset = dataset;
+        Sides = sides;
+        Split = split;
+    }
+
+    /// <summary>Whether seen rows are left out, so that there may be none to compare on.</summary>
+    public bool IsFiltered { get; private init; }
+
+    /// <summary>The rows to use if there are none of these; null if there are no others.</summary>
+    public ComparedRows? Fallback { get; private init; }
+
+    private DatasetManifest Dataset { get; }
+
+    private IReadOnlyList<Side> Sides { get; }
+
+    private string Split { get; init; }
+
+    /// <summary>The version whose judged rows are selected, in any split; null to select by <see cref="Split"/>.</summary>
+    private Side? Judging { get; init; }
+
+    /// <summary>Chooses the newest rows on which the versions can be compared.</summary>
+    /// <param name="artifacts">The source of judged predictions; null if only served models may predict.</param>
+    /// <exception cref="InvalidInputException">New rows are asked for, but it is unknown which rows are new.</exception>
+    public static async Task<ComparedRows> ChooseAsync(
+        IGrainFactory grains,
+        ILocalArtifacts? artifacts,
+        IReadOnlyList<ModelVersionSnapshot> models,
+        DatasetManifest dataset,
+        EvaluateDocument document,
+        CancellationToken cancellationToken
+    )
+    {
+        // An evaluation may ask for training scores, but they never decide a promotion.
+        var split = document.Split;
+        if (document is not PromoteDocument && split is not (Test or EvaluateDocument.NewRows))
+            return new(dataset, [], split);
+
+        List<Side> sides = [];
+        foreach (var model in models)
+        {
+            var seen = await VersionRows.FindSeenAsync(grains, model, cancellationToken);
+            var judged =
+                artifacts is null || split is not (Test or All)
+                    ? null
+                    : await JudgedRows.LoadAsync(
+                        grains,
+                        artifacts,
+                        model,
+                        dataset,
+                        cancellationToken
+                    );
+            sides.Add(new(model.Id, SeenShards.Of(seen, dataset), judged));
+        }
+        return Choose(new(dataset, sides, split));
+    }
+
+    /// <summary>Returns a version's judged predictions; null if its served model predicts all rows.</summary>
+    public JudgedRows? JudgedOf(int side) => Sides.ElementAtOrDefault(side)?.Judged;
+
+    /// <summary>Returns whether a shard that begins at a position is worth reading.</summary>
+    public bool MayInclude(DatasetShard shard, long first) =>
+        Judging?.Judged!.ContainsAny(first, shard.Rows)
+        ?? (Split != EvaluateDocument.NewRows || IsNew(shard));
+
+    /// <summary>Returns the selected rows of a batch that begins at a position, in a shard that <see cref="MayInclude"/> accepts.</summary>
+    public int[] Select(DatasetBatch batch, DatasetShard shard, long first)
+    {
+        var rows = Judging is null
+            ? batch.RowsOf(Split is All or EvaluateDocument.NewRows ? null : Split)
+            : [.. batch.RowsOf(null).Where(row => Judging.Judged!.Contains(first + row))];
+        return IsFiltered ? Array.FindAll(rows, IsUnseen) : rows;
+
+        bool IsUnseen(int row) =>
+            Sides.All(side =>
+                side.Seen?.Contains(shard, batch.Splits[row]) != true
+                || side.Judged?.Contains(first + row) == true
+            );
+    }
+
+    /// <summary>Says which rows and which fits the scores describe; null if they are simply the served models' on the split.</summary>
+    /// <param name="judged">The versions for which judged predictions were used.</param>
+    public string? Describe(IEnumerable<ModelVersionId> judged)
+    {
+        if (!IsFiltered)
+            return null;
+
+        var names = string.Join(" and ", Sides.Select(side => side.Model));
+        var rows =
+            Judging is not null ? $"rows of {Dataset.Id} that {Judging.Model} held out"
+            : Split == EvaluateDocument.NewRows
+                ? $"the rows of {Dataset.Id} that were added after the training of {names}"
+            : $"{(Split == All ? "" : $"{Split} ")}rows of {Dataset.Id} that the training of {names} held out";
+        var fits = judged.Select(model =>
+            $" The scores of {model} describe its fit before it learned the held-out rows."
+        );
+        return $"Scored on {rows}.{string.Concat(fits)}";
+    }
+
+    /// <summary>Explains why nothing was compared.</summary>
+    public string ExplainAbsence() =>
+        $"Nothing was scored: {Dataset.Id} has no labeled rows that are new to {string.Join(" and ", Sides.Select(side => side.Model))}. Set 'dataset' to a version with newer rows, or to a separate hold-out dataset.";
+
+    private static ComparedRows Choose(ComparedRows plain)
+    {
+        var sides = plain.Sides;
+        var unseen = plain with { IsFiltered = true };
+        var added = unseen with { Split = EvaluateDocument.NewRows };
+        if (plain.Split == EvaluateDocument.NewRows)
+            return sides[0].Seen is not null
+                ? added
+                : throw new InvalidInputException(
+                    $"split: '{EvaluateDocument.NewRows}' needs a dataset to which rows were appended since {sides[0].Model} was trained on it, but {plain.Dataset.Id} is not one. Choose another split."
+                );
+
+        if (plain.Split is not (Test or All) || !sides.Any(side => side.Seen?.HasTestRows == true))
+            return plain.Split == Test || sides.All(side => side.Seen is null) ? plain : unseen;
+
+        // Old test rows judge by the past, which rejects versions that follow a drift. So they come last.
+        if (plain.Dataset.Shards.Any(plain.IsNew))
+            return added with { Fallback = unseen };
+
+        var isOlder = sides[0].Seen is not { } seen || plain.Dataset.Shards.Any(seen.IsLater);
+        return
+            sides.Take(isOlder ? sides.Count : 1).FirstOrDefault(side => side.Judged is not null)
+                is { } judging
+            ? unseen with
+            {
+                Judging = judging,
+                Fallback = unseen,
+            }
+            : unseen;
+    }
+
+    private bool IsNew(DatasetShard shard) => Sides.All(side => side.Seen?.IsLater(shard) != false);
+
+    /// <param name="Seen">Null if the version's rows are unknown, in which case all rows count as unseen.</param>
+    private sealed record Side(ModelVersionId Model, SeenShards? Seen, JudgedRows? Judged);
+}
