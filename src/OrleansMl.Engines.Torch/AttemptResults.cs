@@ -66,6 +66,7 @@ internal sealed class AttemptResults(
             WeightsPath = IfWritten(files.WeightsPath),
             GoldenPath = IfWritten(files.GoldenPath),
             HeldOutPath = IfWritten(files.HeldOutPath),
+            JudgedPath = IfWritten(files.JudgedPath),
             FitsInParallel = trainer.FitsInParallel,
             Length = trainer.Length,
             FoldScores = trainer.FoldScores,

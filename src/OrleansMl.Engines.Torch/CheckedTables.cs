@@ -48,6 +48,8 @@ internal sealed class CheckedTables(
 
     private IReadOnlyList<string> _rowNotes = [];
 
+    public TableLoader Loader => loader;
+
     public HoldoutCopies Copies { get; } = new(plan, context.Budget, context.Job.DefaultsRevision);
 
     /// <summary>The size of the imported graphs' files.</summary>

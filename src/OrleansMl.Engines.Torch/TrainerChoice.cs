@@ -18,6 +18,7 @@ using OrleansMl.Engines.Torch.Datasets.Embeddings;
 using OrleansMl.Engines.Torch.Datasets.Text;
 using OrleansMl.Engines.Torch.Diagnostics;
 using OrleansMl.Engines.Torch.Estimators;
+using OrleansMl.Engines.Torch.Increments;
 using OrleansMl.Engines.Torch.Inference;
 using OrleansMl.Engines.Torch.Online;
 using OrleansMl.Engines.Torch.Privacy;
@@ -74,6 +75,14 @@ internal sealed class TrainerChoice(
                 );
         }
 
+        if (Plan.Refits)
+            return new RefitTraining(
+                context,
+                Plan,
+                tables.Loader,
+                LossRecorder,
+                () => batcher.Value
+            );
         if (IsFitted(Plan))
             return new FittedTraining(
                 job,
@@ -112,7 +121,8 @@ internal sealed class TrainerChoice(
     private static bool IsFitted(TrainingPlan plan) =>
         plan is { Online: null, Privacy: null }
         && (
-            plan.Model.Trees is not null
+            plan.Refits
+            || plan.Model.Trees is not null
             || plan.Members.Count > 0
             || plan.CrossValidation is not null
             || plan.Model.Heads.Any(head =>

@@ -50,4 +50,9 @@ public sealed record TrainingStart
     [Id(14)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Models.SeenRows? Seen { get; init; }
+
+    /// <summary>The file with the statistics that the version's update carried for the next one; null if it has none.</summary>
+    [Id(15)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Artifacts.ArtifactId? Carried { get; init; }
 }

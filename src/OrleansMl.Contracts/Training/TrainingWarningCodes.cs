@@ -39,6 +39,9 @@ public static class TrainingWarningCodes
     /// <summary>Rows that are equal by chance were kept in one split, so the training rows misrepresent the target.</summary>
     public const string BiasedSplit = "biased_split";
 
+    /// <summary>In a split by time, the newest rows follow other rules than the training rows.</summary>
+    public const string DistributionShift = "distribution_shift";
+
     /// <summary>All warning codes. A promotion rule can refer only to the codes in this list.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
@@ -53,5 +56,6 @@ public static class TrainingWarningCodes
         Coverage,
         UnrepresentativeBacktest,
         BiasedSplit,
+        DistributionShift,
     ];
 }

@@ -15,4 +15,24 @@ public interface IDatasetReader
         IReadOnlyList<string> columns,
         bool withLines = false
     );
+
+    /// <summary>Streams the batches that hold a range of a shard's rows, each with the index of its first row. They may exceed the range.</summary>
+    IEnumerable<(long First, DatasetBatch Batch)> ReadRange(
+        string path,
+        IReadOnlyList<DatasetColumn> schema,
+        IReadOnlyList<string> columns,
+        long skip,
+        long take
+    )
+    {
+        var first = 0L;
+        foreach (var batch in ReadShard(path, schema, columns))
+        {
+            if (first + batch.Rows > skip)
+                yield return (first, batch);
+            first += batch.Rows;
+            if (first >= skip + take)
+                yield break;
+        }
+    }
 }

@@ -13,6 +13,9 @@ namespace OrleansMl.Core.Training;
 /// <param name="Outputs">Every output of the version's signature for those rows, as it would be served.</param>
 public sealed record JudgedPredictions(long[] Rows, IReadOnlyList<InferenceTensor> Outputs)
 {
+    /// <summary>The start of the names of the arrays that the next update continues from.</summary>
+    public const string CarriedPrefix = "carried.";
+
     private const string RowsName = "rows";
     private const string OutputPrefix = "outputs.";
 
@@ -21,7 +24,9 @@ public sealed record JudgedPredictions(long[] Rows, IReadOnlyList<InferenceTenso
     public static JudgedPredictions Read(string path)
     {
         var file = SafetensorsFile.Read(path);
-        var outputs = file.Tensors.Where(array => array.Name != RowsName);
+        var outputs = file.Tensors.Where(array =>
+            array.Name.StartsWith(OutputPrefix, StringComparison.Ordinal)
+        );
         return new(
             MemoryMarshal.Cast<byte, long>(file.Get(RowsName).Data.Span).ToArray(),
             [.. outputs.Select(array => ToTensor(array, file.Metadata[array.Name]))]
@@ -29,7 +34,9 @@ public sealed record JudgedPredictions(long[] Rows, IReadOnlyList<InferenceTenso
     }
 
     /// <summary>Writes a safetensors file. That format has no strings, so each output is stored as bytes, with its type and shape as metadata.</summary>
-    public void Write(string path)
+    /// <param name="path">The file.</param>
+    /// <param name="carried">The statistics for the next update. They share the file, because they must likewise stay out of exports.</param>
+    public void Write(string path, IEnumerable<SafetensorsTensor>? carried = null)
     {
         var rows = MemoryMarshal.AsBytes(Rows.AsSpan()).ToArray();
         var outputs = Outputs.Select(output => new SafetensorsTensor(
@@ -43,7 +50,11 @@ public sealed record JudgedPredictions(long[] Rows, IReadOnlyList<InferenceTenso
             output => string.Join(' ', output.Shape.Select(Format).Prepend(output.Datatype))
         );
         new SafetensorsFile(
-            [new(RowsName, SafetensorsType.I64, [Rows.Length], rows), .. outputs],
+            [
+                new(RowsName, SafetensorsType.I64, [Rows.Length], rows),
+                .. outputs,
+                .. carried?.Select(array => array with { Name = CarriedPrefix + array.Name }) ?? [],
+            ],
             types
         ).Write(path);
     }

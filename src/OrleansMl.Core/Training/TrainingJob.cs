@@ -76,4 +76,20 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
 
     /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.EventsBefore"/>.</summary>
     public long? EventsBefore { get; init; }
+
+    /// <summary>Returns the job with only the shards that were added after a dataset version; with all of them for null.</summary>
+    public TrainingJob WithRowsSince(int? version) =>
+        version is null
+            ? this
+            : this with
+            {
+                Dataset = Dataset with
+                {
+                    Shards = [.. Dataset.Shards.Where(shard => shard.SinceVersion > version)],
+                },
+                ShardPaths =
+                [
+                    .. ShardPaths.Where((_, i) => Dataset.Shards[i].SinceVersion > version),
+                ],
+            };
 }

@@ -23,9 +23,30 @@ internal sealed class ShardReader : IDatasetReader
         IReadOnlyList<DatasetColumn> schema,
         IReadOnlyList<string> columns,
         bool withLines = false
+    ) => Read(path, Resolve(schema, columns), 0, long.MaxValue, withLines);
+
+    public IEnumerable<(long First, DatasetBatch Batch)> ReadRange(
+        string path,
+        IReadOnlyList<DatasetColumn> schema,
+        IReadOnlyList<string> columns,
+        long skip,
+        long take
     )
     {
-        var requested = columns
+        var first = skip;
+        foreach (var batch in Read(path, Resolve(schema, columns), skip, take))
+        {
+            yield return (first, batch);
+            first += batch.Rows;
+        }
+    }
+
+    private static DatasetColumn[] Resolve(
+        IReadOnlyList<DatasetColumn> schema,
+        IReadOnlyList<string> columns
+    )
+    {
+        return columns
             .Select(name =>
                 schema.FirstOrDefault(c => c.Name == name)
                 ?? throw new InvalidInputException(
@@ -33,7 +54,6 @@ internal sealed class ShardReader : IDatasetReader
                 )
             )
             .ToArray();
-        return Read(path, requested, 0, long.MaxValue, withLines);
     }
 
     /// <summary>Reads some rows of a shard, skipping those before without decoding their values to .NET.</summary>

@@ -149,6 +149,23 @@ internal sealed class TableFiller
         // Assign round-robin, separately for new and old rows.
         if (split == 0 && _dealt[number == 0 ? 0 : 1]++ % _part.Of != _part.Place)
             return -1;
+
+        Write(number, batch, row);
+        return number;
+    }
+
+    /// <summary>Adds a row that the caller chose to the first table.</summary>
+    /// <param name="batch">The batch that holds it.</param>
+    /// <param name="row">Its index in the batch.</param>
+    /// <param name="place">Its index in the dataset.</param>
+    public void Add(DatasetBatch batch, int row, long place)
+    {
+        _place = place;
+        Write(0, batch, row);
+    }
+
+    private void Write(int number, DatasetBatch batch, int row)
+    {
         var table = _tables[number];
         var index = _filled[number]++;
         _tensors.Check(batch.Columns, row, _place);
@@ -166,7 +183,6 @@ internal sealed class TableFiller
             groups[index][0] = TableColumnWriter.GroupKey(batch.Columns[^1], row);
         if (_parts[number] is not [.., (var version, _)] || version != Version)
             _parts[number].Add((Version, index));
-        return number;
     }
 
     /// <summary>Returns the filled tables after checking each split's row count against the manifest.</summary>

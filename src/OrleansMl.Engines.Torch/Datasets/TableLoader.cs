@@ -79,33 +79,8 @@ internal sealed class TableLoader(
                 $"One of the splits of {dataset.Id} has {rows.Max():N0} rows, but training supports at most {int.MaxValue:N0} rows per split."
             );
 
-        List<string> columns =
-        [
-            .. plan.Inputs.Select(input => input.Column),
-            .. TableFiller.TargetColumns(plan),
-        ];
-        var probabilities = new ProbabilityLoader(plan, dataset, columns);
-        var scales = new RowScaleLoader(plan, dataset, columns);
-        columns.AddRange(keys?.Names ?? []);
-
-        var spill = placement?.Decide(rows.Sum(), probabilities.Widths.Sum() + scales.Width);
+        var (columns, tables, probabilities, scales) = Prepare(plan, dataset, rows, keys);
         var decodes = plan.DecodesImages();
-        var decoded = decodes ? placement?.OpenDecodedImages() : null;
-        var tables = rows.Select(
-                (count, i) =>
-                    Allocate(plan, i < Splits.Length ? Splits[i] : Splits[0], count, spill, decoded)
-                        .WithProbabilities(probabilities.Widths, spill)
-            )
-            .Select(table =>
-                scales.Allocate(table, spill) with
-                {
-                    Times = keys?.Time is null ? null : new RowStore<double>(table.Rows, 1, spill),
-                    Groups = keys?.Group is null
-                        ? null
-                        : new RowStore<double>(table.Rows, 1, spill),
-                }
-            )
-            .ToArray();
         var rawSplit = Math.Max(
             0,
             Array.FindLastIndex(CountLabeledRows(plan, dataset, rows), r => r > 0)
@@ -171,6 +146,59 @@ internal sealed class TableLoader(
         };
     }
 
+    /// <summary>Loads chosen rows, whatever their split, as the training table.</summary>
+    /// <param name="positions">The indices in the dataset of rows that have every target, ascending.</param>
+    /// <param name="read">Reads some columns of the batches that hold those rows, each with the index of its first row.</param>
+    /// <param name="keys">The time and group columns to load.</param>
+    public TrainingTables LoadRows(
+        ModelPlan plan,
+        DatasetManifest dataset,
+        long[] positions,
+        Func<IReadOnlyList<string>, IEnumerable<(long First, DatasetBatch Batch)>> read,
+        KeyColumns keys
+    )
+    {
+        var (columns, tables, probabilities, scales) = Prepare(
+            plan,
+            dataset,
+            [positions.Length, 0],
+            keys
+        );
+        var filler = new TableFiller(
+            plan,
+            dataset.Id,
+            tables,
+            [],
+            null,
+            TrainingPart.Whole,
+            probabilities
+        )
+        {
+            Images = Images,
+            Scales = scales,
+        };
+        var raw = new RawInputRecorder(
+            plan,
+            Math.Min(RawInputRecorder.RowsFor(plan, RawRows), positions.Length),
+            Images
+        );
+        var spelling = new RowSpelling(plan);
+        var next = 0;
+        foreach (var (first, stored) in read(columns))
+        {
+            placement?.Heartbeat();
+            var batch = spelling.Apply(Embeddings?.AddTo(stored, plan, first) ?? stored);
+            for (; next < positions.Length && positions[next] < first + batch.Rows; next++)
+            {
+                var row = (int)(positions[next] - first);
+                filler.Add(batch, row, positions[next]);
+                if (!raw.Full)
+                    raw.Add(batch.Columns, row);
+            }
+        }
+        return new TrainingTables(tables[0], tables[1], tables[1], raw.ToTensors(), tables[0]);
+    }
+
     /// <summary>Like <see cref="Load"/>, for rows already in memory. Returns null if no row has all targets with known classes.</summary>
     public TrainingTables? LoadKnown(ModelPlan plan, DatasetManifest rows, CancellationToken stop)
     {
@@ -189,6 +217,43 @@ internal sealed class TableLoader(
     {
         var none = Splits.Select(split => Allocate(plan, split, 0)).ToArray();
         return new TrainingTables(none[0], none[1], none[2], [], none[0]);
+    }
+
+    /// <summary>Lists the columns to read, and allocates a table for each number of rows.</summary>
+    private (
+        List<string> Columns,
+        SplitTable[] Tables,
+        ProbabilityLoader Probabilities,
+        RowScaleLoader Scales
+    ) Prepare(ModelPlan plan, DatasetManifest dataset, long[] rows, KeyColumns? keys)
+    {
+        List<string> columns =
+        [
+            .. plan.Inputs.Select(input => input.Column),
+            .. TableFiller.TargetColumns(plan),
+        ];
+        var probabilities = new ProbabilityLoader(plan, dataset, columns);
+        var scales = new RowScaleLoader(plan, dataset, columns);
+        columns.AddRange(keys?.Names ?? []);
+
+        var spill = placement?.Decide(rows.Sum(), probabilities.Widths.Sum() + scales.Width);
+        var decoded = plan.DecodesImages() ? placement?.OpenDecodedImages() : null;
+        var tables = rows.Select(
+                (count, i) =>
+                    Allocate(plan, i < Splits.Length ? Splits[i] : Splits[0], count, spill, decoded)
+                        .WithProbabilities(probabilities.Widths, spill)
+            )
+            .Select(table =>
+                scales.Allocate(table, spill) with
+                {
+                    Times = keys?.Time is null ? null : new RowStore<double>(table.Rows, 1, spill),
+                    Groups = keys?.Group is null
+                        ? null
+                        : new RowStore<double>(table.Rows, 1, spill),
+                }
+            )
+            .ToArray();
+        return (columns, tables, probabilities, scales);
     }
 
     private void Heartbeat(CancellationToken stop)

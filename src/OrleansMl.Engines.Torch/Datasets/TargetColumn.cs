@@ -14,6 +14,12 @@ internal abstract record TargetColumn
     /// <summary>The factors of the predicted rates; null if all are 1.</summary>
     public RowStore<float>? Exposures { get; init; }
 
+    /// <summary>An earlier model's scores, as rows × scores, to which a fit adds its own; null for none. Copies of the rows omit them.</summary>
+    public double[]? Offsets { get; init; }
+
+    /// <summary>The first of the rows that hold a linear model at their <see cref="Offsets"/>, whatever their targets; null if none does.</summary>
+    public int? FirstAnchor { get; init; }
+
     /// <summary>The column's rows.</summary>
     public IRowStore Store =>
         this switch

@@ -85,8 +85,14 @@ internal sealed class RunDiagnosis
             ).Run(evaluations, faults.Count > 0)
         );
 
-        // These are symptoms of a biased split, and their advice would not help.
-        if (warnings.Any(warning => warning.Code == TrainingWarningCodes.BiasedSplit))
+        // These are symptoms of a biased split or a shift, and their advice would not help.
+        if (
+            warnings.Any(warning =>
+                warning.Code
+                    is TrainingWarningCodes.BiasedSplit
+                        or TrainingWarningCodes.DistributionShift
+            )
+        )
             findings.RemoveAll(finding =>
                 finding.Code
                     is TrainingFindingCodes.Overfitting

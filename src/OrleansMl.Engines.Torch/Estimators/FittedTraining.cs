@@ -142,7 +142,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     public double Length =>
         _members is [{ Plan: var plan }]
         && _lengths.Lengths.Count > 0
-        && StopsEarly(plan)
+        && plan.StopsEarly()
         && (plan.Model.Trees is null || plan.Model.Heads.Count == 1)
             ? _lengths.Lengths.Average()
             : 0;
@@ -160,7 +160,7 @@ internal sealed class FittedTraining : ITrainingAttempt
             .ToDictionary(fold => fold, fold => fits.AddFold(_folds!, fold, _cache));
 
         // The final models need not wait for the folds, unless the folds decide how long they train.
-        var isIndependent = _folds is not null && !_members.Any(member => StopsEarly(member.Plan));
+        var isIndependent = _folds is not null && !_members.Any(member => member.Plan.StopsEarly());
         var finals = isIndependent && !_job.CrossValidationOnly ? AddFinals(fits) : null;
         while (_foldsDone < _tried)
         {
@@ -259,11 +259,6 @@ internal sealed class FittedTraining : ITrainingAttempt
             _foldScores.Select(scores => scores.GetValueOrDefault(rival.Metric, double.NaN))
         );
 
-    private static bool StopsEarly(TrainingPlan plan) =>
-        plan.Model.Trees is { } trees
-            ? trees.EarlyStoppingRounds is not null
-            : plan.Trainer.EarlyStopping is not null;
-
     private void AddPredictions(int fold, IReadOnlyList<MemberFits.FoldResult> results)
     {
         foreach (var result in results)
@@ -305,7 +300,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     private TrainingPlan LengthsFixed(int member)
     {
         var plan = _members[member].Plan;
-        return _folds is null || !StopsEarly(plan) ? plan : _lengths.ApplyTo(plan, member);
+        return _folds is null || !plan.StopsEarly() ? plan : _lengths.ApplyTo(plan, member);
     }
 
     /// <summary>Grows the trees, checkpointing between iterations.</summary>
@@ -417,19 +412,7 @@ internal sealed class FittedTraining : ITrainingAttempt
 
     private IReadOnlyList<HeadPrediction> Mean(
         IReadOnlyList<IReadOnlyList<HeadPrediction>> predicted
-    ) =>
-        HeadPrediction.SortQuantiles(
-            _plan.Model.Heads,
-            [
-                .. _plan.Model.Heads.Select(
-                    (head, i) =>
-                        HeadPrediction.Mean(
-                            head,
-                            [.. predicted.Select((answer, m) => (_members[m].Weight, answer[i]))]
-                        )
-                ),
-            ]
-        );
+    ) => HeadPrediction.Mean(_plan.Model.Heads, _members, predicted);
 
     private MetricPoint Point(string series, IReadOnlyDictionary<string, double> values) =>
         new()

@@ -27,7 +27,10 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
     public double Length => 1;
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Notes { get; private init; } = [];
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>The weights and then the biases of each output.</summary>
+    public IReadOnlyList<float[]> Arrays => arrays;
 
     /// <inheritdoc/>
     public TrainedModelParameters Trained =>
@@ -121,30 +124,32 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<HeadPrediction> Predict(SplitTable table, int first, int rows)
-    {
-        var design = new DesignRows(table, plan);
-        return
+    public IReadOnlyList<HeadPrediction> Predict(SplitTable table, int first, int rows) =>
         [
-            .. plan.Heads.Select(
-                (head, i) =>
-                    PredictionOf(
-                            head,
-                            design.Score(arrays[2 * i], arrays[(2 * i) + 1], first, rows)
-                        )
-                        .WithExposures(table, i, first)
-            ),
+            .. Score(table, first, rows)
+                .Select(
+                    (scores, i) =>
+                        FittedTrees.Answer(plan.Heads[i], scores).WithExposures(table, i, first)
+                ),
         ];
-    }
+
+    /// <summary>Returns each output's scores for all rows. As with trees, two classes have one score: the difference between the two.</summary>
+    public List<double[]> Score(SplitTable table) => Score(table, 0, table.Rows);
 
     /// <inheritdoc/>
     public void Dispose() { }
 
-    private static HeadPrediction PredictionOf(HeadPlan head, double[] scores)
+    private List<double[]> Score(SplitTable table, int first, int rows)
     {
-        // Trees have one score for two classes: the difference between the two.
-        if (head is { Type: FeatureType.Category, Classes.Count: 2 })
-            scores = [.. scores.Chunk(2).Select(pair => pair[1] - pair[0])];
-        return FittedTrees.Answer(head, scores);
+        var design = new DesignRows(table, plan);
+        return [.. plan.Heads.Select(ScoreHead)];
+
+        double[] ScoreHead(HeadPlan head, int index)
+        {
+            var scores = design.Score(arrays[2 * index], arrays[(2 * index) + 1], first, rows);
+            return head is { Type: FeatureType.Category, Classes.Count: 2 }
+                ? [.. scores.Chunk(2).Select(pair => pair[1] - pair[0])]
+                : scores;
+        }
     }
 }

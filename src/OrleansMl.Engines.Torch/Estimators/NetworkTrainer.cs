@@ -10,6 +10,7 @@ using OrleansMl.Engines.Torch.Solvers.KernelRidge;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Engines.Torch.Training.Recording;
 using OrleansMl.Engines.Torch.Training.Steps;
+using OrleansMl.Engines.Torch.WarmStart;
 using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Estimators;
@@ -55,15 +56,39 @@ internal sealed class NetworkTrainer(
         if (plan.Model.Trees is null)
             return LinearModel.Fit(plan, rows, Heartbeat);
 
+        return FitTrees(plan, rows, plan.StopsEarly() ? validation : null, fold);
+    }
+
+    /// <summary>Fits trees from scratch, or onto the offsets of the rows.</summary>
+    /// <param name="validation">The rows for early stopping, or null.</param>
+    /// <param name="fold">See <see cref="TreeTrainer.Fold"/>.</param>
+    public FittedTrees FitTrees(
+        TrainingPlan plan,
+        SplitTable rows,
+        SplitTable? validation,
+        TableCache? fold = null
+    )
+    {
         return new TreeTrainer(plan, ThreadsOf(rows), new TreesState()) { Fold = fold }.Fit(
             rows,
-            plan.Model.Trees.EarlyStoppingRounds is null ? null : validation,
+            validation,
             (_, _) =>
             {
                 Heartbeat();
                 return true;
             }
         )!;
+    }
+
+    /// <summary>Returns a warm start's network before any training. It never predicts a new class.</summary>
+    public IFittedModel OpenStart(TrainingPlan plan, SplitTable rows)
+    {
+        var training = CreateTraining(plan.WithoutEarlyStopping(), rows, rows.Take([]));
+        var parameters = training.Network.Parameters;
+        parameters.Set(
+            StartWeights.SuppressNewClasses(plan.Model, plan.Continuation!, parameters.ToArrays())
+        );
+        return new FittedNetwork(training, epochs: 0);
     }
 
     /// <summary>Returns a trainer that reports to another observer.</summary>
@@ -97,6 +122,17 @@ internal sealed class NetworkTrainer(
 
     private FittedNetwork FitNetwork(TrainingPlan plan, SplitTable rows, SplitTable validation)
     {
+        var training = CreateTraining(plan, rows, validation);
+        training.Run();
+        return new FittedNetwork(training, training.BestEpoch);
+    }
+
+    private TrainingAttempt CreateTraining(
+        TrainingPlan plan,
+        SplitTable rows,
+        SplitTable validation
+    )
+    {
         var none = validation.Take([]);
         var tables = new TrainingTables(
             rows,
@@ -107,7 +143,7 @@ internal sealed class NetworkTrainer(
         );
         var alone = plan with { Checkpoints = new CheckpointConfig { EverySteps = long.MaxValue } };
         var part = job with { ResumeFrom = null };
-        TrainingAttempt training = plan.Model.IsKernel()
+        return plan.Model.IsKernel()
             ? new KernelTrainer(part, alone, tables, observer, time, batcher())
             : new Trainer(
                 part,
@@ -119,7 +155,5 @@ internal sealed class NetworkTrainer(
                 record: record,
                 initialize: LinearProbe.Fit
             );
-        training.Run();
-        return new FittedNetwork(training, training.BestEpoch);
     }
 }

@@ -145,11 +145,11 @@ internal static class OnnxExporter
             WriteNodes(models[0], "", graph, heads.Write, withDropout);
         else
             WriteMean(models, graph, heads);
-        // An ensemble has no single network to fine-tune.
-        if (models.Count == 1)
-            model.MetadataProps.Add(
-                new StringStringEntryProto { Key = PlanFile.Key, Value = PlanFile.Write(plan) }
-            );
+        var (key, plans) =
+            models.Count == 1
+                ? (PlanFile.Key, PlanFile.Write(plan))
+                : (PlanFile.MembersKey, PlanFile.Write([.. models.Select(member => member.Plan)]));
+        model.MetadataProps.Add(new StringStringEntryProto { Key = key, Value = plans });
 
         var merged = OnnxModel.Of(model);
         foreach (var input in plan.Inputs)

@@ -26,5 +26,5 @@ internal sealed record TrainedModelParameters(
 
     /// <summary>Returns the name prefix of an ensemble member's arrays; empty for a single model.</summary>
     public static string PrefixOf(IReadOnlyList<TrainedModelParameters> models, int index) =>
-        models.Count == 1 ? "" : $"members.{index}.";
+        ParameterNames.Member(index, models.Count);
 }

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Solvers;
@@ -41,21 +42,26 @@ internal sealed class SolvedHead
         var layer = (LinearLayer)head.Layers[0];
         _width = layer.Inputs;
         _outputs = layer.Outputs;
-        _present = target is TargetColumn.Category category
-            ?
-            [
-                .. Enumerable
-                    .Range(0, rows.Rows)
-                    .Select(row => category.Classes[row][0])
-                    .Distinct()
-                    .Order(),
-            ]
+        // An earlier model predicts all of its classes, whichever the rows have.
+        _present =
+            target.Offsets is not null ? [.. Enumerable.Range(0, _outputs)]
+            : target is TargetColumn.Category category
+                ?
+                [
+                    .. Enumerable
+                        .Range(0, rows.Rows)
+                        .Select(row => category.Classes[row][0])
+                        .Distinct()
+                        .Order(),
+                ]
             : [0];
         // Two classes share one score s, with logits ±s/2.
         _paired = _outputs == 2 && _present.Length == 2;
         _loss = LossOf(head, target);
         if (target.Weights is not null)
             _loss = new WeightedLoss(_loss, target);
+        if (target.Offsets is not null)
+            _loss = new OffsetLoss(_loss, target, rows.Rows);
         _penalty = penalty;
         _pulse = pulse;
     }
@@ -147,9 +153,15 @@ internal sealed class SolvedHead
     private RowLoss LossOf(HeadPlan head, TargetColumn target)
     {
         if (target is TargetColumn.Number number)
-            return head.VariancePower is null
-                ? new SquaredLoss(head, number)
-                : new TweedieLoss(head, number);
+            return head.Loss switch
+            {
+                LossKind.Poisson or LossKind.Tweedie => new TweedieLoss(head, number),
+                LossKind.MeanSquared => new SquaredLoss(head, number),
+                // A fit from scratch with such a loss only compares penalties.
+                _ => target.Offsets is null
+                    ? new SquaredLoss(head, number)
+                    : new RobustLoss(head, number),
+            };
 
         var classes = target is TargetColumn.Binary ? [0, 1] : _present;
         var shares = TargetDistributions(head, classes);

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Engines.Torch.Datasets;
 using TorchSharp;
@@ -79,6 +80,25 @@ internal sealed record HeadPrediction(float[] Values, int[] Classes)
             head.Type is FeatureType.Category
                 ? [.. values.Chunk(head.Classes.Count).Select(row => head.ClassOf(row))]
                 : []
+        );
+
+    /// <summary>Returns the weighted mean of the predictions of an ensemble's members, with quantiles in order.</summary>
+    public static IReadOnlyList<HeadPrediction> Mean(
+        IReadOnlyList<HeadPlan> heads,
+        IReadOnlyList<MemberPlan> members,
+        IReadOnlyList<IReadOnlyList<HeadPrediction>> predicted
+    ) =>
+        SortQuantiles(
+            heads,
+            [
+                .. heads.Select(
+                    (head, i) =>
+                        Mean(
+                            head,
+                            [.. predicted.Select((answer, m) => (members[m].Weight, answer[i]))]
+                        )
+                ),
+            ]
         );
 
     /// <summary>Returns the weighted mean of several models' predictions.</summary>

@@ -35,6 +35,15 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
     /// <summary>The out-of-fold predictions of a cross-validated run.</summary>
     public string HeldOutPath { get; } = Path.Combine(folder, "held-out.safetensors");
 
+    /// <summary>The judged fit's predictions and the carried statistics of a run with a refit.</summary>
+    public string JudgedPath { get; } = Path.Combine(folder, "judged.safetensors");
+
+    /// <summary>Returns predictions as the tensors that the model would serve.</summary>
+    public static List<InferenceTensor> ToServed(
+        ModelPlan plan,
+        IReadOnlyList<HeadPrediction> predictions
+    ) => Outputs(plan, predictions, omitsTies: false);
+
     /// <summary>Writes a network's ONNX model, weights and golden sample.</summary>
     /// <param name="tables">Where the golden rows come from.</param>
     /// <param name="batcher">Runs the network on its device.</param>
@@ -76,14 +85,12 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
         IReadOnlyList<InferenceTensor> inputs,
         IReadOnlyList<HeadPrediction> predictions,
         (IEnumerable<SafetensorsTensor> Arrays, KeyValuePair<string, string> About)? kept = null
-    )
-    {
-        var signature = PlanSignature.Of(models[0].Plan).Outputs.ToDictionary(o => o.Name);
-        var outputs = models[0]
-            .Plan.Heads.SelectMany((head, i) => Outputs(head, predictions[i], signature));
-
-        Write(models, new GoldenSample(inputs, [.. outputs]), kept);
-    }
+    ) =>
+        Write(
+            models,
+            new GoldenSample(inputs, Outputs(models[0].Plan, predictions, omitsTies: true)),
+            kept
+        );
 
     /// <summary>Writes the ONNX model and the weights of one or more models, with a given golden sample.</summary>
     public void Write(
@@ -134,10 +141,26 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
                 )
             );
 
+    private static List<InferenceTensor> Outputs(
+        ModelPlan plan,
+        IReadOnlyList<HeadPrediction> predictions,
+        bool omitsTies
+    )
+    {
+        var signature = PlanSignature.Of(plan).Outputs.ToDictionary(output => output.Name);
+        return
+        [
+            .. plan.Heads.SelectMany(
+                (head, i) => Outputs(head, predictions[i], signature, omitsTies)
+            ),
+        ];
+    }
+
     private static IEnumerable<InferenceTensor> Outputs(
         HeadPlan head,
         HeadPrediction prediction,
-        Dictionary<string, TensorSignature> signature
+        Dictionary<string, TensorSignature> signature,
+        bool omitsTies
     )
     {
         var numbers = signature[
@@ -165,7 +188,7 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
                 var rows = prediction.Classes.Length;
                 yield return Tensor(numbers, [rows, head.Classes.Count], floats);
                 var probabilities = prediction.Values.Chunk(head.Classes.Count).ToList();
-                if (probabilities.TrueForAll(row => IsClear(head, row)))
+                if (!omitsTies || probabilities.TrueForAll(row => IsClear(head, row)))
                     yield return Tensor(
                         signature[head.Name],
                         [rows],
@@ -179,7 +202,10 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
             case FeatureType.Binary:
                 yield return Tensor(numbers, [prediction.Values.Length], floats);
                 var threshold = head.Threshold?.Value ?? BinaryMetrics.DefaultThreshold;
-                if (prediction.Values.All(p => Math.Abs(p - threshold) > SmallestMargin))
+                if (
+                    !omitsTies
+                    || prediction.Values.All(p => Math.Abs(p - threshold) > SmallestMargin)
+                )
                     yield return Tensor(
                         signature[head.Name],
                         [prediction.Values.Length],

@@ -60,10 +60,11 @@ internal static class StartWeights
     private static ModelStart ReadPlan(StartInput start)
     {
         using var onnx = File.OpenRead(start.OnnxPath);
-        return new ModelStart(
+        return ModelStart.Of(
             start.Version,
-            PlanFile.Find(onnx)
-                ?? throw new InvalidInputException(
+            PlanFile.FindAll(onnx) is [_, ..] plans
+                ? plans
+                : throw new InvalidInputException(
                     $"The network of {start.Version} was saved by a newer release of OrleansMl. Upgrade to that release to warm-start from this version."
                 ),
             start.Dataset

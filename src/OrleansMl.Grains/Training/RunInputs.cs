@@ -47,7 +47,7 @@ internal sealed class RunInputs(
 
         // The warm-start version or an encoder may be deleted while the run is queued, but every attempt needs its files.
         if (spec.Start is { } start)
-            await references.AddAsync(owner, [start.Onnx, start.Weights], cancellationToken);
+            await references.AddAsync(owner, FilesOf(start), cancellationToken);
         if (spec.Encoders is { } encoders)
             await references.AddAsync(
                 owner,
@@ -78,7 +78,7 @@ internal sealed class RunInputs(
         // No further attempt needs the files of other versions, and holding them would keep those versions from being purged.
         var borrowed = (spec.Encoders ?? [])
             .Select(encoder => encoder.Onnx)
-            .Concat(spec.Start is { } start ? [start.Onnx, start.Weights] : []);
+            .Concat(spec.Start is { } start ? FilesOf(start) : []);
         if (borrowed.Where(file => file != state.Weights).ToList() is { Count: > 0 } files)
             await references.RemoveAsync(owner, files, CancellationToken.None);
     }
@@ -142,4 +142,9 @@ internal sealed class RunInputs(
             By = spec.SubmittedBy,
         };
     }
+
+    private static ArtifactId[] FilesOf(TrainingStart start) =>
+        start.Carried is { } carried
+            ? [start.Onnx, start.Weights, carried]
+            : [start.Onnx, start.Weights];
 }

@@ -42,6 +42,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
                 Version = version,
                 OnnxPath = onnx,
                 WeightsPath = await FetchAsync(start.Weights),
+                CarriedPath = start.Carried is { } carried ? await FetchAsync(carried) : null,
             };
         return input with
         {

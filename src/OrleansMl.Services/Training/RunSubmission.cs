@@ -112,7 +112,7 @@ public sealed class RunSubmission(
         )
             return await grain.SubmitAsync(existing.Spec, cancellationToken);
 
-        config = await ResolveOptionalStartAsync(config, requireModel, cancellationToken);
+        config = await ResolveStartAsync(config, requireModel, cancellationToken);
         var (spec, _, notes) = await CreateSpecAsync(config, cancellationToken);
         if (options.Sanity && spec is not { Topic: null, Privacy: null })
             throw new InvalidInputException(
@@ -146,6 +146,10 @@ public sealed class RunSubmission(
         spec = spec with
         {
             SubmittedBy = by,
+            SubmittedConfig =
+                config is { Refit: true } or { Rows: TrainingRowScope.New } && config.Source != yaml
+                    ? yaml
+                    : null,
             Priority = options.Priority,
             ChecksSanity = options.Sanity,
         };
@@ -272,7 +276,7 @@ public sealed class RunSubmission(
         CancellationToken cancellationToken
     )
     {
-        var config = await ResolveOptionalStartAsync(
+        var config = await ResolveStartAsync(
             Parse(yaml, requireModel),
             requireModel,
             cancellationToken
@@ -309,25 +313,18 @@ public sealed class RunSubmission(
         CancellationToken cancellationToken
     ) =>
         await CreateSpecAsync(
-            await ResolveOptionalStartAsync(config, requireModel, cancellationToken),
+            await ResolveStartAsync(config, requireModel, cancellationToken),
             cancellationToken
         );
 
-    /// <summary>Returns the configuration of the first training if <c>start_from</c> is optional or has a fallback, and its version does not exist yet.</summary>
-    private async Task<TrainingConfig> ResolveOptionalStartAsync(
+    private async Task<TrainingConfig> ResolveStartAsync(
         TrainingConfig config,
         Action<string> requireModel,
         CancellationToken cancellationToken
     )
     {
-        if (config.StartFrom is not { } start || start is { IfThere: false, Fallback: null })
-            return config;
-
-        var parts = start.Model.Split('@');
-        var version = await grains
-            .GetGrain<IModelGrain>(parts[0])
-            .ResolveAsync(parts.Length > 1 ? parts[1] : "", cancellationToken);
-        return version is null ? Parse(FirstTraining.Of(config), requireModel) : config;
+        var yaml = await new StartConfigs(grains, starts).ResolveAsync(config, cancellationToken);
+        return yaml == config.Source ? config : Parse(yaml, requireModel);
     }
 
     private TrainingConfig Parse(string yaml, Action<string> requireModel)
@@ -406,6 +403,7 @@ public sealed class RunSubmission(
 
             return await starts.FindAsync(
                 version.Model,
+                isForNewRows: config.Rows is TrainingRowScope.New,
                 from => Plan(from, files),
                 cancellationToken
             );

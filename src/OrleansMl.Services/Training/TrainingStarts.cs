@@ -32,20 +32,28 @@ public sealed class TrainingStarts(
     /// <param name="plan">Plans with the version. Its graph reads from the version's file, which is available only during this call.</param>
     /// <exception cref="NotFoundException">No such version.</exception>
     /// <exception cref="InvalidInputException">The version cannot be used for a warm start.</exception>
-    public async Task<(TrainingStart Start, T Planned)> FindAsync<T>(
+    public Task<(TrainingStart Start, T Planned)> FindAsync<T>(
         string name,
+        Func<ModelStart, T> plan,
+        CancellationToken cancellationToken
+    ) => FindAsync(name, isForNewRows: false, plan, cancellationToken);
+
+    /// <summary>Resolves a reference. Only a run on new rows can start from an ensemble, or needs carried statistics.</summary>
+    internal async Task<(TrainingStart Start, T Planned)> FindAsync<T>(
+        string name,
+        bool isForNewRows,
         Func<ModelStart, T> plan,
         CancellationToken cancellationToken
     )
     {
-        var (start, stored) = await LocateAsync(name, cancellationToken);
+        var (start, stored) = await LocateAsync(name, isForNewRows, cancellationToken);
 
         // Analyzing a large graph or calibrating noise takes too long for the thread pool.
         if (start.GraphSignature is not { } signature)
             return (
                 start,
                 await DedicatedThread.RunAsync(
-                    () => Plan(new ModelStart($"{start.Version}", stored!, start.Dataset)),
+                    () => Plan(ModelStart.Of($"{start.Version}", stored, start.Dataset)),
                     cancellationToken
                 )
             );
@@ -80,10 +88,11 @@ public sealed class TrainingStarts(
     /// <exception cref="NotFoundException">No such version.</exception>
     /// <exception cref="InvalidInputException">Nothing can start from it.</exception>
     public async Task<TrainingStart> FindAsync(string name, CancellationToken cancellationToken) =>
-        (await LocateAsync(name, cancellationToken)).Start;
+        (await LocateAsync(name, isForNewRows: false, cancellationToken)).Start;
 
-    private async Task<(TrainingStart Start, ModelPlan? Stored)> LocateAsync(
+    private async Task<(TrainingStart Start, IReadOnlyList<ModelPlan> Stored)> LocateAsync(
         string name,
+        bool isForNewRows,
         CancellationToken cancellationToken
     )
     {
@@ -124,24 +133,28 @@ public sealed class TrainingStarts(
             throw new InvalidInputException(
                 $"{id} is a pipeline and has no weights. Specify one of its models."
             );
-        if (IsEnsemble(version))
+        if (
+            IsEnsemble(version)
+            && !(isForNewRows && await HasMemberPlansAsync(version, cancellationToken))
+        )
             throw new InvalidInputException(
-                $"{id} is an ensemble of several models and cannot be fine-tuned. Start from a single model. To get a single model from a hyperparameter search, set 'ensemble: 1'."
+                $"{id} is an ensemble of several models and cannot be fine-tuned. Update it with 'rows: new' and without model_type, or start from a single model. To get a single model from a hyperparameter search, set 'ensemble: 1'."
             );
 
         using var lease = await local.AcquireAsync(version.Onnx, cancellationToken);
-        var stored = version.Weights is null ? null : ReadPlan(lease.Path);
-        var isGraph = version.Weights is null || stored?.Graph is not null;
+        var stored = version.Weights is null ? [] : ReadPlans(lease.Path);
+        var isGraph = version.Weights is null || stored is [{ Graph: not null }];
         var onnx = version.Onnx;
-        if (!isGraph && stored is null)
+        if (!isGraph && stored.Count == 0)
         {
             // Release 0.1.0 wrote no plan.
-            stored =
+            var planned =
                 await PlanAgainAsync(version, cancellationToken)
                 ?? throw new InvalidInputException(
                     $"The network architecture of {id} cannot be reconstructed, because the model's training dataset {version.Lineage.Dataset} no longer exists. Start from a later model version."
                 );
-            onnx = await StoreAsync(lease.Path, stored, cancellationToken);
+            stored = [planned];
+            onnx = await StoreAsync(lease.Path, planned, cancellationToken);
         }
 
         var seen = await VersionRows.FindSeenAsync(grains, version, cancellationToken);
@@ -153,6 +166,7 @@ public sealed class TrainingStarts(
             GraphSignature = isGraph ? version.Signature : null,
             Dataset = (await resolver.GetRequirementAsync(version, cancellationToken)).Source,
             Seen = seen,
+            Carried = isForNewRows ? version.Judged?.Predictions : null,
             TrainedUntil = seen?.Until,
             IsCrossValidated = seen is { HoldsOutValidation: false },
             KeepsInputTypes = true,
@@ -171,7 +185,9 @@ public sealed class TrainingStarts(
             return null;
 
         using var lease = await local.AcquireAsync(version.Onnx, cancellationToken);
-        return ReadPlan(lease.Path) ?? await PlanAgainAsync(version, cancellationToken);
+        return ReadPlans(lease.Path) is [var plan]
+            ? plan
+            : await PlanAgainAsync(version, cancellationToken);
     }
 
     internal static bool IsEnsemble(ModelVersionSnapshot version) =>
@@ -179,10 +195,20 @@ public sealed class TrainingStarts(
         && TrainingConfigParser.TryParse(yaml, out var config, out _)
         && config.Members.Count > 1;
 
-    private static ModelPlan? ReadPlan(string path)
+    /// <summary>Returns whether an ensemble's file describes its members, which those of release 0.7.0 or earlier do not.</summary>
+    internal async Task<bool> HasMemberPlansAsync(
+        ModelVersionSnapshot version,
+        CancellationToken cancellationToken
+    )
+    {
+        using var lease = await local.AcquireAsync(version.Onnx, cancellationToken);
+        return ReadPlans(lease.Path).Count > 0;
+    }
+
+    private static IReadOnlyList<ModelPlan> ReadPlans(string path)
     {
         using var onnx = File.OpenRead(path);
-        return PlanFile.Find(onnx);
+        return PlanFile.FindAll(onnx);
     }
 
     /// <summary>Rebuilds the plan from the version's training configuration and dataset. Returns null if they are missing or from an incompatible release.</summary>

@@ -9,6 +9,7 @@ using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Increments;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Training.WarmStart;
@@ -81,7 +82,9 @@ internal static class AutomaticSettings
         if (config.Privacy is not null)
             return Private(config, RowsOf(dataset, "train"));
         if (start is not null)
-            return WarmStart(config, dataset, start);
+            return RefitRules.IsSolved(config, start)
+                ? Solve(config, dataset)
+                : WarmStart(config, dataset, start);
         if (IsSolved(config, dataset))
             return Solve(config, dataset);
 
@@ -110,7 +113,7 @@ internal static class AutomaticSettings
         if (config.Rows is TrainingRowScope.New)
         {
             (config, replay) = Replay(config, dataset, start);
-            rows = Math.Min(all, NewTrainingRows(dataset, start) + (config.Replay ?? 0));
+            rows = Math.Min(all, RowsOfIncrement(config, dataset, start));
         }
         var (decided, chosen) = Step(
             config,
@@ -167,8 +170,8 @@ internal static class AutomaticSettings
             yield return $"The linear model is trained by gradient descent, because rows × inputs × classes exceed {MaxSolvedWork:N0}. Its loss can be several percent above that of the exact solution. For that solution, which takes longer, set trainer.optimizer.type: newton.";
     }
 
-    /// <summary>Checks whether the model is linear in its inputs and Newton's method supports its losses.</summary>
-    public static bool IsLinear(TrainingConfig config) =>
+    /// <summary>Checks whether the model's scores are linear in its inputs.</summary>
+    public static bool HasLinearScores(TrainingConfig config) =>
         config.Combiner.Hidden.Count == 0
         && config
             .Inputs.Select((input, i) => (input, i))
@@ -179,7 +182,11 @@ internal static class AutomaticSettings
                         or EncoderKind.Flatten
                         or EncoderKind.Pretrained
                 || IsOpen(config, p.i)
-            )
+            );
+
+    /// <summary>Checks whether the model is linear and Newton's method can fit its losses from scratch.</summary>
+    public static bool IsLinear(TrainingConfig config) =>
+        HasLinearScores(config)
         && config.Outputs.All(output =>
             output.Loss.Kind
                 is LossKind.CrossEntropy
@@ -398,7 +405,7 @@ internal static class AutomaticSettings
     )
     {
         (config, var chosen) = Replay(config, dataset, start);
-        var rows = NewTrainingRows(dataset, start) + (config.Replay ?? 0);
+        var rows = RowsOfIncrement(config, dataset, start);
         var trainer = config.Trainer;
         if (!config.HasKey("trainer.batch_size"))
         {
@@ -433,11 +440,17 @@ internal static class AutomaticSettings
         ModelStart start
     )
     {
-        if (config is not { Replay: null, Consolidation: 0, Distillation: 0 })
+        if (config is not { Replay: null, Consolidation: 0, Distillation: 0, IsUpdate: false })
             return (config, []);
         var rows = (int)Math.Clamp(NewTrainingRows(dataset, start), MinReplay, MaxReplay);
         return (config with { Replay = rows }, [new ChosenKey("replay", Write(rows))]);
     }
+
+    private static long RowsOfIncrement(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        ModelStart start
+    ) => NewTrainingRows(dataset, start) + (config.Replay ?? (config.IsUpdate ? MinReplay : 0));
 
     /// <summary>Estimates the training rows that a dataset gained since a version was trained.</summary>
     public static long NewTrainingRows(DatasetManifest dataset, ModelStart start) =>

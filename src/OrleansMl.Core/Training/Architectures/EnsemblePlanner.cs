@@ -1,6 +1,8 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -12,9 +14,17 @@ internal static class EnsemblePlanner
         TrainingConfig config,
         DatasetManifest dataset,
         bool dataDecides,
-        PlanReading reading
+        PlanReading reading,
+        ModelStart? start
     )
     {
+        if (start is not null && start.MemberPlans.Count != config.Members.Count)
+            return reading.Reject<TrainingPlan>(
+                "",
+                "members",
+                $"expected the {Plurals.Count(start.MemberPlans.Count, "member")} of {start.Version}, got {config.Members.Count}. Remove model_type and members to update the version as it is."
+            );
+
         var members = new List<MemberPlan>();
         var chosen = new List<ChosenKey>();
         for (var i = 0; i < config.Members.Count; i++)
@@ -26,7 +36,8 @@ internal static class EnsemblePlanner
                     out var plan,
                     out var errors,
                     reading.Network,
-                    dataDecides
+                    dataDecides,
+                    start?.Member(i)
                 )
             )
             {
@@ -40,6 +51,7 @@ internal static class EnsemblePlanner
                 plan!
                     .Chosen.Where(key =>
                         !key.Path.StartsWith("input_features", StringComparison.Ordinal)
+                        && key.Path != "refit"
                     )
                     .Select(key => key with { Path = $"members[{i}].{key.Path}" })
             );

@@ -41,6 +41,9 @@ public static class ParameterNames
     /// <summary>Prefix of an input's encoder layers.</summary>
     public static string Encoder(string feature) => $"inputs.{feature}.encoder";
 
+    /// <summary>The start of the names of an ensemble member's arrays; empty for a single model.</summary>
+    public static string Member(int index, int members) => members == 1 ? "" : $"members.{index}.";
+
     /// <summary>Prefix of a head's layers.</summary>
     public static string Head(string name) => $"heads.{name}";
 

@@ -10,4 +10,5 @@ namespace OrleansMl.Core.Training.Architectures;
     UseStringEnumConverter = true
 )]
 [JsonSerializable(typeof(ModelPlan))]
+[JsonSerializable(typeof(ModelPlan[]))]
 internal sealed partial class PlanJsonContext : JsonSerializerContext;

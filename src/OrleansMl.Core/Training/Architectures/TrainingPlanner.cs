@@ -12,6 +12,7 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.Increments;
 using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.Privacy;
@@ -84,6 +85,10 @@ public static class TrainingPlanner
         }
 
         (config, var allRowsNew) = StartRules.ResolveNewRows(config, start);
+        (config, var refitNotes) = RefitRules.Resolve(config, start, reading);
+        var stored = (Dataset: dataset, Start: start);
+        if (config.Refit is true)
+            dataset = RefitRules.WithAllRowsTrained(dataset);
         var columns = new PlannedColumns(dataset, reading);
         var hasRows = columns.TrainRows > 0;
         var (listed, inputs, leftOut) =
@@ -93,6 +98,8 @@ public static class TrainingPlanner
             : AllInputs.List(config, dataset, reading, start?.InputNames(), start?.InputTypes());
         if (start is { Graph: null })
             start = FeatureMatching.Align(start, listed);
+        if (start is not null && RefitRules.IsSolved(listed, start))
+            start = LinearStarts.WithOneHot(start);
         (listed, var encoders) = PretrainedInputs.Assign(
             listed,
             config.InputFeatures.Encoders,
@@ -125,7 +132,13 @@ public static class TrainingPlanner
                 )
             : reading.Failed ? null
             : completed.Members.Count > 0
-                ? EnsemblePlanner.Plan(completed, dataset, dataDecides, reading)
+                ? EnsemblePlanner.Plan(
+                    completed,
+                    stored.Dataset,
+                    dataDecides,
+                    reading,
+                    stored.Start
+                )
             : start?.Graph is not null ? PlanGraph(completed, columns, reading, start)
             : Plan(completed, columns, reading, start);
         var adversarial = plan is { Members.Count: 0 }
@@ -133,6 +146,8 @@ public static class TrainingPlanner
             : [];
         if (plan is not null && config.Privacy is not null && !reading.Failed)
             plan = PrivacyPlanner.Complete(plan, completed, dataset, reading);
+        if (plan is not null)
+            RefitRules.CheckHalfLife(config, plan, reading);
         var folds = CrossValidationPlanner.Plan(config.CrossValidation, dataset, reading);
         errors = reading.Errors();
         if (reading.Failed)
@@ -145,7 +160,8 @@ public static class TrainingPlanner
                 [
                     .. inputs,
                     .. encoders,
-                    .. inherited,
+                    // An update treats a setting of its own differently from an inherited one.
+                    .. config.IsUpdate ? [new ChosenKey("refit", "true")] : inherited,
                     .. texts,
                     .. chosen,
                     .. plan!.Chosen,
@@ -171,8 +187,11 @@ public static class TrainingPlanner
                     .. start is null ? [] : StartNotes.Of(plan, start),
                     .. start is null ? [] : InheritedTreeSettings.Notes(inherited, start),
                     .. allRowsNew,
+                    .. refitNotes,
                     .. start is null ? [] : StartNotes.OfFolds(config, start),
-                    .. start is null ? [] : StartNotes.OfSeenRows(start, dataset),
+                    .. start is null || config.IsUpdate
+                        ? []
+                        : StartNotes.OfSeenRows(start, dataset),
                     .. start is null ? [] : StartNotes.OfOtherDataset(plan, start, dataset),
                 ],
             };
@@ -328,6 +347,9 @@ public static class TrainingPlanner
             Workers = config.Workers,
             Encoders = config.Encoders,
             Online = config.Online,
+            Refits = config.Refit is true,
+            Update = config.IsUpdate ? UpdateDefaults.Plan(config) : null,
+            HalfLife = config.HalfLife,
             Continuation = start is null
                 ? null
                 : StartRules.Continue(config, model, start, reading),
@@ -363,7 +385,13 @@ public static class TrainingPlanner
                     config.Online is null ? "workers" : "online",
                     "this setting cannot be combined with the newton optimizer, which fits all rows at once on one slot; remove the setting, or use adam."
                 );
-            if (!AutomaticSettings.IsLinear(config))
+            if (
+                !(
+                    config.IsUpdate
+                        ? AutomaticSettings.HasLinearScores(config)
+                        : AutomaticSettings.IsLinear(config)
+                )
+            )
                 reading.ReportKey(
                     "trainer.optimizer",
                     "type",

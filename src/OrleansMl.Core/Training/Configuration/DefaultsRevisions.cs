@@ -20,6 +20,9 @@ public static class DefaultsRevisions
     /// <summary>Distinguishes copies from rows that are equal by chance as an import does, for folds and held-out rows.</summary>
     public const int RepeatedRows = 3;
 
+    /// <summary>Scores a run on new rows with one fit and serves a second, and updates trees and linear models with a correction for recent rows.</summary>
+    public const int Updates = 3;
+
     /// <summary>The revision of this release.</summary>
     public const int Current = CountedVocabularies;
 

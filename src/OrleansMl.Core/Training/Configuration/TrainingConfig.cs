@@ -131,10 +131,25 @@ public sealed record TrainingConfig : IUsesResources
     )]
     public TrainingRowScope Rows { get; init; }
 
+    /// <summary>Whether the served model also learns the rows that scored it; null to decide by the kind of run.</summary>
+    [Key(
+        "Score one fit on held-out rows, and serve a second fit that has learned them too. With 'rows: new', false continues the earlier training instead, by more trees or gradient steps.",
+        Unset = "true with 'half_life', and with 'rows: new' for trees, linear models, ensembles and networks on tables that set no gradient descent options; otherwise false"
+    )]
+    public bool? Refit { get; init; }
+
+    /// <summary>The number of newer rows that halves a row's weight; null to weight all rows equally.</summary>
+    [Key(
+        "Weights the rows of a full retraining by age: a row counts half as much for each time that this many rows are newer. Rows are ordered by the dataset's time column, or else as they were imported. For trees and linear models.",
+        Unset = "all rows count equally"
+    )]
+    [Range(1, 1_000_000_000)]
+    public int? HalfLife { get; init; }
+
     /// <summary>The number of old rows to replay with the new ones; null to choose automatically.</summary>
     [Key(
-        "The number of old rows to mix in with the new ones, to prevent forgetting. The old rows are sampled equally from each class.",
-        Unset = "the number of new rows, clamped to between 5,000 and 100,000; no rows are replayed if consolidation or distillation is used"
+        "The number of old rows to mix in with the new ones, to prevent forgetting. The sample includes every class.",
+        Unset = "between 5,000 and 200,000, depending on the number of new rows; no rows are replayed if consolidation or distillation is used"
     )]
     [Range(0, 10_000_000)]
     public int? Replay { get; init; }
@@ -230,6 +245,12 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>Whether the run has the defaults of <see cref="DefaultsRevisions.CountedVocabularies"/>. No privacy guarantee would cover what they read from the rows.</summary>
     internal bool CountsVocabularies =>
         DefaultsRevision >= DefaultsRevisions.CountedVocabularies && Privacy is null;
+
+    /// <summary>For an update: the dataset version that its start version was trained on. Planning sets it.</summary>
+    internal int? UpdatesSince { get; init; }
+
+    /// <summary>Whether planning has found the run to be an update.</summary>
+    internal bool IsUpdate => this is { Refit: true, Rows: TrainingRowScope.New };
 
     /// <summary>Whether it, or a member of its ensemble, is a kernel model.</summary>
     public bool HasKernel =>

@@ -206,6 +206,18 @@ internal static class TrainingConfigRules
                 "distillation",
                 "distillation requires a teacher model; set start_from to a model version."
             );
+        if (
+            config
+            is { HalfLife: not null }
+                and ({ Rows: TrainingRowScope.New } or { Refit: false })
+        )
+            reading.ReportKey(
+                "",
+                "half_life",
+                config.Refit is false
+                    ? "weights by age favor the newest rows, which 'refit: false' withholds; remove one of them."
+                    : "an update weights its rows by itself; remove this setting, or remove start_from and 'rows: new' to retrain on all rows."
+            );
         if (config.Rows is TrainingRowScope.New)
             return;
         foreach (

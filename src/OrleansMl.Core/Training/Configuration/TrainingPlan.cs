@@ -1,5 +1,6 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Increments;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.WarmStart;
 
@@ -35,6 +36,12 @@ public sealed record TrainingPlan(string Name, ModelPlan Model, TrainerConfig Tr
     /// <summary>Whether one fit is scored on held-out rows, and a second fit, which also learns those rows, is served.</summary>
     public bool Refits { get; init; }
 
+    /// <summary>The settings of an update; null for any other run.</summary>
+    public UpdatePlan? Update { get; init; }
+
+    /// <summary>The number of newer rows that halves a row's weight; null if all rows count equally.</summary>
+    public int? HalfLife { get; init; }
+
     /// <summary>Whether the training is checked for faults. The checks report exact statistics of the rows, so private training has none.</summary>
     public bool Diagnoses { get; init; } = true;
 
@@ -55,4 +62,23 @@ public sealed record TrainingPlan(string Name, ModelPlan Model, TrainerConfig Tr
     public bool NeedsTorch() =>
         Model.IsKernel()
         || (Model.Trees is null && Trainer.Optimizer.Kind is not OptimizerKind.Newton);
+
+    /// <summary>Returns whether validation rows decide how long the model trains.</summary>
+    public bool StopsEarly() =>
+        Model.Trees is { } trees
+            ? trees.EarlyStoppingRounds is not null
+            : Trainer.EarlyStopping is not null;
+
+    /// <summary>Returns the plan that trains for its configured length.</summary>
+    public TrainingPlan WithoutEarlyStopping() =>
+        this with
+        {
+            Model = Model.Trees is { } trees
+                ? Model with
+                {
+                    Trees = trees with { EarlyStoppingRounds = null },
+                }
+                : Model,
+            Trainer = Trainer with { EarlyStopping = null },
+        };
 }

@@ -15,6 +15,9 @@ internal static class OverfittingCheck
     private const double MaxRetained = 0.4;
     private const int MinRows = 20;
 
+    /// <summary>The factor by which a loss must grow from one period to the next to count as a shift.</summary>
+    private const double MinShiftRatio = 1.3;
+
     /// <summary>The one-sided 95% quantile of the normal distribution.</summary>
     private const double StandardErrors = 1.645;
 
@@ -39,10 +42,59 @@ internal static class OverfittingCheck
             .Heads.Where(head => head.HasTarget() && head is { Share: null, Tag: null })
             .SelectMany(head =>
                 heldOut
-                    .Select(scores => Compare(model, head, train, scores))
+                    .Select(scores =>
+                        Compare(model, head, train, scores) is { } gap
+                            ? FindShift(model, head, evaluations, scores) ?? gap
+                            : null
+                    )
                     .OfType<TrainingWarning>()
                     .Take(1)
             );
+    }
+
+    /// <summary>
+    /// Explains a gap by a shift, if the rows are split by time and either the validation rows, which are held out too, have no gap, or the
+    /// target has moved so far that even a constant fails.
+    /// </summary>
+    private static TrainingWarning? FindShift(
+        ModelPlan model,
+        HeadPlan head,
+        IReadOnlyList<Evaluation> evaluations,
+        Evaluation heldOut
+    )
+    {
+        if (heldOut.TimeColumn is not { } time)
+            return null;
+
+        var train = evaluations.First(scores => scores.Split == "train");
+        var loss =
+            MetricNames.Prefix(head.Name, model.Heads.Count)
+            + (
+                head.Type is FeatureType.Number
+                    ? MetricNames.RootMeanSquaredError
+                    : MetricNames.LogLoss
+            );
+        var hasMoved =
+            heldOut.Baseline.GetValueOrDefault(loss)
+            > MinShiftRatio * train.Baseline.GetValueOrDefault(loss, double.NaN);
+        var generalizes = evaluations.Any(scores =>
+            scores is { Split: "validation", Examples: >= MinRows }
+            && heldOut.Metrics[loss] > MinShiftRatio * scores.Metrics[loss]
+            && Compare(model, head, train, scores) is null
+        );
+        if (!hasMoved && !generalizes)
+            return null;
+
+        var finding =
+            $"The newest rows by '{time}' show a shift in '{head.Column}': {loss} is {train.Metrics[loss]:G3} on the training rows and {heldOut.Metrics[loss]:G3} on the {heldOut.Examples:N0} {heldOut.Split} rows.";
+        return new TrainingWarning
+        {
+            Code = TrainingWarningCodes.DistributionShift,
+            Column = head.Column,
+            Finding = finding,
+            Message =
+                $"{finding} If the change is real, let the model follow it: update it with 'rows: new', or retrain with 'half_life'. Otherwise, check those rows.",
+        };
     }
 
     private static TrainingWarning? Compare(

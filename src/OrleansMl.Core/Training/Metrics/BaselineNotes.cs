@@ -77,6 +77,11 @@ public static class BaselineNotes
         {
             if (warnings?.Any(warning => warning.Code == TrainingWarningCodes.BiasedSplit) is true)
                 return "the dataset's split is biased; import all rows again";
+            if (
+                warnings?.Any(warning => warning.Code == TrainingWarningCodes.DistributionShift)
+                is true
+            )
+                return "the newest rows show a shift";
 
             var inputs = model
                 .Inputs.Select(input => statistics.FirstOrDefault(s => s.Column == input.Column))

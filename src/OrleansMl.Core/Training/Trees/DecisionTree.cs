@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 
 namespace OrleansMl.Core.Training.Trees;
 
@@ -12,6 +13,7 @@ public sealed class DecisionTree : ISplitTree
     private const int MissingLeft = 2;
     private const int MissingKnown = 2;
 
+    private readonly double[] _leafRows;
     private readonly int[] _kinds;
     private readonly int[] _categoryStarts;
     private readonly uint[] _categoryBits;
@@ -23,6 +25,7 @@ public sealed class DecisionTree : ISplitTree
         Left = Read(keys, "left_child", int.Parse);
         Right = Read(keys, "right_child", int.Parse);
         Leaves = Read(keys, "leaf_value", Number);
+        _leafRows = Read(keys, "leaf_count", Number);
         _kinds = Read(keys, "decision_type", int.Parse);
         _categoryStarts = Read(keys, "cat_boundaries", int.Parse);
         _categoryBits = Read(keys, "cat_threshold", uint.Parse);
@@ -42,6 +45,12 @@ public sealed class DecisionTree : ISplitTree
 
     /// <summary>The leaf values.</summary>
     public double[] Leaves { get; }
+
+    /// <summary>The mean leaf value of the rows that the tree was trained on.</summary>
+    internal double Mean => MeanOf(leaf => leaf);
+
+    /// <summary>The variance of the leaf values over those rows.</summary>
+    internal double Variance => MeanOf(leaf => leaf * leaf) - (Mean * Mean);
 
     /// <summary>Returns the categories that go left at a split; null for a numeric split.</summary>
     public IEnumerable<int>? CategoriesOf(int decision)
@@ -77,6 +86,7 @@ public sealed class DecisionTree : ISplitTree
         );
 
     /// <summary>Returns the leaf value for a row.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public double Predict(ReadOnlySpan<float> row)
     {
         var place = Features.Length == 0 ? -1 : 0;
@@ -86,6 +96,7 @@ public sealed class DecisionTree : ISplitTree
     }
 
     /// <summary>Returns the child that a split sends a row to: another split, or the complement of a leaf index.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Next(int decision, ReadOnlySpan<float> row) =>
         GoesLeft(decision, row[Features[decision]]) ? Left[decision] : Right[decision];
 
@@ -104,6 +115,7 @@ public sealed class DecisionTree : ISplitTree
         ];
 
     /// <inheritdoc/>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool GoesLeft(int decision, double value)
     {
         if ((_kinds[decision] & IsCategory) == 0)
@@ -115,6 +127,11 @@ public sealed class DecisionTree : ISplitTree
         return word < _categoryStarts[place + 1]
             && (_categoryBits[word] >> ((int)value % 32) & 1) != 0;
     }
+
+    private double MeanOf(Func<double, double> valueOf) =>
+        _leafRows.Sum() is > 0 and var rows
+            ? Leaves.Zip(_leafRows, (leaf, count) => valueOf(leaf) * count).Sum() / rows
+            : Leaves.Average(valueOf);
 
     private static T[] Read<T>(
         Dictionary<string, string> keys,

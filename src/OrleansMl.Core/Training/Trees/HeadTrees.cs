@@ -26,6 +26,49 @@ public sealed class HeadTrees(double[] begin, string text)
     /// <summary>The number of trees, found without parsing them.</summary>
     public int Count => _trees?.Count ?? Text.AsSpan().Count("\nTree=");
 
+    /// <summary>The number of boosting rounds, each of which has one tree per score.</summary>
+    public int Rounds => Count / Begin.Length;
+
+    /// <summary>Returns trees whose scores are multiplied by a factor and then shifted.</summary>
+    /// <param name="factor">The factor of every score.</param>
+    /// <param name="shifts">One per score; null for none.</param>
+    public HeadTrees Scale(double factor, IReadOnlyList<double>? shifts = null) =>
+        new(
+            [.. Begin.Select((score, i) => (factor * score) + (shifts?[i] ?? 0))],
+            factor == 1 ? Text : TreeText.Scale(Text, factor, _ => true)
+        );
+
+    /// <summary>Returns trees whose scores vary less around the same mean.</summary>
+    /// <param name="factor">The factor of the leaves that stay.</param>
+    /// <param name="maxRounds">The rounds that stay; those whose scores vary the least are removed.</param>
+    public HeadTrees Shrink(double factor, int maxRounds)
+    {
+        var kept = Trees
+            .Chunk(Begin.Length)
+            .Index()
+            .OrderByDescending(round => round.Item.Sum(tree => tree.Variance))
+            .Take(maxRounds)
+            .Select(round => round.Index)
+            .ToHashSet();
+
+        double[] begins = [.. Begin];
+        foreach (var (index, tree) in Trees.Index())
+            begins[index % Begin.Length] += (IsKept(index) ? 1 - factor : 1) * tree.Mean;
+        return new(begins, TreeText.Scale(Text, factor, IsKept));
+
+        bool IsKept(int tree) => kept.Contains(tree / Begin.Length);
+    }
+
+    /// <summary>Returns the trees that give the sum of these scores and of later ones.</summary>
+    public HeadTrees Add(HeadTrees later)
+    {
+        ArgumentNullException.ThrowIfNull(later);
+        return new(
+            [.. Begin.Zip(later.Begin, (one, other) => one + other)],
+            TreeText.Join(Text, later.Text)
+        );
+    }
+
     /// <summary>Returns the same trees for rows whose features are in other positions.</summary>
     /// <param name="places">For each feature, its index in such rows.</param>
     public HeadTrees Move(IReadOnlyList<int> places) =>
@@ -71,6 +114,14 @@ public sealed class HeadTrees(double[] begin, string text)
             [Begin.Length],
             MemoryMarshal.AsBytes(Begin.AsSpan()).ToArray()
         );
+    }
+
+    /// <summary>Returns whether a file has the arrays of <see cref="ToArrays"/>.</summary>
+    /// <param name="find">Looks up an array by name.</param>
+    public static bool AreIn(Func<string, SafetensorsTensor?> find, string prefix)
+    {
+        ArgumentNullException.ThrowIfNull(find);
+        return find($"{prefix}.{TextName}") is not null;
     }
 
     /// <summary>Reads what <see cref="ToArrays"/> wrote.</summary>

@@ -11,6 +11,8 @@ internal static class TreeText
     private const string KindsKey = "decision_type=";
     private const string EmptyTree = "num_leaves=1\nnum_cat=0\nleaf_value=0\nshrinkage=1";
 
+    private static readonly string[] ValueKeys = ["leaf_value=", "internal_value="];
+
     /// <summary>Renumbers the features that the trees split on.</summary>
     /// <param name="text">The model.</param>
     /// <param name="places">For each feature, its new index.</param>
@@ -73,6 +75,45 @@ internal static class TreeText
         }
 
         return Format(header, trees);
+    }
+
+    /// <summary>Multiplies the values of the trees that are kept, and removes the others.</summary>
+    /// <param name="text">The model.</param>
+    /// <param name="factor">The factor of every leaf.</param>
+    /// <param name="isKept">Decides by a tree's index.</param>
+    public static string Scale(string text, double factor, Func<int, bool> isKept)
+    {
+        var (header, trees) = Parse(text);
+        var kept = trees.Where((_, index) => isKept(index));
+        return Format(
+            header,
+            kept.Select(tree => string.Join('\n', tree.Split('\n').Select(Multiply)))
+        );
+
+        string Multiply(string line)
+        {
+            if (
+                Array.Find(ValueKeys, key => line.StartsWith(key, StringComparison.Ordinal))
+                is not { } key
+            )
+                return line;
+
+            var values = line[key.Length..]
+                .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                .Select(value => factor * double.Parse(value, CultureInfo.InvariantCulture));
+            return key
+                + string.Join(
+                    ' ',
+                    values.Select(value => value.ToString(CultureInfo.InvariantCulture))
+                );
+        }
+    }
+
+    /// <summary>Appends the trees of a later model, whose header describes the features of both.</summary>
+    public static string Join(string earlier, string later)
+    {
+        var (header, trees) = Parse(later);
+        return Format(header, Parse(earlier).Trees.Concat(trees));
     }
 
     private static void Set(List<string> header, string key, object value)

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Increments;
 
 namespace OrleansMl.Core.Training.WarmStart;
 
@@ -14,7 +15,7 @@ internal static class InheritedTreeSettings
     )
     {
         // Release 0.2.0 inherits neither types nor settings, and must reach the same plan if it resumes the run.
-        if (start is not { KeepsInputTypes: true, Plan.Trees: { } earlier })
+        if (start is not { KeepsInputTypes: true, Members.Count: 0, Plan.Trees: { } earlier })
             return (config, []);
 
         List<ChosenKey> inherited = [];
@@ -71,7 +72,10 @@ internal static class InheritedTreeSettings
 
         T Inherit<T>(string key, T configured, T value)
         {
-            if (config.HasKey($"trees.{key}") || Equals(configured, value))
+            var isOwn =
+                config.HasKey($"trees.{key}")
+                || (config.IsUpdate && UpdateDefaults.OwnKeys.Contains(key));
+            if (isOwn || Equals(configured, value))
                 return configured;
 
             inherited.Add(new ChosenKey($"trees.{key}", JsonSerializer.Serialize(value)));

@@ -18,15 +18,45 @@ public sealed record ModelStart(string Version, ModelPlan Plan, DatasetVersionId
     internal IReadOnlyDictionary<string, string> StoredPrefixes { get; init; } =
         new Dictionary<string, string>();
 
+    /// <summary>The plans of an ensemble's members, of which <see cref="Plan"/> is the first; empty for a single model.</summary>
+    public IReadOnlyList<ModelPlan> Members { get; init; } = [];
+
+    /// <summary>The plan with the embeddings that <see cref="Plan"/> shows as one-hot features; null if there are none.</summary>
+    public ModelPlan? Embedded { get; init; }
+
+    internal IReadOnlyList<ModelPlan> MemberPlans => Members.Count > 0 ? Members : [Plan];
+
+    private string MemberPrefix { get; init; } = "";
+
+    /// <summary>Creates the view of a single model or of an ensemble's members.</summary>
+    public static ModelStart Of(
+        string version,
+        IReadOnlyList<ModelPlan> plans,
+        DatasetVersionId? dataset
+    )
+    {
+        ArgumentNullException.ThrowIfNull(plans);
+        return new(version, plans[0], dataset) { Members = plans.Count > 1 ? plans : [] };
+    }
+
+    /// <summary>Returns the view of one member of an ensemble.</summary>
+    internal ModelStart Member(int index) =>
+        this with
+        {
+            Plan = MemberPlans[index],
+            Members = [],
+            MemberPrefix = ParameterNames.Member(index, MemberPlans.Count),
+        };
+
     /// <summary>Returns the name that an array, or a prefix of arrays, has in this version's weights file.</summary>
     public string StoredName(string name)
     {
         foreach (var (prefix, stored) in StoredPrefixes)
         {
             if (LearningRateMultipliers.Covers(prefix, name))
-                return stored + name[prefix.Length..];
+                return MemberPrefix + stored + name[prefix.Length..];
         }
-        return name;
+        return MemberPrefix + name;
     }
 
     /// <summary>Returns the names of its inputs by column.</summary>

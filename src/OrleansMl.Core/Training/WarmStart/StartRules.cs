@@ -3,6 +3,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Increments;
 
 namespace OrleansMl.Core.Training.WarmStart;
 
@@ -40,7 +41,19 @@ internal static class StartRules
             );
             return;
         }
-        if (start.Plan.IsKernel())
+        if (config.IsUpdate && config.Members.Count > 0)
+        {
+            CheckNewRows(dataset, start, reading);
+            return;
+        }
+
+        if (start.Members.Count > 0)
+            reading.ReportKey(
+                "",
+                "start_from",
+                $"{start.Version} is an ensemble, which can only be updated as a whole. Add 'rows: new', and remove model_type and the model's settings. To get a single model from a hyperparameter search, set 'ensemble: 1'."
+            );
+        else if (start.Plan.IsKernel() && !(config.IsUpdate && config.HasKernel))
             reading.ReportKey(
                 "",
                 "start_from",
@@ -60,16 +73,23 @@ internal static class StartRules
                     ? $"{start.Version} is a neural network, so it cannot warm-start boosted trees; choose another version, or change model_type."
                     : $"{start.Version} is a boosted tree model; set 'model_type: trees' to fine-tune it. The model type is not inherited, and defaults to a neural network."
             );
-        if (config.Trainer.Optimizer.Kind is OptimizerKind.Newton)
+        if (
+            config.Trainer.Optimizer.Kind is OptimizerKind.Newton
+            && !RefitRules.IsSolved(config, start)
+        )
             reading.ReportKey(
                 "trainer.optimizer",
                 "type",
-                "the newton optimizer converges to the same weights from any starting point, so a warm start has no effect; remove start_from, or use adam."
+                "the newton optimizer converges to the same weights from any starting point, so only the update of a linear model can use it with start_from; add 'rows: new', remove start_from, or use adam."
             );
         if (config.CrossValidation is not null)
             CheckFolds(dataset, start, reading);
-        if (config.Rows is TrainingRowScope.All)
-            return;
+        if (config.Rows is TrainingRowScope.New)
+            CheckNewRows(dataset, start, reading);
+    }
+
+    private static void CheckNewRows(DatasetManifest dataset, ModelStart start, PlanReading reading)
+    {
         if (!start.Knows(dataset))
             reading.ReportKey(
                 "",
@@ -141,6 +161,12 @@ internal static class StartRules
                     Replay = config.Replay ?? 0,
                 }
                 : null;
+        // A kernel model consists of its training rows, so an update fits it again.
+        if (model.IsKernel())
+            return new Continuation(start, weights, new LearningRateMultipliers(from))
+            {
+                Since = SinceOf(config, start),
+            };
         if (weights.Parameters.Count == 0 && model.Graph is null)
             return reading.Reject<Continuation>(
                 "",
@@ -183,7 +209,7 @@ internal static class StartRules
         };
     }
 
-    /// <summary>Reports what existing trees, which a warm start never changes, can't do.</summary>
+    /// <summary>Reports what existing trees, whose splits a warm start never changes, can't do.</summary>
     private static bool CheckTrees(
         ModelPlan model,
         ModelStart start,

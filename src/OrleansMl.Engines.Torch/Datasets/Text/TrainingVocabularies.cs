@@ -38,7 +38,7 @@ internal static class TrainingVocabularies
                             job,
                             pulse,
                             startProgress($"counting the values of '{counter.Column}'"),
-                            counter.IncludesValidation
+                            counter
                         )
                     );
                 return counted[counter];
@@ -96,19 +96,24 @@ internal static class TrainingVocabularies
         TrainingJob job,
         WorkerPulse pulse,
         PreparationProgress progress,
-        bool includesValidation = false
+        ValueCounter? counter = null
     )
     {
         var source = job.Dataset.Schema.First(each => each.Name == column);
+        var lastSplit = counter switch
+        {
+            { IncludesAllSplits: true } => DatasetSplits.Test,
+            { IncludesValidation: true } => DatasetSplits.Validation,
+            _ => DatasetSplits.Train,
+        };
         var position = 0L;
         foreach (
-            var batch in job.ShardPaths.SelectMany(path =>
-                reader.ReadShard(path, job.Dataset.Schema, [column])
-            )
+            var batch in job.WithRowsSince(counter?.Since)
+                .ShardPaths.SelectMany(path => reader.ReadShard(path, job.Dataset.Schema, [column]))
         )
         {
             pulse.Beat();
-            var lastSplit = includesValidation ? DatasetSplits.Validation : DatasetSplits.Train;
+
             foreach (
                 var row in Enumerable
                     .Range(0, batch.Rows)

@@ -7,12 +7,6 @@ namespace OrleansMl.Engines.Torch.Estimators.Trees;
 /// <summary>Prepares a warm start of trees for classes that the start version did not know.</summary>
 internal static class NewClasses
 {
-    /// <summary>
-    /// Bounds each leaf's value. The earlier trees are confidently wrong on rows of a new class; the Hessian is near zero there, and an unbounded
-    /// Newton step would overshoot by orders of magnitude.
-    /// </summary>
-    public const string Parameters = "max_delta_step=5 ";
-
     /// <summary>Scores further than this from the earlier classes' give a probability of 0 or 1.</summary>
     private const double ScoreRange = 35;
 

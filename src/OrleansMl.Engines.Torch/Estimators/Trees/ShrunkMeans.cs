@@ -26,11 +26,33 @@ internal sealed class ShrunkMeans(int values, int folds)
     public void Add(int value, int fold, double target, double weight)
     {
         Add(ref _byValue[value], target, weight);
-        Add(ref _byFold[(value * folds) + fold], target, weight);
+        Assign(value, fold, target, weight);
         _rows++;
         _weight += weight;
         _sum += weight * target;
         _squares += weight * target * target;
+    }
+
+    /// <summary>Puts a row that the sums already hold into a fold.</summary>
+    public void Assign(int value, int fold, double target, double weight) =>
+        Add(ref _byFold[(value * folds) + fold], target, weight);
+
+    /// <summary>Returns the sums without their folds.</summary>
+    public double[] ToArray() =>
+        [_rows, _squares, .. _byValue.SelectMany(cell => new[] { cell.Weight, cell.Sum })];
+
+    /// <summary>Reads what <see cref="ToArray"/> returned. Categories may have been appended since.</summary>
+    public static ShrunkMeans Read(ReadOnlySpan<double> sums, int values, int folds)
+    {
+        var means = new ShrunkMeans(values, folds) { _rows = (long)sums[0], _squares = sums[1] };
+        var cells = sums[2..];
+        for (var value = 0; value < cells.Length / 2; value++)
+        {
+            means._byValue[value] = (cells[2 * value], cells[(2 * value) + 1]);
+            means._weight += cells[2 * value];
+            means._sum += cells[(2 * value) + 1];
+        }
+        return means;
     }
 
     /// <summary>Returns a category's estimate from all rows.</summary>

@@ -10,7 +10,7 @@ namespace OrleansMl.Engines.Torch.Estimators.Trees;
 /// </summary>
 internal static class TargetEncoding
 {
-    private const int Folds = 5;
+    public const int Folds = 5;
 
     /// <summary>Rarer values are learned only by their means, because splits on them fit noise.</summary>
     private const int MinRowsToSplit = 20;
@@ -25,7 +25,9 @@ internal static class TargetEncoding
         var folds = InnerFolds.Of(table, model, Folds);
         var rows = Copy(table, _ => { });
         var features = FeaturesOf(rows);
-        var targets = TargetsOf(model, table);
+        var targets = RankTargets(model, table)
+            .Select(target => TargetOf(model, table, target.Head, target.Label))
+            .ToList();
         var inputs = model.Inputs.ToList();
         foreach (var (input, offset, category) in encoded)
         {
@@ -105,44 +107,62 @@ internal static class TargetEncoding
         return encoded;
     }
 
-    /// <summary>Returns a reader of each output's targets. Of many classes, the most frequent come first.</summary>
-    private static List<Func<int, (double Target, double Weight)>> TargetsOf(
+    /// <summary>Lists the outputs and classes whose means may be encoded. Of many classes, the most frequent come first.</summary>
+    public static IEnumerable<(int Head, int Label)> RankTargets(ModelPlan model, SplitTable table)
+    {
+        List<(int Rank, int Head, int Label)> targets = [];
+        foreach (var (index, head) in model.Heads.Index())
+        {
+            var rows = new int[head.Classes.Count > 2 ? head.Classes.Count : 1];
+            for (var row = 0; row < table.Rows && rows.Length > 1; row++)
+                rows[(int)table.Targets[index].Read(row)]++;
+
+            var labels = Enumerable.Range(0, rows.Length).OrderByDescending(label => rows[label]);
+            targets.AddRange(labels.Select((label, rank) => (rank, index, label)));
+        }
+        return targets.OrderBy(target => target.Rank).Select(target => (target.Head, target.Label));
+    }
+
+    /// <summary>Returns a reader of an output's targets or, if it has more than two classes, of the indicator of one class.</summary>
+    public static Func<int, (double Target, double Weight)> TargetOf(
         ModelPlan model,
-        SplitTable table
+        SplitTable table,
+        int head,
+        int label
     )
     {
-        List<(int Rank, Func<int, (double, double)> Read)> targets = [];
-        foreach (var (head, column) in model.Heads.Zip(table.Targets))
-        {
-            if (head.Classes.Count <= 2)
-            {
-                targets.Add(
-                    (
-                        0,
-                        row =>
-                            (
-                                column.Read(row) / column.ExposureOf(row),
-                                column.WeightOf(row) * column.ExposureOf(row)
-                            )
-                    )
+        var column = table.Targets[head];
+        return model.Heads[head].Classes.Count > 2
+            ? row => (column.Read(row) == label ? 1 : 0, column.WeightOf(row))
+            : row =>
+                (
+                    column.Read(row) / column.ExposureOf(row),
+                    column.WeightOf(row) * column.ExposureOf(row)
                 );
-                continue;
-            }
+    }
 
-            var rows = new int[head.Classes.Count];
-            for (var row = 0; row < table.Rows; row++)
-                rows[(int)column.Read(row)]++;
-            foreach (
-                var (rank, label) in Enumerable
-                    .Range(0, rows.Length)
-                    .OrderByDescending(label => rows[label])
-                    .Index()
-            )
-                targets.Add(
-                    (rank, row => (column.Read(row) == label ? 1 : 0, column.WeightOf(row)))
-                );
-        }
-        return [.. targets.OrderBy(target => target.Rank).Select(target => target.Read)];
+    /// <summary>Returns the model for rows whose means are already written, so that training treats them as ordinary numbers.</summary>
+    public static ModelPlan AsNumbers(ModelPlan model) =>
+        model with
+        {
+            Inputs =
+            [
+                .. model.Inputs.Select(input =>
+                    input.Transform is CategoryTransform category
+                        ? input with
+                        {
+                            Transform = category with { MeansPerValue = 0 },
+                        }
+                        : input
+                ),
+            ],
+        };
+
+    /// <summary>Hides the rare values of every input that has means, in place.</summary>
+    public static void HideRareValues(ModelPlan model, SplitTable table)
+    {
+        foreach (var (_, offset, category) in EncodedInputs(model))
+            HideRareValues(FeaturesOf(table), offset, category.Values.Count + 1);
     }
 
     /// <summary>LightGBM sends a missing category the same way as one that is in no split's set, so predictions need not hide anything.</summary>

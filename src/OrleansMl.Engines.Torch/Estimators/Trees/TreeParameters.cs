@@ -70,6 +70,19 @@ internal static class TreeParameters
             text.Append($"{key}={value.ToString(null, CultureInfo.InvariantCulture)} ");
     }
 
+    /// <summary>
+    /// Bounds the leaves that are added to earlier trees. Where those are confidently wrong, the Hessian is near zero, and an unbounded Newton
+    /// step would overshoot by orders of magnitude.
+    /// </summary>
+    public static string OfWarmStart(HeadPlan head) =>
+        head.Loss
+            is LossKind.CrossEntropy
+                or LossKind.BinaryCrossEntropy
+                or LossKind.Tweedie
+                or LossKind.Poisson
+            ? "max_delta_step=5 "
+            : "";
+
     /// <summary>Returns an output's objective parameters.</summary>
     public static string Of(HeadPlan head) =>
         head.Loss switch

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using OrleansMl.Core.Training.Trees;
 using OrleansMl.Engines.Torch.Datasets;
 
@@ -11,18 +12,24 @@ internal static class TreePredictions
         head.Predict(table, 0, table.Rows);
 
     /// <summary>Returns the raw scores of a range of rows: rows × classes.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static double[] Predict(this HeadTrees head, SplitTable table, int start, int rows)
     {
         var classes = head.Begin.Length;
         var features = ((FeatureColumn.Dense)table.Features[0]).Values;
+        DecisionTree[] trees = [.. head.Trees];
         var scores = new double[rows * classes];
         for (var row = 0; row < rows; row++)
         {
             var here = scores.AsSpan(row * classes, classes);
             head.Begin.CopyTo(here);
+            var values = features[start + row];
             // Sum in training order for bit-identical results.
-            for (var i = 0; i < head.Trees.Count; i++)
-                here[i % classes] += head.Trees[i].Predict(features[start + row]);
+            for (var round = 0; round < trees.Length; round += classes)
+            {
+                for (var k = 0; k < classes; k++)
+                    here[k] += trees[round + k].Predict(values);
+            }
         }
         return scores;
     }

@@ -42,6 +42,7 @@ internal sealed class TreeTarget
             ];
         Begin = head.Type switch
         {
+            _ when target.Offsets is { } offsets => new double[offsets.Length / rows],
             _ when target.Probabilities is { } labels => SoftShares(head, labels, rows),
             FeatureType.Category when head.Classes.Count > 2 => ClassShares(head.Classes.Count),
             FeatureType.Category or FeatureType.Binary => [LogOdds()],
@@ -73,9 +74,11 @@ internal sealed class TreeTarget
             _ => metric,
         };
 
-    /// <summary>Adds the logarithm of each row's exposure to its score, in place, so that the trees learn a rate.</summary>
+    /// <summary>Adds an earlier model's scores to classes × rows, in place, and the logarithm of each exposure, so that the trees learn a rate.</summary>
     public double[] AddOffsets(double[] scores)
     {
+        for (var i = 0; i < _target.Offsets?.Length; i++)
+            scores[(i % Begin.Length * Values.Length) + (i / Begin.Length)] += _target.Offsets[i];
         if (_target.Exposures is null)
             return scores;
 

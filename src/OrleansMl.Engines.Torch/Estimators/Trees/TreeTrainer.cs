@@ -128,8 +128,8 @@ internal sealed class TreeTrainer(
                 : NewClasses.Initialize(started, rows, target);
             state.Heads.Add(before);
         }
-        if (started is not null && NewClasses.AreIn(started))
-            parameters += NewClasses.Parameters;
+        if (started is not null || rows.Targets[index].Offsets is not null)
+            parameters += TreeParameters.OfWarmStart(head);
         state.IsUnderWay = true;
         var first = IterationsOf(before);
         binned.SetInitialScores(target.AddOffsets(before.PredictByClass(rows)));

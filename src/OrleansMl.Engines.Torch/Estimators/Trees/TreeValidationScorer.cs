@@ -19,7 +19,8 @@ internal sealed class TreeValidationScorer
         _head = head;
         _rows = rows;
         _index = index;
-        _scores = before.Predict(rows);
+        // Trees that are fitted onto offsets begin at 0.
+        _scores = rows.Targets[index].Offsets?.ToArray() ?? before.Predict(rows);
         Loss = Score();
     }
 

@@ -9,12 +9,12 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
 
-/// <summary>The base version of a warm-started tree model.</summary>
+/// <summary>Trees that predict from their text: the base version of a warm start, or the result of an update.</summary>
 internal sealed class WarmStartTrees : IFittedModel
 {
     private readonly ModelPlan _plan;
 
-    private WarmStartTrees(ModelPlan plan, IReadOnlyDictionary<string, HeadTrees> trees)
+    public WarmStartTrees(ModelPlan plan, IReadOnlyDictionary<string, HeadTrees> trees)
     {
         _plan = plan;
         Trees = trees;
@@ -36,27 +36,41 @@ internal sealed class WarmStartTrees : IFittedModel
         StartInput? start
     )
     {
-        if (
-            continuation?.Weights is not { TreeFeatures: { } features } taken
-            || start is not WarmStartInput configured
-        )
+        if (continuation?.Weights.TreeFeatures is null || start is not WarmStartInput configured)
             return null;
-        var file = SafetensorsFile.Read(configured.WeightsPath);
-        return new WarmStartTrees(
-            plan,
-            plan.Heads.Where(head => taken.Heads.Contains(head.Name))
-                .ToDictionary(head => head.Name, TreesOf)
-        );
 
-        HeadTrees TreesOf(HeadPlan head)
+        return new(
+            plan,
+            Read(plan, continuation, SafetensorsFile.Read(configured.WeightsPath).Get)
+        );
+    }
+
+    /// <summary>Reads trees of the base version by output, arranged for the plan's inputs and classes.</summary>
+    /// <param name="find">Looks up an array by its stored name. An output without arrays is left out.</param>
+    public static Dictionary<string, HeadTrees> Read(
+        ModelPlan plan,
+        Continuation continuation,
+        Func<string, SafetensorsTensor?> find
+    )
+    {
+        Dictionary<string, HeadTrees> read = [];
+        foreach (
+            var head in plan.Heads.Where(head => continuation.Weights.Heads.Contains(head.Name))
+        )
         {
             var prefix = continuation.Start.StoredName(ParameterNames.Head(head.Name));
-            var trees = HeadTrees.Read(file.Get, prefix).Move(features);
+            if (!HeadTrees.AreIn(find, prefix))
+                continue;
+
+            var trees = HeadTrees
+                .Read(name => find(name)!, prefix)
+                .Move(continuation.Weights.TreeFeatures!);
             var earlier = continuation.Start.Head(head.Name)!;
-            return earlier.Classes.SequenceEqual(head.Classes)
+            read[head.Name] = earlier.Classes.SequenceEqual(head.Classes)
                 ? trees
                 : trees.WithClasses(WeightTransfer.ClassesOf(head, earlier));
         }
+        return read;
     }
 
     /// <inheritdoc/>
@@ -65,7 +79,11 @@ internal sealed class WarmStartTrees : IFittedModel
             .. _plan.Heads.Select(
                 (head, i) =>
                     FittedTrees
-                        .Answer(head, Trees[head.Name].Predict(table, first, rows))
+                        .Answer(
+                            head,
+                            Trees[head.Name]
+                                .Predict(TargetEncoding.Apply(_plan, table), first, rows)
+                        )
                         .WithExposures(table, i, first)
             ),
         ];

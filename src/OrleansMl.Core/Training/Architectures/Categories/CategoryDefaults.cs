@@ -107,7 +107,7 @@ internal static class CategoryDefaults
         InputTransform transform,
         InputPlan? then
     ) =>
-        config.Online is null
+        config is { Online: null, IsUpdate: false }
         && IsId(config, column)
         && (transform, then?.Transform) is (CategoryTransform now, CategoryTransform earlier)
         && now.Values.Count - earlier.Values.Count is > 0 and var added

@@ -23,6 +23,12 @@ public sealed record ValueCounter(string Column, int MaxValues, char? Separator 
     /// <summary>Whether the validation rows are counted too.</summary>
     public bool IncludesValidation { get; init; }
 
+    /// <summary>Whether the rows of all splits are counted.</summary>
+    public bool IncludesAllSplits { get; init; }
+
+    /// <summary>The dataset version after which the counted rows were added; null to count those of all versions.</summary>
+    public int? Since { get; init; }
+
     /// <summary>The memory for the counts.</summary>
     public long MaxBytes { get; init; } = Math.Max(MinBytes, BytesPerValue * MaxValues);
 

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
@@ -29,15 +30,21 @@ internal static class VocabularyPlanner
                 config.Trainer.Optimizer.Kind is OptimizerKind.Newton
                 || config.CrossValidation is not null
             );
-        var validation = isRefitted ? columns.ValidationOf(column.Name) : null;
+        var validation =
+            isRefitted && config.Refit is not true ? columns.ValidationOf(column.Name) : null;
         var counter = new ValueCounter(column.Name, maxValues)
         {
             IncludesValidation = validation is not null,
+            IncludesAllSplits = config.Refit is true,
+            Since = then is null ? null : config.UpdatesSince,
         };
         var counted = Count(counter, config, column);
         var alsoCounted = counted is null ? null : validation;
         var counts = counted ?? column.TrainCounts;
         var values = MostFrequent(counts, keys.MinCount, maxValues);
+        var known = config.IsUpdate ? then?.Transform as CategoryTransform : null;
+        if (known is not null && counted is not null)
+            return Extend(known, values, maxValues, column, columns);
         if (values.Count == 0)
             return column.Reading.Reject<CategoryTransform>(
                 column.Path + ".preprocessing",
@@ -122,6 +129,31 @@ internal static class VocabularyPlanner
                 $"The vocabulary of '{column.Name}' holds its {tags.Count:N0} most frequent tags (preprocessing.max_values and min_count). The model ignores the others, which are {100 * ignored:0.##}% of the tags in the training rows."
             );
         return new TagsTransform(separator, tags, AllowsMissing: column.MayBeMissing);
+    }
+
+    /// <summary>Returns the values of an update's new rows that the known vocabulary lacks, as far as it has space for them.</summary>
+    private static CategoryTransform Extend(
+        CategoryTransform known,
+        List<string> values,
+        int maxValues,
+        PlannedColumn column,
+        PlannedColumns columns
+    )
+    {
+        var added = values
+            .Select(ValueText.Normalize)
+            .Except(known.Values.Select(ValueText.Normalize))
+            .ToList();
+        var space = Math.Max(0, maxValues - known.Values.Count);
+        if (added.Count > space)
+            columns.Notes.Add(
+                $"The vocabulary of '{column.Name}' is full, so {Plurals.Count(added.Count - space, "new value")} will count as unknown. Retrain on all rows, or raise preprocessing.max_values."
+            );
+        return new(
+            column.Kind is ColumnKind.Integer,
+            [.. added.Take(space)],
+            AllowsMissing: column.MayBeMissing
+        );
     }
 
     private static IReadOnlyDictionary<string, long>? Count(

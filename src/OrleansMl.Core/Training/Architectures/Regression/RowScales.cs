@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Increments;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Architectures.Regression;
@@ -124,7 +125,8 @@ internal static class RowScales
             { Privacy: not null } => "private training",
             // The members of an ensemble are checked one by one.
             { ModelType: not ModelType.Network } => null,
-            _ when start is not null => "the fine-tuning of a network",
+            _ when start is not null && !RefitRules.IsSolved(config, start) =>
+                "the fine-tuning of a network",
             { Combiner.Kind: CombinerKind.Kernel } => "a kernel model",
             { Trainer.Optimizer.Kind: not OptimizerKind.Newton } =>
                 "a network that is trained by gradient descent",

@@ -24,7 +24,7 @@ internal static class ModelKindRules
         if (config.ChoosesModelType)
             Reject(
                 config,
-                ["trees", "start_from"],
+                config.Rows is TrainingRowScope.New ? ["trees"] : ["trees", "start_from"],
                 "this setting cannot be combined with model_type: auto; set model_type to trees or network",
                 reading
             );
@@ -48,7 +48,10 @@ internal static class ModelKindRules
             );
         if (config.CrossValidation is { } parts)
             CheckParts(parts, reading);
-        if (config is { CrossValidation: not null, StartFrom: { } start })
+        if (
+            config is
+            { CrossValidation: not null, StartFrom: { } start, Rows: TrainingRowScope.All }
+        )
             CheckStartOfFolds(config, start, reading);
         if (config.ModelType is ModelType.Network && config.CrossValidation is null)
             return;
@@ -65,12 +68,11 @@ internal static class ModelKindRules
                 (
                     "start_from",
                     config
-                        is { StartFrom: not null, ModelType: ModelType.Ensemble }
-                            or {
-                                StartFrom: not null,
-                                ModelType: ModelType.Trees,
-                                CrossValidation: not null,
-                            }
+                        is { StartFrom: not null, Rows: TrainingRowScope.All }
+                            and (
+                                { ModelType: ModelType.Ensemble }
+                                or { ModelType: ModelType.Trees, CrossValidation: not null }
+                            )
                 ),
                 (
                     "output_features[0]",
@@ -110,8 +112,7 @@ internal static class ModelKindRules
     {
         const string Advice =
             "cannot be combined with cross-validation or a search, because every fold must start from a version that has not seen the dataset; remove it.";
-        if (config.Rows is TrainingRowScope.New)
-            reading.ReportKey("", "rows", $"'rows: new' {Advice}");
+
         if (start.IfThere)
             reading.ReportKey("start_from", "optional", $"this setting {Advice}");
         if (start.Fallback is not null)
@@ -170,7 +171,7 @@ internal static class ModelKindRules
             reading.ReportKey(
                 "",
                 key,
-                "this setting applies only to a neural network's weights; remove it. A warm start of boosted trees leaves the existing trees unchanged."
+                "this setting applies only to a neural network's weights; remove it."
             );
         for (var i = 0; i < config.Inputs.Count; i++)
         {

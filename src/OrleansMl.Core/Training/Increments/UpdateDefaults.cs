@@ -1,0 +1,77 @@
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Kinds;
+
+namespace OrleansMl.Core.Training.Increments;
+
+/// <summary>Chooses the settings of an update's trees. <c>scripts/bench increments</c> measures them on real tables.</summary>
+public static class UpdateDefaults
+{
+    /// <summary>The rounds that an update adds to the stable model, at most, and to the correction.</summary>
+    public const int Rounds = 30;
+
+    /// <summary>The learning rate of the stable model's new trees.</summary>
+    public const double StableRate = 0.15;
+
+    private const double StablePenalty = 5;
+
+    // The correction learns from few rows, so its trees are small.
+    private const double RecentRate = 0.2;
+    private const double RecentPenalty = 1;
+    private const int RecentLeaves = 10;
+    private const int RecentRowsPerLeaf = 10;
+    private const double RecentFeatureFraction = 0.8;
+
+    /// <summary>The keys whose values suit a first training, which an update therefore does not inherit.</summary>
+    internal static IReadOnlyList<string> OwnKeys { get; } =
+    ["num_iterations", "learning_rate", "lambda_l2"];
+
+    /// <summary>Plans an update. Settings in the configuration apply to all of its trees.</summary>
+    internal static UpdatePlan Plan(TrainingConfig config)
+    {
+        var plan = new UpdatePlan { Replay = config.Replay };
+        if (config.ModelType is not ModelType.Trees)
+            return plan;
+
+        var trees = config.Trees;
+        var defaults = new TreesConfig();
+        var rounds = Choose("num_iterations", trees.NumIterations, 2 * Rounds);
+        var recentRounds = Math.Min(Rounds, rounds / 2);
+        return plan with
+        {
+            HasFixedRounds = config.HasKey("trees.num_iterations"),
+            StableTrees = trees with
+            {
+                NumIterations = rounds - recentRounds,
+                LearningRate = Choose("learning_rate", trees.LearningRate, StableRate),
+                LambdaL2 = Choose("lambda_l2", trees.LambdaL2, StablePenalty),
+            },
+            RecentTrees = trees with
+            {
+                NumIterations = recentRounds,
+                LearningRate = Choose("learning_rate", trees.LearningRate, RecentRate),
+                LambdaL2 = Choose("lambda_l2", trees.LambdaL2, RecentPenalty),
+                NumLeaves = Choose(
+                    "num_leaves",
+                    trees.NumLeaves,
+                    Math.Min(trees.NumLeaves, RecentLeaves)
+                ),
+                MinDataInLeaf = Choose(
+                    "min_data_in_leaf",
+                    trees.MinDataInLeaf,
+                    trees.MinDataInLeaf == defaults.MinDataInLeaf
+                        ? RecentRowsPerLeaf
+                        : trees.MinDataInLeaf
+                ),
+                FeatureFraction = Choose(
+                    "feature_fraction",
+                    trees.FeatureFraction,
+                    Math.Min(trees.FeatureFraction, RecentFeatureFraction)
+                ),
+                EarlyStoppingRounds = null,
+            },
+        };
+
+        T Choose<T>(string key, T configured, T otherwise) =>
+            config.HasKey($"trees.{key}") ? configured : otherwise;
+    }
+}

@@ -1,0 +1,65 @@
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.WarmStart;
+using OrleansMl.Updates.Safetensors;
+
+namespace OrleansMl.Engines.Torch.Increments;
+
+/// <summary>
+/// How much of the correction an output serves, and how confident it is. Before a batch is learned, it votes for the factors that would
+/// have predicted it best. A lasting drift thus gets the whole correction, and a passing one little.
+/// </summary>
+/// <param name="Correction">The votes on the correction's factor.</param>
+/// <param name="Confidence">The votes on the factor of a classifier's logits.</param>
+/// <param name="LearnedRows">The rows that all updates so far have learned.</param>
+internal sealed record Blend(Votes Correction, Votes Confidence, double LearnedRows)
+{
+    private const string Kind = "blend.";
+
+    private static readonly Ballot CorrectionBallot = new(
+        [0, 0.25, 0.5, 0.75, 1, 1.25],
+        Prior: 0.65,
+        Memory: 0.85
+    );
+
+    private static readonly Ballot ConfidenceBallot = new(
+        [0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 1, 1.1],
+        Prior: 1,
+        Memory: 0.7
+    );
+
+    /// <summary>The factor of a classifier's logits.</summary>
+    public double ConfidenceFactor => Confidence.MeanWith(ConfidenceBallot);
+
+    /// <summary>Reads an output's blend; one without votes if the start version has none.</summary>
+    public static Blend Read(CarriedArrays carried, ModelStart start, HeadPlan head) =>
+        carried.FindStatistics(Kind, start, ParameterNames.Head(head.Name)) is { } values
+            ? new(new(values[0], values[1]), new(values[2], values[3]), values[4])
+            : new(default, default, 0);
+
+    /// <summary>Returns the correction's factor. It grows with the first period's rows, because a few rows are no reason to change a model.</summary>
+    public double CorrectionFactor(int horizon) =>
+        Correction.MeanWith(CorrectionBallot) * Math.Min(1, LearnedRows / horizon);
+
+    /// <summary>Adds a batch's vote on the correction's factor.</summary>
+    /// <param name="lossOf">Returns the batch's loss with a factor.</param>
+    /// <param name="periods">The size of the batch, from 0 to 1.</param>
+    public Blend VoteOnCorrection(Func<double, double> lossOf, double periods) =>
+        this with
+        {
+            Correction = Correction.Add(CorrectionBallot, lossOf, periods),
+        };
+
+    /// <summary>Adds a batch's vote on the factor of the logits.</summary>
+    /// <inheritdoc cref="VoteOnCorrection"/>
+    public Blend VoteOnConfidence(Func<double, double> lossOf, double periods) =>
+        this with
+        {
+            Confidence = Confidence.Add(ConfidenceBallot, lossOf, periods),
+        };
+
+    public SafetensorsTensor ToArray(HeadPlan head) =>
+        CarriedArrays.Of(
+            Kind + ParameterNames.Head(head.Name),
+            [Correction.Sum, Correction.Weight, Confidence.Sum, Confidence.Weight, LearnedRows]
+        );
+}

@@ -1,0 +1,113 @@
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Estimators;
+using OrleansMl.Engines.Torch.Increments.Rows;
+using OrleansMl.Engines.Torch.Training;
+
+namespace OrleansMl.Engines.Torch.Increments;
+
+/// <summary>The rows and models of a run with a refit: a single model, or the members of an ensemble.</summary>
+internal sealed class RefitMembers
+{
+    private readonly TrainingPlan _plan;
+    private readonly IReadOnlyList<SplitTable> _tables;
+
+    /// <param name="pulse">Called between batches and passes; may throw to stop.</param>
+    public RefitMembers(
+        TrainingJob job,
+        TrainingPlan plan,
+        TableLoader loader,
+        NetworkTrainer trainer,
+        Action pulse
+    )
+    {
+        _plan = plan;
+        Plans = plan.Members.Count > 0 ? plan.Members : [new MemberPlan(1, plan)];
+        var reader = new BlockReader(loader.Reader, job, pulse);
+        var selector = new RowSelector(reader, job, plan);
+        Rows = plan.Update is null
+            ? selector.ForRetraining()
+            : selector.ForUpdate(
+                NewlyTrainableRows.Find(
+                    loader.Reader,
+                    plan.Continuation!.Start,
+                    job.Dataset,
+                    job.ShardPaths,
+                    CancellationToken.None
+                ),
+                Plans.Max(member =>
+                    member.Plan.Model.Trees is null
+                        ? LinearUpdate.RecentHorizons
+                        : TreeUpdate.RecentHorizons
+                )
+            );
+
+        var positions = Rows.Positions;
+        var loaded = Plans.Select(member => Load(member.Plan.Model, positions)).ToList();
+        _tables = loaded.ConvertAll(tables => tables.Train);
+        RawInputs = loaded[0].RawInputs;
+
+        var carried = plan.Update is null ? null : new CarriedArrays((WarmStartInput)job.Start!);
+        Members = [.. Plans.Select((member, i) => Create(member.Plan, _tables[i]))];
+
+        TrainingTables Load(ModelPlan model, long[] rows) =>
+            loader.LoadRows(
+                model,
+                job.Dataset,
+                rows,
+                columns => reader.Read(rows, columns),
+                KeyColumns.Of(plan, job.Dataset)
+            );
+
+        IRefittedMember Create(TrainingPlan member, SplitTable table)
+        {
+            if (carried is null || member.NeedsTorch())
+                return new RetrainedMember(member, table, Rows, trainer);
+            if (member.Model.Trees is null)
+                return new LinearUpdate(member, table, Rows, carried, pulse);
+
+            var means = new UpdatedMeans(
+                member,
+                carried,
+                model => Load(model, selector.FindOldRows()).Train
+            );
+            return new TreeUpdate(member, table, Rows, carried, trainer, means);
+        }
+    }
+
+    public IReadOnlyList<MemberPlan> Plans { get; }
+
+    public IReadOnlyList<IRefittedMember> Members { get; }
+
+    public RefitRows Rows { get; }
+
+    /// <summary>The inputs of the first rows, as a caller would send them.</summary>
+    public IReadOnlyList<InferenceTensor> RawInputs { get; }
+
+    /// <summary>Copies some rows as a member encodes them, with the dataset versions that added them.</summary>
+    public SplitTable Take(int[] rows, string split = "train", int member = 0)
+    {
+        List<RowPart> parts = [];
+        foreach (var (index, row) in rows.Index())
+        {
+            var version = Rows.Rows[row].Version;
+            if (parts is [.., var last] && last.Version == version)
+                parts[^1] = last with { Rows = last.Rows + 1 };
+            else
+                parts.Add(new(version, index, 1));
+        }
+        return _tables[member].Take(rows) with { Split = split, Parts = parts };
+    }
+
+    /// <summary>Returns the weighted mean of the members' predictions for some rows.</summary>
+    public IReadOnlyList<HeadPrediction> Predict(IEnumerable<IFittedModel> models, int[] rows) =>
+        HeadPrediction.Mean(
+            _plan.Model.Heads,
+            Plans,
+            [.. models.Select((model, i) => model.Predict(_tables[i].Take(rows), 0, rows.Length))]
+        );
+}

@@ -1,0 +1,306 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Engines.Torch.Acceleration;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Estimators;
+using OrleansMl.Engines.Torch.Increments.Rows;
+using OrleansMl.Engines.Torch.Training;
+
+namespace OrleansMl.Engines.Torch.Increments;
+
+/// <summary>
+/// Fits a model twice. The judged fit holds recent rows out and gives the scores; the served fit learns those rows too. Both are
+/// reproducible, so an interrupted attempt starts again instead of writing checkpoints.
+/// </summary>
+internal sealed class RefitTraining : ITrainingAttempt
+{
+    private const int Fits = 2;
+
+    /// <summary>Fewer rows cannot show that one fit differs from another.</summary>
+    private const int MinComparedRows = 30;
+
+    /// <summary>The served fit has learned the held-out rows, so a clearly higher loss on them means that it failed.</summary>
+    private const double MaxRefitLossRatio = 1.25;
+
+    /// <summary>A correction that lowers the loss to this fraction shows a shift.</summary>
+    private const double ShiftLossRatio = 0.8;
+
+    /// <summary>With fewer validation rows, an update keeps the threshold of its start version.</summary>
+    private const int MinThresholdRows = 200;
+
+    private readonly TrainingJob _job;
+    private readonly TrainingPlan _plan;
+    private readonly ITrainingObserver _observer;
+    private readonly TrainingClock _clock;
+    private readonly RefitMembers _members;
+    private readonly List<MemberFit> _fits = [];
+    private readonly List<string> _notes = [];
+    private IReadOnlyList<MemberFit> _judged = [];
+    private IReadOnlyList<MemberFit> _served = [];
+
+    /// <param name="batcher">Opens the device; called only if a network is trained.</param>
+    public RefitTraining(
+        AttemptContext context,
+        TrainingPlan plan,
+        TableLoader loader,
+        ITrainingObserver observer,
+        Func<MicroBatcher> batcher
+    )
+    {
+        _job = context.Job;
+        _plan = plan;
+        _observer = observer;
+        _clock = new TrainingClock(context.Time, _job.TrainingSecondsBefore);
+        Model = plan.Model;
+
+        var trainer = new NetworkTrainer(
+            _job,
+            new QuietObserver(observer, () => Progress),
+            context.Time,
+            batcher,
+            context.Record
+        );
+        _members = new RefitMembers(_job, plan, loader, trainer, Beat);
+        if (context.Diagnosis is not { } diagnosis)
+            return;
+
+        // An update's scores describe a few recent rows, which says little about under- or overfitting.
+        if (plan.Update is null || _job.ChecksSanity)
+        {
+            var rows = _members.Take(Rows.Learned(isServed: false, RowRoles.Sample));
+            diagnosis.Inspect(
+                _members.Plans[0].Plan with
+                {
+                    Continuation = null,
+                },
+                new TrainingTables(rows, rows, rows, [], rows),
+                trainer
+            );
+        }
+    }
+
+    public TrainingProgress Progress =>
+        new()
+        {
+            Step = _fits.Count,
+            TotalSteps = Fits * Math.Max(1, _plan.Members.Count),
+            Epoch = 1,
+            Epochs = 1,
+            ExamplesPerSecond = _clock.ExamplesPerSecond,
+        };
+
+    public double Seconds => _clock.Seconds;
+
+    public IReadOnlyList<string> Notes =>
+        [.. _notes.Union(_served.SelectMany(fit => fit.Model.Notes))];
+
+    public ModelPlan Model { get; private set; }
+
+    private RefitRows Rows => _members.Rows;
+
+    public bool Run()
+    {
+        _judged = Fit(isServed: false);
+        if (_observer.HandOverRequested)
+            return false;
+
+        var heldOut = Rows.With(RowRoles.New).Except(Rows.Learned(isServed: false)).ToArray();
+        _served = heldOut.Length == 0 ? _judged : Fit(isServed: true);
+        _notes.Add(Describe(heldOut.Length));
+        CheckServed(heldOut);
+        DescribeShift();
+        return true;
+    }
+
+    public IReadOnlyList<Evaluation> Evaluate()
+    {
+        var scores = new RefitScores(
+            _members,
+            _plan,
+            _job.Dataset,
+            [.. _judged.Select(fit => fit.Model)]
+        );
+        if (ThresholdTuning.IsNeeded(Model))
+            Model = TuneThresholds(scores);
+
+        var evaluations = _clock.Pause(() => scores.Evaluate(Model).ToList());
+        _notes.AddRange(scores.Warnings);
+        _observer.OnProgress(Progress, [.. evaluations.Select(ToPoint)]);
+        return evaluations;
+    }
+
+    public void Write(ModelFiles files)
+    {
+        int[] golden = [.. Enumerable.Range(0, (int)_members.RawInputs[0].Shape[0])];
+        var trained = _served.Zip(
+            _members.Plans,
+            (fit, member) =>
+                fit.Model.Trained is var model
+                    ? model with
+                    {
+                        Weight = member.Weight,
+                        Plan = ThresholdTuning.CopyTo(model.Plan, Model),
+                    }
+                    : null!
+        );
+        files.Write([.. trained], _members.RawInputs, Predict(_served, golden));
+
+        var test = Rows.With(RowRoles.Test);
+        var outputs = test.Length == 0 ? [] : ModelFiles.ToServed(Model, Predict(_judged, test));
+        var carried = _served.SelectMany(
+            (fit, i) =>
+                fit.Carried.Select(array =>
+                    array with
+                    {
+                        Name = CarriedArrays.NameOf(
+                            ParameterNames.Member(i, _served.Count),
+                            array.Name
+                        ),
+                    }
+                )
+        );
+        new JudgedPredictions(
+            Array.ConvertAll(test, row => Rows.Rows[row].Position),
+            outputs
+        ).Write(files.JudgedPath, carried);
+    }
+
+    public void Dispose() => _fits.ForEach(fit => fit.Model.Dispose());
+
+    private List<MemberFit> Fit(bool isServed)
+    {
+        foreach (var member in _members.Members)
+        {
+            _fits.Add(member.Fit(isServed));
+            _clock.Count(Rows.Rows.Length);
+            _observer.OnProgress(Progress, []);
+        }
+        return _fits[^_members.Members.Count..];
+    }
+
+    private string Describe(int heldOut)
+    {
+        var learned = _plan.Update is null
+            ? $"The run learned all {Plurals.Count(Rows.Rows.Length, "row")}"
+            : $"The update learned {Plurals.Count(Rows.With(RowRoles.New).Length, "new row")}, together with {Plurals.Count(Rows.With(RowRoles.Sample | RowRoles.Recent).Length, "old row")}";
+        if (heldOut == 0)
+            return $"{learned}. The new rows are too few to hold any out.";
+        return $"{learned}. The scores describe a fit without {heldOut:N0} of the {(_plan.Update is null ? "" : "new ")}rows. The served model is a second fit that includes them.";
+    }
+
+    private void CheckServed(int[] heldOut)
+    {
+        var served = LossOf(
+            _served.Select(fit => fit.Model),
+            heldOut.Length > 0 ? heldOut : Rows.With(RowRoles.New)
+        );
+        if (
+            heldOut.Length > 0
+            && LossOf(_judged.Select(fit => fit.Model), heldOut) is var judged
+            && (
+                !double.IsFinite(served)
+                || (heldOut.Length >= MinComparedRows && served > MaxRefitLossRatio * judged)
+            )
+        )
+        {
+            _notes.Add(
+                $"Warning: the second fit has the loss {served:G4} on the held-out rows, although it learned them, and the first fit {judged:G4}. The first fit is served instead. Check those rows for wrong values."
+            );
+            _served = _judged;
+            served = judged;
+        }
+
+        if (!double.IsFinite(served))
+            throw new InvalidInputException(
+                $"The model's loss on the new rows of {_job.Dataset.Id} is {served}, so it was not registered. Check those rows for extreme values."
+            );
+    }
+
+    private void DescribeShift()
+    {
+        if (Rows.LacksClass)
+            _notes.Add(
+                "The new rows lack a class that is frequent in the old rows. The update therefore keeps the dataset's class proportions, and does not favor recent rows."
+            );
+
+        var test = Rows.With(RowRoles.Test);
+        if (test.Length < MinComparedRows || _judged.All(fit => fit.Stable is null))
+            return;
+
+        var stable = LossOf(_judged.Select(fit => fit.Stable ?? fit.Model), test);
+        var corrected = LossOf(_judged.Select(fit => fit.Model), test);
+        if (corrected < ShiftLossRatio * stable)
+            _notes.Add(
+                $"The new rows show a shift, which the update follows: favoring recent rows lowers the loss on the {test.Length:N0} test rows by {100 * (1 - (corrected / stable)):0}%. If no change was expected, check the rows."
+            );
+    }
+
+    private double LossOf(IEnumerable<IFittedModel> models, int[] rows)
+    {
+        var table = _members.Take(rows);
+        var predictions = _members.Predict(models, rows);
+        return Model
+            .Heads.Select(
+                (head, i) =>
+                    head.Weight * PredictionScorer.Loss(head, predictions[i], table.Targets[i], 0)
+            )
+            .Sum();
+    }
+
+    private ModelPlan TuneThresholds(RefitScores scores)
+    {
+        var validation = Rows.With(RowRoles.Validation);
+        var model =
+            validation.Length < MinThresholdRows
+                ? Model with
+                {
+                    Heads = [.. Model.Heads.Select(KeepThreshold)],
+                }
+                : Model;
+        return ThresholdTuning.IsNeeded(model)
+            ? ThresholdTuning.Tune(model, scores.Score(model, validation), "validation rows")
+            : model;
+
+        HeadPlan KeepThreshold(HeadPlan head) =>
+            head.ThresholdGoal is not null
+            && _plan.Continuation?.Start.Head(head.Name)?.Threshold is { } kept
+            && kept.PositiveIndex == (head.PositiveClass ?? 1)
+                ? head with
+                {
+                    Threshold = kept with
+                    {
+                        Reason =
+                            $"kept from the version in start_from, because {validation.Length:N0} validation rows are too few to tune it",
+                        Warning = null,
+                    },
+                    ThresholdGoal = null,
+                }
+                : head;
+    }
+
+    private IReadOnlyList<HeadPrediction> Predict(IReadOnlyList<MemberFit> fits, int[] rows) =>
+        _members.Predict(fits.Select(fit => fit.Model), rows);
+
+    private MetricPoint ToPoint(Evaluation evaluation) =>
+        new()
+        {
+            Step = Progress.Step,
+            Epoch = 1,
+            Series = evaluation.Split,
+            ElapsedSeconds = _clock.Seconds,
+            Values = evaluation
+                .Metrics.Where(metric => double.IsFinite(metric.Value))
+                .ToDictionary(),
+        };
+
+    private void Beat()
+    {
+        _observer.Stop.ThrowIfCancellationRequested();
+        _observer.OnActivity();
+    }
+}

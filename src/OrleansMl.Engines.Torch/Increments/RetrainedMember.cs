@@ -1,0 +1,73 @@
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Estimators;
+using OrleansMl.Engines.Torch.Estimators.Trees;
+using OrleansMl.Engines.Torch.Increments.Rows;
+
+namespace OrleansMl.Engines.Torch.Increments;
+
+/// <summary>
+/// A model that is fitted in the ordinary way: any model of a full retraining, and in an update a network, which is fine-tuned, or a kernel
+/// model, which is fitted again on the update's rows.
+/// </summary>
+internal sealed class RetrainedMember(
+    TrainingPlan plan,
+    SplitTable table,
+    RefitRows rows,
+    NetworkTrainer trainer
+) : IRefittedMember
+{
+    private readonly FoldLengths _lengths = new(1);
+
+    private bool IsFineTuned => plan.Update is not null && !plan.Model.IsKernel();
+
+    public IFittedModel? OpenStart() =>
+        IsFineTuned ? trainer.OpenStart(plan, table.Take(rows.With(RowRoles.New))) : null;
+
+    public MemberFit Fit(bool isServed)
+    {
+        var validation = table.Take(isServed ? [] : rows.With(RowRoles.Validation));
+        var own = IsFineTuned ? plan : plan with { Continuation = null };
+        if (own.StopsEarly() && validation.Rows == 0)
+            own =
+                _lengths.Lengths.Count > 0
+                    ? _lengths.ApplyTo(own, member: 0)
+                    : own.WithoutEarlyStopping();
+
+        var model = trainer.Fit(own, TrainingRows(isServed), validation);
+        _lengths.Add(model.Length, model is FittedTrees trees ? trees.Rounds : []);
+        return new(model);
+    }
+
+    private SplitTable TrainingRows(bool isServed)
+    {
+        var learned = rows.Learned(isServed, RowRoles.Sample);
+        if (IsFineTuned)
+            return table.Take(Repeat(learned, rows.BalancingWeights(learned)));
+
+        var taken = learned.Length == table.Rows ? table : table.Take(learned);
+        return plan.HalfLife is { } halfLife
+            ? taken.Weight(
+                Array.ConvertAll(rows.AgesOf(learned), age => Math.Pow(0.5, age / halfLife))
+            )
+            : taken;
+    }
+
+    /// <summary>Repeats rows in proportion to their weights, which gradient descent does not support. No new row is left out.</summary>
+    private int[] Repeat(int[] learned, double[] weights)
+    {
+        List<int> repeated = [];
+        Dictionary<double, double> owed = [];
+        foreach (var (row, weight) in learned.Zip(weights))
+        {
+            var due = owed.GetValueOrDefault(weight) + weight;
+            var times = Math.Max(
+                rows.Roles[row].HasFlag(RowRoles.New) ? 1 : 0,
+                (int)Math.Round(due)
+            );
+            repeated.AddRange(Enumerable.Repeat(row, times));
+            owed[weight] = due - times;
+        }
+        return [.. repeated];
+    }
+}

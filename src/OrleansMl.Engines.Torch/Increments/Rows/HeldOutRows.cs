@@ -1,0 +1,94 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
+
+namespace OrleansMl.Engines.Torch.Increments.Rows;
+
+/// <summary>Chooses the rows that the judged fit does not learn.</summary>
+/// <param name="rows">The scanned rows.</param>
+/// <param name="ages">Their numbers of newer rows.</param>
+/// <param name="needsValidation">Whether early stopping or a threshold needs rows of its own, which then score nothing.</param>
+internal sealed class HeldOutRows(
+    List<ScannedRow> rows,
+    int[] ages,
+    SplitPolicy splits,
+    bool needsValidation
+)
+{
+    private const double Fraction = 0.2;
+
+    /// <summary>More rows would not change a decision, and their predictions are stored with the version.</summary>
+    private const int MaxRows = 20_000;
+
+    /// <summary>A retraining is scored on at least this many rows of a time split, however small the last append was.</summary>
+    private const int MinRetrainingRows = 100;
+
+    /// <summary>Marks a part of an update's new rows.</summary>
+    public void MarkForUpdate(RowRoles[] roles)
+    {
+        var newest = NewestFirst(roles);
+        var heldOut = newest.FindAll(row => rows[row].Split != DatasetSplits.Train);
+        if (splits.Time is not null || splits.Validation + splits.Test == 0)
+            MarkNewest(roles, newest, (int)(Fraction * newest.Count));
+        else if (needsValidation)
+            MarkSplits(roles, heldOut);
+        // Of a very small batch, every row may be in the test split.
+        else if (heldOut.Count < newest.Count)
+            Mark(roles, heldOut, RowRoles.Test);
+    }
+
+    /// <summary>Marks a part of all rows. By time, it is a part of the last append, so that the judged fit is more recent than its rival.</summary>
+    public void MarkForRetraining(RowRoles[] roles)
+    {
+        var newest = NewestFirst(roles);
+        var test = newest.Count(row => rows[row].Split == DatasetSplits.Test);
+        if (splits.Time is null && test > 0)
+        {
+            MarkSplits(roles, newest);
+            return;
+        }
+
+        var last = rows.Max(row => row.Version);
+        var wanted = Math.Max(MinRetrainingRows, Fraction * rows.Count(row => row.Version == last));
+        var count = (int)Math.Min(wanted, test > 0 ? test : Fraction * rows.Count);
+        MarkNewest(roles, newest, needsValidation ? 2 * count : count);
+    }
+
+    private static void Mark(RowRoles[] roles, IEnumerable<int> chosen, RowRoles role)
+    {
+        foreach (var row in chosen.Take(MaxRows))
+            roles[row] |= role;
+    }
+
+    private List<int> NewestFirst(RowRoles[] roles) =>
+        [
+            .. Enumerable
+                .Range(0, rows.Count)
+                .Where(row => roles[row] == RowRoles.New)
+                .OrderBy(row => ages[row]),
+        ];
+
+    private void MarkNewest(RowRoles[] roles, List<int> newest, int count)
+    {
+        var test = Math.Min(MaxRows, needsValidation ? count / 2 : count);
+        Mark(roles, newest.Take(test), RowRoles.Test);
+        if (needsValidation)
+            Mark(roles, newest.Take(count).Skip(test), RowRoles.Validation);
+    }
+
+    private void MarkSplits(RowRoles[] roles, List<int> newest)
+    {
+        if (
+            newest.Count == roles.Count(role => role == RowRoles.New)
+            && newest.TrueForAll(row => rows[row].Split != DatasetSplits.Train)
+        )
+            return;
+
+        Mark(roles, newest.Where(row => rows[row].Split == DatasetSplits.Test), RowRoles.Test);
+        if (needsValidation)
+            Mark(
+                roles,
+                newest.Where(row => rows[row].Split == DatasetSplits.Validation),
+                RowRoles.Validation
+            );
+    }
+}

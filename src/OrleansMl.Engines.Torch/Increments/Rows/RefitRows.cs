@@ -1,0 +1,67 @@
+namespace OrleansMl.Engines.Torch.Increments.Rows;
+
+/// <summary>The rows that a run with a refit loads, in the dataset's order. Its tables have the same rows.</summary>
+/// <param name="Rows">The rows.</param>
+/// <param name="Roles">What each is used for.</param>
+/// <param name="Ages">Each row's number of newer rows.</param>
+internal sealed record RefitRows(ScannedRow[] Rows, RowRoles[] Roles, int[] Ages)
+{
+    private const RowRoles HeldOut = RowRoles.Validation | RowRoles.Test;
+
+    /// <summary>The estimated number of old rows of each class, by its code. A numeric target has the one class 0.</summary>
+    public IReadOnlyDictionary<double, double> OldRows { get; init; } =
+        new Dictionary<double, double>();
+
+    /// <summary>Whether the first output has classes.</summary>
+    public bool HasClasses { get; init; }
+
+    /// <summary>The number of rows that count as one period of drift.</summary>
+    public int Horizon { get; init; } = 1;
+
+    /// <summary>Whether the new rows lack a frequent class, so that they are a selection and not a sample of recent rows.</summary>
+    public bool LacksClass { get; init; }
+
+    public long[] Positions => Array.ConvertAll(Rows, row => row.Position);
+
+    /// <summary>Returns the indices of the rows that have one of some roles.</summary>
+    public int[] With(RowRoles roles) =>
+        [.. Enumerable.Range(0, Rows.Length).Where(row => (Roles[row] & roles) != RowRoles.None)];
+
+    /// <summary>Returns the new rows that a fit learns, together with the old rows of a role.</summary>
+    public int[] Learned(bool isServed, RowRoles old = RowRoles.None) =>
+        Array.FindAll(
+            With(RowRoles.New | old),
+            row => isServed || (Roles[row] & HeldOut) == RowRoles.None
+        );
+
+    /// <summary>Returns the weights that give some new and sampled rows the class proportions of the dataset. Their mean is 1.</summary>
+    public double[] BalancingWeights(int[] rows)
+    {
+        var counts = rows.CountBy(ClassOf).ToDictionary();
+        var totals = counts.Keys.ToDictionary(
+            code => code,
+            code => OldRows.GetValueOrDefault(code)
+        );
+        foreach (var row in rows.Where(row => Roles[row].HasFlag(RowRoles.New)))
+            totals[ClassOf(row)]++;
+
+        var scale = rows.Length / totals.Values.Sum();
+        return Array.ConvertAll(rows, row => scale * totals[ClassOf(row)] / counts[ClassOf(row)]);
+    }
+
+    /// <summary>Returns the number of old rows that each row of the sample represents.</summary>
+    public double[] SampleWeights(int[] sample)
+    {
+        var counts = sample.CountBy(ClassOf).ToDictionary();
+        return Array.ConvertAll(sample, row => OldRows[ClassOf(row)] / counts[ClassOf(row)]);
+    }
+
+    /// <summary>Returns the ages of some rows, counted from the newest of them.</summary>
+    public double[] AgesOf(int[] rows)
+    {
+        var newest = rows.Min(row => Ages[row]);
+        return Array.ConvertAll(rows, row => (double)Ages[row] - newest);
+    }
+
+    private double ClassOf(int row) => HasClasses ? Rows[row].Target : 0;
+}

@@ -1,0 +1,159 @@
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Estimators;
+using OrleansMl.Engines.Torch.Estimators.Trees;
+using OrleansMl.Engines.Torch.Increments.Rows;
+using OrleansMl.Updates.Safetensors;
+
+namespace OrleansMl.Engines.Torch.Increments;
+
+/// <summary>Keeps the target encoding of trees current, by carrying each category's sums from update to update.</summary>
+/// <param name="loadOldRows">Loads all old rows for a model. Only a version without carried sums needs them.</param>
+internal sealed class UpdatedMeans(
+    TrainingPlan plan,
+    CarriedArrays carried,
+    Func<ModelPlan, SplitTable> loadOldRows
+)
+{
+    private const string Kind = "means.";
+
+    private readonly Dictionary<string, double[][]> _old = [];
+
+    /// <summary>Returns the model with the new rows' targets in its means, the rows with means that omit their own fold, and the sums.</summary>
+    public (ModelPlan Model, SplitTable Table, List<SafetensorsTensor> Sums) Fit(
+        SplitTable table,
+        RefitRows rows,
+        bool isServed
+    )
+    {
+        var model = plan.Model;
+        var encoded = TargetEncoding.EncodedInputs(model);
+        if (encoded.Count == 0)
+            return (model, table, []);
+
+        var copy = table.Take([.. Enumerable.Range(0, table.Rows)]);
+        var features = ((FeatureColumn.Dense)copy.Features[0]).Values;
+        var folds = InnerFolds.Of(table, model, TargetEncoding.Folds);
+        var learned = rows.Learned(isServed, RowRoles.Sample | RowRoles.Recent);
+        var inputs = model.Inputs.ToList();
+        List<SafetensorsTensor> sums = [];
+        foreach (var (input, offset, category) in encoded)
+        {
+            var count = category.Values.Count + 1;
+            var all = new float[count * category.MeansPerValue];
+            foreach (var (i, stored) in OldSumsOf(inputs[input], category).Index())
+            {
+                var (head, label) = ((int)stored[0], (int)stored[1]);
+                var read = TargetEncoding.TargetOf(model, table, head, label);
+                var means = ShrunkMeans.Read(stored.AsSpan(2), count, TargetEncoding.Folds);
+                foreach (var row in learned)
+                {
+                    var (target, weight) = read(row);
+                    if (rows.Roles[row].HasFlag(RowRoles.New))
+                        means.Add((int)features[row][offset], folds[row], target, weight);
+                    else
+                        means.Assign((int)features[row][offset], folds[row], target, weight);
+                }
+
+                for (var row = 0; row < table.Rows; row++)
+                    features[row][offset + 1 + i] = means.Without(
+                        (int)features[row][offset],
+                        folds[row]
+                    );
+                for (var value = 0; value < count; value++)
+                    all[(value * category.MeansPerValue) + i] = means.Of(value);
+                sums.Add(
+                    CarriedArrays.Of(
+                        Kind + NameOf(inputs[input], i),
+                        [head, label, .. means.ToArray()]
+                    )
+                );
+            }
+            inputs[input] = inputs[input] with { Transform = category with { TargetMeans = all } };
+        }
+        return (model with { Inputs = inputs }, copy, sums);
+    }
+
+    private static string NameOf(InputPlan input, int mean) =>
+        ParameterNames.Layer(ParameterNames.Encoder(input.Name), mean);
+
+    /// <summary>Returns for each of an input's means the index of its output, that of its class, and its sums over the old rows.</summary>
+    private double[][] OldSumsOf(InputPlan input, CategoryTransform category)
+    {
+        if (_old.TryGetValue(input.Name, out var known))
+            return known;
+
+        var start = plan.Continuation!.Start;
+        var hasSameTargets =
+            plan.Model.Heads.Count == start.Plan.Heads.Count
+            && plan.Model.Heads.Zip(start.Plan.Heads)
+                .All(pair =>
+                    pair.First.Name == pair.Second.Name
+                    && pair.First.Classes.SequenceEqual(pair.Second.Classes)
+                    && pair.First.TargetOffset == pair.Second.TargetOffset
+                );
+        double[][] stored =
+        [
+            .. Enumerable
+                .Range(0, category.MeansPerValue)
+                .Select(i => carried.FindStatistics(Kind, start, NameOf(input, i)))
+                .OfType<double[]>(),
+        ];
+        return _old[input.Name] =
+            hasSameTargets && stored.Length == category.MeansPerValue
+                ? stored
+                : Count(input, category);
+    }
+
+    /// <summary>Sums the old rows. A model does not record which class each mean describes, so the class with the closest means is taken.</summary>
+    private double[][] Count(InputPlan input, CategoryTransform category)
+    {
+        var model = plan.Model with
+        {
+            Inputs = [input, .. plan.Model.Inputs.Where(plan.Model.IsExposure)],
+        };
+        var table = loadOldRows(model);
+        var features = ((FeatureColumn.Dense)table.Features[0]).Values;
+        var count = category.Values.Count + 1;
+        var candidates = TargetEncoding
+            .RankTargets(model, table)
+            .Take(2 * category.MeansPerValue)
+            .Select(target =>
+                (
+                    target.Head,
+                    target.Label,
+                    Means: Sum(TargetEncoding.TargetOf(model, table, target.Head, target.Label))
+                )
+            )
+            .ToList();
+        return [.. Enumerable.Range(0, category.MeansPerValue).Select(Match)];
+
+        ShrunkMeans Sum(Func<int, (double Target, double Weight)> read)
+        {
+            var means = new ShrunkMeans(count, folds: 1);
+            for (var row = 0; row < table.Rows; row++)
+            {
+                var (target, weight) = read(row);
+                means.Add((int)features[row][0], fold: 0, target, weight);
+            }
+            return means;
+        }
+
+        double[] Match(int mean)
+        {
+            var (head, label, means) = candidates.MinBy(candidate =>
+                Enumerable
+                    .Range(0, count)
+                    .Sum(value =>
+                        Math.Abs(
+                            candidate.Means.Of(value)
+                                - (double)
+                                    category.TargetMeans![(value * category.MeansPerValue) + mean]
+                        )
+                    )
+            );
+            return [head, label, .. means.ToArray()];
+        }
+    }
+}
