@@ -1,12 +1,13 @@
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Tests.Monitoring;
 using OrleansMl.Core.Tests.Training.Architectures;
 using OrleansMl.Core.Training;
 using OrleansMl.Services.Comparisons;
-using OrleansMl.TestSupport.Artifacts;
 
 namespace OrleansMl.Core.Tests.Comparisons;
 
@@ -17,7 +18,7 @@ public sealed class ComparedRowsTests : IDisposable
 
     private static readonly DateTimeOffset Submitted = DateTimeOffset.UnixEpoch;
 
-    private readonly FolderArtifacts _artifacts = new();
+    private readonly PredictionFiles _artifacts = new();
 
     public void Dispose() => _artifacts.Dispose();
 
@@ -134,13 +135,11 @@ public sealed class ComparedRowsTests : IDisposable
 
     private ModelVersionSnapshot Update(int dataset, ModelVersionSnapshot start, long[] judged)
     {
-        var path = _artifacts.PathOf(_artifacts.Add([])) + ".safetensors";
-        new JudgedPredictions(judged, []).Write(path);
         return Version(TrainedRows.OfRefit(Dataset(dataset), true, start.Lineage.Seen)) with
         {
             Judged = new()
             {
-                Predictions = _artifacts.Add(File.ReadAllBytes(path)),
+                Predictions = _artifacts.Add(new(judged, [])),
                 Rows = judged.Length,
                 AsOf = Submitted,
             },
@@ -176,5 +175,33 @@ public sealed class ComparedRowsTests : IDisposable
             from row in chosen.Select(batch, shard, first)
             select first + row
         );
+    }
+
+    private sealed class PredictionFiles : ILocalArtifacts, IDisposable
+    {
+        private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("oml-judged-");
+
+        public ArtifactId Add(JudgedPredictions predictions)
+        {
+            var id = ArtifactId.Of(Guid.NewGuid().ToByteArray());
+            predictions.Write(PathOf(id));
+            return id;
+        }
+
+        public Task<IArtifactLease> AcquireAsync(
+            ArtifactId id,
+            CancellationToken cancellationToken
+        ) => Task.FromResult<IArtifactLease>(new Lease(PathOf(id)));
+
+        public void Dispose() => _folder.Delete(recursive: true);
+
+        private string PathOf(ArtifactId id) => Path.Combine(_folder.FullName, id.Hex);
+    }
+
+    private sealed record Lease(string Path) : IArtifactLease
+    {
+        public Stream OpenRead() => File.OpenRead(Path);
+
+        public void Dispose() { }
     }
 }
