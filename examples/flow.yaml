@@ -1,4 +1,4 @@
-# Retrains on new files and promotes the model only if it is better. On a fresh machine, one command starts everything:
+# Retrains on new files and promotes the model unless it is clearly worse. On a fresh machine, one command starts everything:
 #   oml up --detach --flow examples/flow.yaml
 schedule: { cron: "*/15 * * * *" }            # checks for new files
 parameters: { model: parcels-late, target: late }
@@ -25,7 +25,7 @@ steps:
     do: promote
     with:
       model: ${train.version}
-      if: not_worse
+      if: no_regression
       slices: { heavy: "weight_kg > 5", carrier: carrier }   # a condition, and each value of a column
       latency_p99_ms: 50
       canary: { steps: [0.1, 0.5, 1], hold: 2s, max_wait: 4s }   # short, for a demo; with real traffic: hold: 10m, max_wait: 1d

@@ -1,5 +1,5 @@
-# Promotes the latest version if it beats the champion on the same rows and is nowhere worse. Run with: oml task create promote
+# Promotes the latest version unless it is clearly worse than the champion, overall or on a slice. Run with: oml task create promote
 model: parcels-late@latest
-if: not_worse
+if: no_regression
 slices: { heavy: "weight_kg > 5", express: express }
 latency_p99_ms: 50

@@ -20,4 +20,4 @@ steps:
       model_type: trees
   champion:
     do: promote
-    with: { model: "${train.version}", if: not_worse }
+    with: { model: "${train.version}" }

@@ -13,4 +13,4 @@ steps:
       output_features: [{ name: label, type: category }]
   champion:
     do: promote
-    with: { model: "${train.version}", if: not_worse }
+    with: { model: "${train.version}" }

@@ -40,7 +40,7 @@ internal static class ComparisonCommands
     {
         var command = new Command(
             "promote",
-            "Make a version the champion if it is better than the current one. Exit with code 1 if it is not promoted."
+            "Make a version the champion if it passes a comparison with the current one. Exit with code 1 if it is not promoted."
         ).Examples(
             "oml model promote churn",
             "oml model promote churn@8 --if any --when 'roc_auc >= 0.8'",
@@ -131,9 +131,9 @@ internal static class ComparisonCommands
     {
         var requirement = command.Option<string?>(
             "--if RESULT",
-            "What the comparison must show: better (default; overall and on every slice), not_worse (better overall, and worse on no slice) or any (no comparison)."
+            "What the comparison must show: better (overall and on every slice), no_regression (not clearly worse) or any (no comparison). Default: no_regression for an update with 'rows: new', otherwise better."
         );
-        requirement.AcceptOnlyFromAmong("better", "not_worse", "any");
+        requirement.AcceptOnlyFromAmong("better", "no_regression", "any", "not_worse");
         var when = command.Option<string[]>(
             "--when RULE",
             "A rule that the version's metrics, warnings or report must also meet, such as 'roc_auc >= 0.8'. You can repeat this option."

@@ -58,8 +58,8 @@ internal sealed class TaskEvaluation(CliSession session, ModelVersionSnapshot ve
         );
         var result = task.ResultAs<ModelComparison>();
         var score = result.Slices[0];
-        var metrics = WithTrainingNames(score.Metrics);
-        var baseline = WithTrainingNames(score.Baseline);
+        var metrics = ComparedMetrics.FromWire(score.Metrics);
+        var baseline = ComparedMetrics.FromWire(score.Baseline);
         var intervals =
             score.Margins?.ToDictionary(
                 margin => margin.Key,
@@ -125,12 +125,4 @@ internal sealed class TaskEvaluation(CliSession session, ModelVersionSnapshot ve
             High = Math.Min(range.Max, value + margin),
         };
     }
-
-    private static Dictionary<string, double> WithTrainingNames(
-        IReadOnlyDictionary<string, double> metrics
-    ) =>
-        metrics.ToDictionary(
-            metric => ComparedMetrics.ToTrainingName(metric.Key),
-            metric => metric.Value
-        );
 }

@@ -17,6 +17,8 @@ internal sealed class ComparisonText : IResultText<ModelComparison>, IResultText
     {
         if (result.Comparison is { } comparison)
             Show(session, comparison);
+        foreach (var warning in (result.Warnings ?? []).Except(result.Comparison?.Warnings ?? []))
+            session.Line($"warning: {warning}");
         session.Line(
             result.HadAlias
                 ? $"{result.Model} already has the alias '{result.Alias}', so nothing changed"

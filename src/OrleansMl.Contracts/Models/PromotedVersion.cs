@@ -45,6 +45,10 @@ public sealed record PromotedVersion
     /// </summary>
     public bool IsLasting { get; init; }
 
+    /// <summary>The warnings of a version that passed <c>no_regression</c>, including those of its comparison; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Warnings { get; init; }
+
     /// <summary>How the promotion affects the model's dependents; null if none is affected.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ChangeEffect>? Effects { get; init; }

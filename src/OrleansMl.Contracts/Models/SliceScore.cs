@@ -60,6 +60,10 @@ public sealed record SliceScore
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Loss { get; init; }
 
+    /// <summary>The key in <see cref="Metrics"/> of the metric that decides between the two models. Null if there is no reference model.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DecidingMetric { get; init; }
+
     /// <summary>The half-width of the 95% confidence interval of <see cref="Gain"/>. A gain larger than this half-width is statistically significant.</summary>
     public double? Noise { get; init; }
 

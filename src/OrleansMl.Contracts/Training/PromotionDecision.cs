@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>Whether a new version was promoted to an alias, and why.</summary>
@@ -20,4 +22,12 @@ public sealed record PromotionDecision
     /// <summary>The version that the alias previously pointed to.</summary>
     [Id(3)]
     public int? Previous { get; init; }
+
+    /// <summary>
+    /// How the promotion of a version that an application trained has ended, as one of the <see cref="Models.RunPromotionStates"/>. Null
+    /// while it is undecided, for other versions, and if release 0.7.0 or earlier decided.
+    /// </summary>
+    [Id(4)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? State { get; init; }
 }

@@ -43,11 +43,11 @@ public static class ComparedEvaluations
         ArgumentNullException.ThrowIfNull(scores);
         return scores
             .Slices.SelectMany(slice =>
-                select(slice)
+                ComparedMetrics.FromWire(select(slice))
                     .Select(metric =>
                         (
                             MetricNames.Prefix(slice.Output ?? "", scores.Slices.Count)
-                                + ComparedMetrics.ToTrainingName(metric.Key),
+                                + metric.Key,
                             metric.Value
                         )
                     )
@@ -118,10 +118,7 @@ public static class ComparedEvaluations
     // Each version's training loss has its own scale and weights, so the plain loss replaces it.
     private static double? FindLoss(IReadOnlyDictionary<string, double> compared)
     {
-        var metrics = compared.ToDictionary(
-            metric => ComparedMetrics.ToTrainingName(metric.Key),
-            metric => metric.Value
-        );
+        var metrics = ComparedMetrics.FromWire(compared);
         if (
             metrics.TryGetValue(MetricNames.LogLoss, out var loss)
             || metrics.TryGetValue(MetricNames.Pinball, out loss)

@@ -13,12 +13,13 @@ public sealed record PromoteDocument : EvaluateDocument
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string Alias { get; init; } = "champion";
 
-    /// <summary>The comparison result required for promotion.</summary>
+    /// <summary>The comparison result required for promotion; null for the version's default.</summary>
     [Key(
-        "The comparison result required for promotion. If set to 'better', the version must be significantly better overall and on every slice. If set to 'not_worse', the version must be significantly better overall and not significantly worse on any slice. If set to 'any', no comparison is required."
+        "The comparison result required for promotion. If set to 'better', the version must be significantly better overall and on every slice. If set to 'no_regression', it must not be clearly worse, overall or on any slice. If set to 'any', no comparison is required. The earlier value 'not_worse' requires a version that is significantly better overall and not significantly worse on any slice.",
+        Unset = "no_regression for an update with 'rows: new', otherwise better"
     )]
-    [Words("better", "not_worse", "any")]
-    public PromotionRequirement If { get; init; }
+    [Words("better", "no_regression", "any", "not_worse")]
+    public PromotionRequirement? If { get; init; }
 
     /// <summary>Promotion rules; null if there are none.</summary>
     [Key(

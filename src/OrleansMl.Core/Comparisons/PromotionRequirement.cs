@@ -11,4 +11,7 @@ public enum PromotionRequirement
 
     /// <summary>Anything that can be served.</summary>
     Any = 2,
+
+    /// <summary>Not clearly worse, overall or on any slice.</summary>
+    NoRegression = 3,
 }

@@ -1,5 +1,5 @@
-using System.Text.Json;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Metrics;
 
@@ -9,12 +9,16 @@ namespace OrleansMl.Core.Comparisons;
 public static class Promotions
 {
     private const int MaxReported = 10;
-    private const double Alpha = 0.05;
 
     /// <summary>Classifiers are described by the metrics of their probabilities: the decision is by log loss, and accuracy misleads when a class is rare.</summary>
-    private static readonly string[] Headlines = ["logLoss", "rocAuc", "prAuc"];
+    private static readonly string[] Headlines =
+    [
+        .. new[] { CommonMetrics.LogLoss, CommonMetrics.RocAuc, CommonMetrics.PrAuc }.Select(
+            metric => ComparedMetrics.ToWire(metric.Name)
+        ),
+    ];
 
-    /// <summary>Returns the decision and its reason.</summary>
+    /// <summary>Returns whether a version beats the other one, and the reason. <see cref="NoRegressionCheck"/> decides the requirement that needs no gain.</summary>
     public static (bool Deserves, string Reason) Decide(
         ModelComparison comparison,
         PromotionRequirement demand,
@@ -27,10 +31,7 @@ public static class Promotions
         if (comparison.Model == other)
             return (true, "it already has the alias");
         if (comparison.Unanswered > 0)
-            return (
-                false,
-                $"{comparison.Model} returned no prediction for {Plurals.Count(comparison.Unanswered, "row")} that {other} can predict"
-            );
+            return (false, DescribeUnanswered(comparison));
         var failed = Failed(comparison.Slices, demand);
         var basis = comparison.HasFunctionLabels
             ? " on labels from labeling functions, not from people"
@@ -78,20 +79,32 @@ public static class Promotions
         return
         [
             .. from whole in comparison.Slices.DistinctBy(slice => slice.Output)
-            from metric in whole.Metrics.OrderBy(metric =>
-                MetricCatalog.RankOf(InCatalog(metric.Key))
-            )
+            let against = ComparedMetrics.FromWire(whole.Against)
+            from metric in ComparedMetrics
+                .FromWire(whole.Metrics)
+                .OrderBy(metric => MetricCatalog.RankOf(metric.Key))
             select (
                 (whole.Output is null ? "" : $"{whole.Output}: ")
-                    + MetricCatalog.TitleOf(InCatalog(metric.Key)),
+                    + MetricCatalog.TitleOf(metric.Key),
                 metric.Value,
-                whole.Against.TryGetValue(metric.Key, out var other) ? other : (double?)null
+                against.TryGetValue(metric.Key, out var other) ? other : (double?)null
             ),
         ];
-
-        static string InCatalog(string metric) =>
-            JsonNamingPolicy.SnakeCaseLower.ConvertName(metric);
     }
+
+    /// <summary>
+    /// Returns the confidence for testing a slice, with the Bonferroni correction; null if it has all rows. Without the correction, one of
+    /// many unchanged slices would nearly always look worse by chance.
+    /// </summary>
+    internal static double? CorrectedConfidence(IReadOnlyList<SliceScore> slices, SliceScore slice)
+    {
+        var wholes = slices.DistinctBy(each => each.Output).ToList();
+        var tests = Math.Max(1, slices.Except(wholes).Count(each => each.Noise is not null));
+        return wholes.Contains(slice) ? null : 1 - ((1 - LossComparison.Significant) / tests);
+    }
+
+    internal static string DescribeUnanswered(ModelComparison comparison) =>
+        $"{comparison.Model} returned no prediction for {Plurals.Count(comparison.Unanswered, "row")} that {comparison.Against} can predict";
 
     private static List<SliceScore> Failed(
         IReadOnlyList<SliceScore> slices,
@@ -99,19 +112,18 @@ public static class Promotions
     )
     {
         if (demand is not PromotionRequirement.NotWorse)
-            return [.. slices.Where(slice => !slice.IsBetter)];
-        var wholes = slices.DistinctBy(slice => slice.Output).ToList();
+            return [.. slices.Where(slice => !IsBetter(slice))];
 
-        // Without the Bonferroni correction, one of many unchanged slices would nearly always look worse by chance.
-        var tests = Math.Max(1, slices.Except(wholes).Count(slice => slice.Noise is not null));
-        return
-        [
-            .. (wholes.Exists(whole => whole.IsBetter) ? [] : wholes).Union(
-                slices.Where(slice =>
-                    slice.IsWorse && (wholes.Contains(slice) || (slice.PValue ?? 0) < Alpha / tests)
-                )
-            ),
-        ];
+        var wholes = slices.DistinctBy(slice => slice.Output).ToList();
+        return [.. (wholes.Exists(IsBetter) ? [] : wholes).Union(slices.Where(IsWorse))];
+
+        static bool IsBetter(SliceScore slice) =>
+            LossComparison.Of(slice).IsBetter(LossComparison.Significant);
+
+        bool IsWorse(SliceScore slice) =>
+            LossComparison
+                .Of(slice)
+                .IsWorse(CorrectedConfidence(slices, slice) ?? LossComparison.Significant);
     }
 
     internal static string Describe(IReadOnlyList<SliceScore> slices) =>
@@ -124,6 +136,10 @@ public static class Promotions
 
     private static string Describe(SliceScore slice)
     {
+        var name = $"{(slice.Output is null ? "" : $"{slice.Output}, ")}{slice.Slice}";
+        if (slice.Rows == 0)
+            return $"{name} has no rows to compare on";
+
         var metrics = Headlines
             .Where(metric => slice.Metrics.ContainsKey(metric) && slice.Against.ContainsKey(metric))
             .DefaultIfEmpty(slice.Metrics.Keys.FirstOrDefault() ?? "")
@@ -135,6 +151,6 @@ public static class Promotions
         var test = slice.Noise is null
             ? "too few rows, queries or series with varied ground truth to test the difference"
             : $"{slice.Loss ?? "loss"} {change} ± {slice.Noise:G3}";
-        return $"{(slice.Output is null ? "" : $"{slice.Output}, ")}{slice.Slice} ({slice.Rows} rows): {string.Join(", ", metrics)}, {test}";
+        return $"{name} ({slice.Rows} rows): {string.Join(", ", metrics)}, {test}";
     }
 }

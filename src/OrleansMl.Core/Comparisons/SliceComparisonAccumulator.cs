@@ -43,7 +43,10 @@ internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1
 
     public SliceScore ToScore()
     {
-        var (gains, loss) = CompareUnits() ?? (_rowGains, _rowLoss);
+        var metric = _other is null
+            ? null
+            : _model?.Evaluator.ChooseMetric(_model.Sums, _other.Sums);
+        var (gains, loss) = CompareUnits(metric) ?? (_rowGains, _rowLoss);
         var (noise, pValue) = gains.Test();
         return new()
         {
@@ -56,19 +59,16 @@ internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1
             Baseline = _model?.BaselineMetrics() ?? [],
             Gain = gains.Mean,
             Loss = loss,
+            DecidingMetric = metric is null ? null : ComparedMetrics.ToWire(metric.Name),
             Noise = noise,
             PValue = pValue,
         };
     }
 
     /// <summary>Pairs the versions over the independent units; null if the rows were not kept, or define no deciding metric.</summary>
-    private (PairedLossDifferences Gains, string? Loss)? CompareUnits()
+    private (PairedLossDifferences Gains, string? Loss)? CompareUnits(MetricInfo? metric)
     {
-        if (
-            _model?.Scores is not { } own
-            || _other?.Scores is not { } other
-            || own.Evaluator.ChooseMetric(own.Sums, other.Sums) is not { } metric
-        )
+        if (_model?.Scores is not { } own || _other?.Scores is not { } other || metric is null)
             return null;
 
         var words = MetricCatalog.WordsOf(metric.Name);

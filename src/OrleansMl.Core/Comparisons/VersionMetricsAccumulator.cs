@@ -18,6 +18,11 @@ internal sealed class VersionMetricsAccumulator(TaskEvaluator evaluator, long ma
     /// <summary>The rows; null if the evaluator needs only their sums.</summary>
     public UnitScores? Scores { get; } = evaluator is IRowLosses ? null : new(evaluator);
 
+    /// <summary>The statistics of all rows.</summary>
+    public MetricSums Sums => Scores?.Sums ?? _sums;
+
+    public TaskEvaluator Evaluator => evaluator;
+
     /// <summary>The number of rows.</summary>
     public long Rows => Scores?.Rows.Count ?? _sums.Rows;
 
@@ -80,6 +85,6 @@ internal sealed class VersionMetricsAccumulator(TaskEvaluator evaluator, long ma
                 metrics[name] = value;
         }
 
-        return ComparedMetrics.Rename(metrics);
+        return ComparedMetrics.ToWire(metrics);
     }
 }

@@ -94,14 +94,8 @@ public static class TrainingFlowGenerator
                 && (parsed.TestsWarnings || parsed.TestsReports)
             ),
         ];
-        (string, DocumentNode)[] keys =
-        [
-            ("model", Word("${train.version}")),
-            ("if", Word("not_worse")),
-        ];
-        return rules.Length == 0
-            ? Map(keys)
-            : Map([.. keys, ("when", new SequenceNode(1, 1, rules))]);
+        (string, DocumentNode) model = ("model", Word("${train.version}"));
+        return rules.Length == 0 ? Map(model) : Map(model, ("when", new SequenceNode(1, 1, rules)));
 
         static DocumentNode? Find(DocumentNode? node, string key) =>
             (node as MappingNode)?.Entries.FirstOrDefault(entry => entry.Key.Text == key).Value;

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
@@ -12,8 +13,7 @@ namespace OrleansMl.Engines.Torch.Online;
 /// </summary>
 internal sealed class OnlineBaseline(IReadOnlyList<HeadPlan> heads)
 {
-    /// <summary>Standard errors that the model's gain must exceed: a one-sided test at 5%.</summary>
-    private const double CriticalZ = 1.645;
+    private const double Confidence = 0.95;
 
     /// <summary>The state of each output.</summary>
     public IReadOnlyList<BaselineSums> Sums { get; set; } =
@@ -78,7 +78,7 @@ internal sealed class OnlineBaseline(IReadOnlyList<HeadPlan> heads)
 
     // With one event per step, this is McNemar's test for classes.
     private static bool IsBeaten(BaselineSums sums) =>
-        sums.Gain > CriticalZ * Math.Sqrt(sums.SquaredGain);
+        LossComparison.OfSums(sums.Gain, sums.SquaredGain).IsBetter(Confidence);
 
     // The mean is no baseline for a quantile. After a checkpoint without sums, the baseline has missed events.
     private IEnumerable<int> Comparable(Evaluation evaluation) =>

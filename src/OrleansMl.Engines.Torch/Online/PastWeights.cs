@@ -1,3 +1,4 @@
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Models;
@@ -10,11 +11,11 @@ namespace OrleansMl.Engines.Torch.Online;
 /// </summary>
 internal sealed class PastWeights(TrainableModel network, Func<SplitTable, ModelMetrics> evaluate)
 {
-    /// <summary>The standard errors by which a window must be worse. Noise alone exceeds this in less than 1% of windows.</summary>
-    private const double CriticalZ = 2.5;
-
     /// <summary>The number of windows without an advantage after which the saved weights are discarded.</summary>
     private const int Patience = 5;
+
+    /// <summary>Noise alone makes a window this much worse in less than 1% of windows.</summary>
+    private static readonly double Confidence = LossComparison.ConfidenceOf(2.5);
 
     private readonly List<SplitTable> _rows = [];
     private IReadOnlyList<float[]> _best = [];
@@ -39,20 +40,20 @@ internal sealed class PastWeights(TrainableModel network, Func<SplitTable, Model
     public bool EndWindow()
     {
         var loss = _mean;
-        var least = CriticalZ * Math.Sqrt(_squares / _steps / _steps);
+        var standardError = Math.Sqrt(_squares / _steps / _steps);
         var rows = _rows.ToList();
         _rows.Clear();
         _steps = 0;
         _mean = 0;
         _squares = 0;
-        if (loss > _bestLoss + least && _useless < Patience)
+        if (IsWorseThan(_bestLoss) && _useless < Patience)
         {
             var present = network.Parameters.ToArrays();
             network.Parameters.Set(_best);
             var past =
                 rows.Sum(table => evaluate(table).Compute()[MetricNames.Loss] * table.Rows)
                 / rows.Sum(table => table.Rows);
-            if (past < loss - least)
+            if (IsWorseThan(past))
                 return true;
             network.Parameters.Set(present);
             _useless++;
@@ -65,5 +66,8 @@ internal sealed class PastWeights(TrainableModel network, Func<SplitTable, Model
         }
         _useless = 0;
         return false;
+
+        bool IsWorseThan(double other) =>
+            new LossComparison(other - loss, standardError).IsWorse(Confidence);
     }
 }

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Numerics;
 using OrleansMl.Engines.Torch.Models;
 using OrleansMl.Engines.Torch.Training;
 
@@ -9,8 +10,8 @@ namespace OrleansMl.Engines.Torch.Online;
 /// </summary>
 internal sealed class PublishedWeights(NetworkParameters parameters)
 {
-    /// <summary>Standard errors that the gain must exceed. With fewer, one unusual event could decide.</summary>
-    private const double CriticalZ = 2;
+    /// <summary>The gain must exceed two standard errors. With fewer, one unusual event could decide.</summary>
+    private static readonly double Confidence = LossComparison.ConfidenceOf(2);
 
     public IReadOnlyList<float[]> Values { get; private set; } = parameters.ToArrays();
 
@@ -29,7 +30,7 @@ internal sealed class PublishedWeights(NetworkParameters parameters)
     /// <summary>Chooses the weights of the next version.</summary>
     public void Choose()
     {
-        WereKept = Sums.Gain <= CriticalZ * Math.Sqrt(Sums.SquaredGain);
+        WereKept = !LossComparison.OfSums(Sums.Gain, Sums.SquaredGain).IsBetter(Confidence);
         if (!WereKept)
             Values = parameters.ToArrays();
 

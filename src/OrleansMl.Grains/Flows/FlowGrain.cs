@@ -85,6 +85,7 @@ internal sealed partial class FlowGrain(
         );
         steps.Require(plan);
         steps.RequireProject(Name, plan);
+        await steps.RequireReadableAsync(plan, cancellationToken);
         await causes.RequireNoCycleAsync(Name, plan, cancellationToken);
 
         await PurgeAsync(version: null, cancellationToken);

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Services.Comparisons;
 
@@ -32,5 +33,25 @@ internal static class LaterMoves
         return holder < from || isRetrained
             ? $"the alias was moved from version {from} to {holder} after {version.Id} was registered"
             : null;
+    }
+
+    /// <summary>
+    /// Checks whether an application's version got the alias after a task was submitted. Online versions do not count, because they can
+    /// follow each other faster than a comparison ends.
+    /// </summary>
+    public static async Task<bool> IsRetrainedDuringAsync(
+        IGrainFactory grains,
+        PromotedVersion promotion,
+        string task,
+        CancellationToken cancellationToken
+    )
+    {
+        var grain = grains.GetGrain<IModelGrain>(promotion.Model.Name);
+        var model = await grain.GetAsync(cancellationToken);
+        return model?.History.FirstOrDefault(change => change.Alias == promotion.Alias)
+                is { From: not null, To: { } holder } move
+            && move.At
+                > (await grains.GetGrain<IWorkGrain>(task).GetAsync(cancellationToken))?.SubmittedAt
+            && await grain.GetVersionAsync(holder, cancellationToken) is { RowClass: not null };
     }
 }

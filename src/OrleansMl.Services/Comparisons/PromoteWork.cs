@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Effects;
 using OrleansMl.Core.Models;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Security;
 using OrleansMl.Services.Serving.Rollout;
@@ -28,13 +29,16 @@ public sealed class PromoteWork(
     PromotionReports reports,
     RuleAudit audit,
     TimeProvider time,
-    Lazy<IChangeEffects>? effects = null
+    Lazy<IChangeEffects>? effects = null,
+    IClusterUpgrade? upgrade = null
 ) : IWork<PromoteDocument, PromotedVersion>, IDerivedWork<PromoteDocument, PromotedVersion>
 {
     public const string Kind = "promote";
 
     private const int MaxReason = 500;
     private const int MaxNewerVersions = 3;
+
+    private readonly PromotionComparisons _comparisons = new(grains, versions, upgrade);
 
     public static WorkTraits Traits =>
         new()
@@ -45,7 +49,7 @@ public sealed class PromoteWork(
             ReadOutcome = WorkOutcome.From<PromotedVersion>(result =>
                 new(
                     Rejection: result.IsPromoted ? null : Promotions.Summarize(result),
-                    Warnings: result.Comparison?.Warnings
+                    Warnings: result.Warnings ?? result.Comparison?.Warnings
                 )
             ),
         };
@@ -57,7 +61,7 @@ public sealed class PromoteWork(
     )
     {
         ArgumentNullException.ThrowIfNull(document);
-        return versions.FindAsync(document, document.Alias, cancellationToken);
+        return _comparisons.FindInputsAsync(document, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -127,6 +131,14 @@ public sealed class PromoteWork(
         )
             throw new ConflictException(
                 $"The alias '{request.Alias}' changed while {found.Model} was being compared with {compared.Against?.ToString() ?? "no version"}. Run the promotion again."
+            );
+        if (
+            request
+                is { If: PromotionRequirement.NoRegression, Alias: PromotionPolicy.ChampionAlias }
+            && await LaterMoves.IsRetrainedDuringAsync(grains, found, work.Id, stop)
+        )
+            throw new ConflictException(
+                $"Another training took the alias '{request.Alias}' while {found.Model} was being compared. Run the promotion again."
             );
         if (request.Canary is { } canary && there is not null)
             return await rollout.RunAsync(work, found, canary, stop);
@@ -203,30 +215,22 @@ public sealed class PromoteWork(
             };
 
         var (blocks, change) = await CheckCallersAsync(id, request.Alias, stop);
-        var deserves = true;
-        var reason = "no comparison was requested";
-        ModelComparison? comparison = null;
-        if (request.If is not PromotionRequirement.Any)
-        {
-            comparison = await versions.CompareAsync(
-                things,
-                request,
-                rows => work.ReportAsync(rows, unit: "rows"),
-                stop
-            );
-            (deserves, reason) = Promotions.Decide(comparison, request.If);
-        }
+        var check = await _comparisons.CheckAsync(
+            things,
+            request,
+            rows => work.ReportAsync(rows, unit: "rows"),
+            stop
+        );
         var found = new PromotedVersion
         {
             Model = id,
             Alias = request.Alias,
-            IsPromoted = deserves,
-            Reason = reason,
-            Summary = comparison is null
-                ? null
-                : Promotions.Decide(comparison, request.If, withMetrics: false).Reason,
-            Comparison = comparison,
-            IsLasting = !deserves,
+            IsPromoted = check.IsPassed,
+            Reason = check.Reason,
+            Summary = check.Summary,
+            Comparison = check.Comparison,
+            Warnings = check.Warnings,
+            IsLasting = !check.IsPassed,
         };
         if (found.IsPromoted && change is not null)
             found = Promotions.AddToReason(found, change) with

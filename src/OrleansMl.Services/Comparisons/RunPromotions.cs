@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Work;
@@ -12,15 +13,16 @@ using static OrleansMl.Contracts.Models.RunPromotionStates;
 namespace OrleansMl.Services.Comparisons;
 
 /// <summary>
-/// Takes a version that an application trained through an <c>evaluate</c> task and a <c>promote</c> task. Only a request starts the next
-/// step, so a caller that gives up promotes nothing. Each request derives its step from stored state, so any number of callers may repeat it.
+/// Takes a version that an application trained through a <c>promote</c> task with <c>if: no_regression</c>. Only a request starts
+/// that task, so a caller that gives up promotes nothing. Each request derives its step from stored state, so any number of callers may repeat it.
 /// </summary>
 internal sealed class RunPromotions(
     IGrainFactory grains,
     IModelSource source,
     RoutePush push,
     IProjects projects,
-    TimeProvider time
+    TimeProvider time,
+    IClusterUpgrade? upgrade = null
 )
 {
     private const int MaxAliasConflicts = 10;
@@ -45,19 +47,17 @@ internal sealed class RunPromotions(
         )
             throw new NotFoundException($"Model version {id} was deleted.");
 
-        var tasks = new RunTasks(grains, projects, run, time);
         var promotion = await FindDecisionAsync(run, model, version, always, cancellationToken);
         if (promotion is null)
         {
-            promotion = always
-                ? new() { State = Passed, Reason = "its promotion was unconditional" }
-                : await new RetrainingComparison(grains, tasks).CheckAsync(
-                    model,
-                    version,
-                    cancellationToken
-                );
-            if (promotion.State is Passed && !checkOnly)
-                promotion = await PromoteAsync(run, tasks, promotion, cancellationToken);
+            promotion = await DecideAsync(
+                run,
+                model,
+                version,
+                checkOnly,
+                always,
+                cancellationToken
+            );
             await RecordAsync(version, promotion, cancellationToken);
         }
 
@@ -86,6 +86,15 @@ internal sealed class RunPromotions(
             Reason = reason,
         };
     }
+
+    private static RunPromotion Describe(PromotedVersion result, string state) =>
+        new()
+        {
+            State = state,
+            Reason = result.Reason,
+            Warnings = result.Warnings,
+            Effects = result.Effects,
+        };
 
     private static RunPromotion? FindReview(ModelSnapshot? model, ModelVersionId id) =>
         model?.Proposals.FirstOrDefault(each => each.Version == id.Version) switch
@@ -143,13 +152,29 @@ internal sealed class RunPromotions(
         )
         {
             var live = WentLive(model, version, $"{move.By} gave it the alias '{move.Alias}'");
+            switch (
+                await new RunTasks(grains, projects, run, time).FindMoverAsync(
+                    move,
+                    cancellationToken
+                )
+            )
+            {
+                case { EndedAt: null }:
+                    return live with { State = Running };
+                case { Phase: WorkPhase.Succeeded } task:
+                    live = Describe(RunTasks.ResultOf<PromotedVersion>(task), live.State);
+                    break;
+            }
+
             await RecordAsync(version, live, cancellationToken);
             return live;
         }
 
         if (FindReview(model, version.Id) is { } review)
             return review;
-        if (held != run.Promotion && !always)
+
+        // Release 0.7.0 stored no state: a rejection only changed the reason.
+        if (!always && (held.State is Rejected || held.Reason != run.Promotion?.Reason))
             return new() { State = Rejected, Reason = held.Reason };
 
         var canary = (await source.GetTrafficAsync(model.Name, cancellationToken))?.Canary;
@@ -172,10 +197,104 @@ internal sealed class RunPromotions(
         return rejection;
     }
 
+    private async Task<RunPromotion> DecideAsync(
+        TrainingRunSnapshot run,
+        ModelSnapshot model,
+        ModelVersionSnapshot version,
+        bool checkOnly,
+        bool always,
+        CancellationToken cancellationToken
+    )
+    {
+        var tasks = new RunTasks(grains, projects, run, time);
+        var classes = model.RowClasses ?? new();
+        var number =
+            classes.FindEarlier(version.RowClass!)?.Version ?? ModelRoutes.NumberOf(model, "");
+        var served =
+            always || number == version.Id.Version || !model.IsServable(number)
+                ? null
+                : await grains
+                    .GetGrain<IModelGrain>(model.Name)
+                    .GetVersionAsync(number, cancellationToken);
+
+        // Keyed by the revision, because online learning may replace the served version faster than a comparison ends.
+        var key = $"{classes.Revision}";
+        var isUpgrading = upgrade is not null && await upgrade.IsOpenAsync(cancellationToken);
+        if (served is not null && !checkOnly && !isUpgrading)
+            return await PromoteAsync(run, tasks, $"{key} compared", served.Id, cancellationToken);
+
+        var check = served is null
+            ? new RunPromotion
+            {
+                State = Passed,
+                Reason = always ? "its promotion was unconditional" : "no other version is served",
+            }
+            : await CheckAsync(tasks, key, version, served, cancellationToken);
+        if (checkOnly || check.State is not Passed)
+            return check;
+
+        var promotion = await PromoteAsync(run, tasks, check.Reason, null, cancellationToken);
+        return promotion.State is Promoted
+            ? check with
+            {
+                State = Promoted,
+                Effects = promotion.Effects,
+            }
+            : promotion;
+    }
+
+    /// <summary>Applies <c>no_regression</c> through an <c>evaluate</c> task, which moves no alias, and which silos of release 0.7.0 can run.</summary>
+    private async Task<RunPromotion> CheckAsync(
+        RunTasks tasks,
+        string key,
+        ModelVersionSnapshot candidate,
+        ModelVersionSnapshot served,
+        CancellationToken cancellationToken
+    )
+    {
+        var judge = new NoRegressionJudge(grains, candidate, served);
+        PromotionCheck check;
+        try
+        {
+            if (candidate.Lineage.Privacy is not null)
+                throw new InvalidInputException(PromotionComparisons.PrivateRows);
+
+            var document = new { model = candidate.Id, against = served.Id };
+            var task = await tasks.AdvanceAsync(
+                EvaluateWork.Kind,
+                key,
+                document,
+                cancellationToken
+            );
+            if (task.EndedAt is null)
+                return new()
+                {
+                    State = Running,
+                    Reason = $"task {task.Id} is comparing it with {served.Id}",
+                };
+
+            var comparison = RunTasks.ResultOf<ModelComparison>(task);
+            check = await judge.DecideAsync(comparison, isHoldOut: false, cancellationToken);
+        }
+        catch (InvalidInputException error)
+        {
+            check = await judge.DecideWithoutComparisonAsync(error.Message, cancellationToken);
+        }
+
+        return new()
+        {
+            State = check.IsPassed ? Passed : Rejected,
+            Reason = check.Reason,
+            Warnings = check.Warnings,
+        };
+    }
+
+    /// <param name="against">The version to compare with; null for no comparison.</param>
     private async Task<RunPromotion> PromoteAsync(
         TrainingRunSnapshot run,
         RunTasks tasks,
-        RunPromotion passed,
+        string key,
+        ModelVersionId? against,
         CancellationToken cancellationToken
     )
     {
@@ -184,32 +303,33 @@ internal sealed class RunPromotions(
         var document = new
         {
             model = id,
+            against,
             alias = run.Spec.PromotionAlias,
-            @if = "any",
+            @if = against is null ? "any" : PromotionComparisons.NoRegression,
             when = rules.Count > 0 ? rules : null,
         };
-        var task = await tasks.AdvanceAsync(
-            PromoteWork.Kind,
-            passed.Reason,
-            document,
-            cancellationToken
-        );
+        var task = await tasks.AdvanceAsync(PromoteWork.Kind, key, document, cancellationToken);
+        var running = new RunPromotion { State = Running, Reason = $"task {task.Id} is deciding" };
         if (task.EndedAt is null)
-            return passed with { State = Running };
+            return running;
 
         // An online run may move the alias at the same time. The next request resumes the task.
         if (
             task is { Phase: WorkPhase.Failed, Attempt: < MaxAliasConflicts }
             && WorkError.Of(task) is ConflictException
         )
-            return passed with { State = Running };
+            return running;
 
         var result = RunTasks.ResultOf<PromotedVersion>(task);
         if (result.IsPromoted)
-            return passed with { State = Promoted, Effects = result.Effects };
+            return Describe(result, Promoted);
 
         return FindReview(await source.FindAsync(id.Name, cancellationToken), id)
-            ?? new() { State = rules.Count > 0 ? Rejected : Pending, Reason = result.Reason };
+            ?? new()
+            {
+                State = result.IsLasting || rules.Count > 0 ? Rejected : Pending,
+                Reason = result.Reason,
+            };
     }
 
     private Task RecordAsync(
@@ -225,6 +345,7 @@ internal sealed class RunPromotions(
                     {
                         Promoted = promotion.State is not Rejected,
                         Reason = promotion.Reason,
+                        State = promotion.State is Rejected ? Rejected : Promoted,
                     },
                     cancellationToken
                 )

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Operations;
@@ -29,10 +30,6 @@ internal sealed class RunTasks(
             ? JsonSerializer.Deserialize<T>(result, ContractsJson.Options)!
             : throw WorkError.Of(task);
 
-    /// <summary>Checks whether a task failed in a way that another attempt would repeat.</summary>
-    public static bool HasInvalidInput(WorkSnapshot task) =>
-        task.Phase is WorkPhase.Failed && WorkError.Of(task) is InvalidInputException;
-
     /// <summary>Submits or resumes the task that a kind and a key identify, and waits briefly for its end.</summary>
     public async Task<WorkSnapshot> AdvanceAsync(
         string kind,
@@ -51,8 +48,34 @@ internal sealed class RunTasks(
             Document = JsonSerializer.Serialize(document, ContractsJson.Options),
             SubmittedBy = run.Spec.SubmittedBy,
         };
-        var task = await StartAsync(grain, spec, cancellationToken);
+        return await WaitAsync(
+            grain,
+            await StartAsync(grain, spec, cancellationToken),
+            cancellationToken
+        );
+    }
 
+    /// <summary>Waits briefly for the end of the <c>promote</c> task that moved an alias; null if something else did.</summary>
+    public async Task<WorkSnapshot?> FindMoverAsync(
+        AliasChange move,
+        CancellationToken cancellationToken
+    )
+    {
+        if (move.By.Split('/') is not ["work", var id])
+            return null;
+
+        var grain = grains.GetGrain<IWorkGrain>(id);
+        return await grain.GetAsync(cancellationToken) is { Spec.Kind: PromoteWork.Kind } task
+            ? await WaitAsync(grain, task, cancellationToken)
+            : null;
+    }
+
+    private async Task<WorkSnapshot> WaitAsync(
+        IWorkGrain grain,
+        WorkSnapshot task,
+        CancellationToken cancellationToken
+    )
+    {
         var started = time.GetTimestamp();
         while (
             task.EndedAt is null
@@ -71,6 +94,10 @@ internal sealed class RunTasks(
 
         return task;
     }
+
+    // Another attempt would fail in the same way.
+    private static bool HasInvalidInput(WorkSnapshot task) =>
+        task.Phase is WorkPhase.Failed && WorkError.Of(task) is InvalidInputException;
 
     private static async Task<WorkSnapshot> StartAsync(
         IWorkGrain grain,

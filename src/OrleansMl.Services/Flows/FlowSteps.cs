@@ -6,7 +6,9 @@ using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
+using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Search;
 using OrleansMl.Services.Work;
@@ -21,7 +23,8 @@ public sealed class FlowSteps(
     WorkResultCache earlier,
     PromotionGatedModels gatedModels,
     IProjects projects,
-    TimeProvider time
+    TimeProvider time,
+    IClusterUpgrade? upgrade = null
 )
 {
     private readonly Dictionary<string, StepKind> _steps = steps.ToDictionary(step => step.Name);
@@ -59,6 +62,23 @@ public sealed class FlowSteps(
                 throw new InvalidInputException($"steps.{step.Name}.with: {error.Message}", error);
             }
         }
+    }
+
+    /// <summary>Rejects a flow that a silo of the previous release could not run, while the upgrade is unfinished.</summary>
+    /// <exception cref="ConflictException">A step promotes with <c>no_regression</c>.</exception>
+    public async Task RequireReadableAsync(FlowPlan plan, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        var known = StepValues.Of(plan);
+        var promotions = plan
+            .Steps.Where(step => step.Document.Do == PromoteWork.Kind)
+            .Select(step => step.Document.With?.Draft(known).Document ?? "");
+        if (
+            promotions.Any(draft =>
+                draft.Contains(PromotionComparisons.NoRegression, StringComparison.Ordinal)
+            )
+        )
+            await PromotionComparisons.RequireFinishedUpgradeAsync(upgrade, cancellationToken);
     }
 
     /// <summary>

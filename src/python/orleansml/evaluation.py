@@ -57,7 +57,8 @@ class Evaluation(Task, kinds=("evaluate",)):
             texts.append(f"{missing:,} row(s) have missing features.")
         if comparison.get("unanswered"):
             texts.append(f"{comparison['unanswered']:,} row(s) are excluded: {comparison['model']} cannot score them.")
-        return [*texts, *(comparison.get("warnings") or [])]
+        # A promotion's own warnings include those of its comparison.
+        return [*texts, *((self.result or {}).get("warnings") or comparison.get("warnings") or [])]
 
     def _title(self) -> str:
         comparison = self._comparison

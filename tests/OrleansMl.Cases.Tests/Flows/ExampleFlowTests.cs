@@ -60,7 +60,7 @@ public sealed class ExampleFlowTests : IAsyncDisposable
         // The valid file was blocked along with the invalid one, and must not be lost with it.
         File.Delete(PathOf("inbox/grams.csv"));
         Assert.Matches(
-            "champion: succeeded.*it beats parcels-late@1.*carrier = Kite.*step 3 of 3.*0 requests",
+            "champion: succeeded.*it is not clearly worse than parcels-late@1.*carrier = Kite.*step 3 of 3.*0 requests",
             await DoAsync("flow", "run", "flow")
         );
 

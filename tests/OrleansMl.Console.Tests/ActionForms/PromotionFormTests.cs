@@ -86,7 +86,7 @@ public sealed class PromotionFormTests(Browser browser) : IAsyncLifetime
         await Expect(page.Locator("main")).ToContainTextAsync("sums@2 now has the alias champion");
         await Expect(
                 page.GetByRole(AriaRole.Row)
-                    .Filter(new() { HasText = "mean absolute error" })
+                    .Filter(new() { HasText = "MAE" })
                     .GetByRole(AriaRole.Cell)
             )
             .ToHaveCountAsync(2);

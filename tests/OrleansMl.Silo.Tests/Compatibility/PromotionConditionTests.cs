@@ -17,16 +17,18 @@ public sealed class PromotionConditionTests(CompatibilitySilo silo)
     [Theory]
     [InlineData("better")]
     [InlineData("not_worse")]
-    public Task A_promote_task_rejects_an_equal_version_and_promotes_a_better_one(string condition)
+    [InlineData(null)]
+    public Task A_promote_task_rejects_an_equal_version_and_promotes_a_better_one(string? condition)
     {
-        var model = $"task-{condition}";
+        var model = $"task-{condition ?? "default"}";
+        var key = condition is null ? "" : $"if: {condition}, ";
         return CheckAsync(model, PromoteAsync);
 
         async Task<JsonNode> PromoteAsync(int version)
         {
             var task = await silo.Client.Work.SubmitAsync(
                 "promote",
-                $"{{ model: {model}@{version}, if: {condition}, dataset: {model}-holdout, split: all }}",
+                $"{{ model: {model}@{version}, {key}dataset: {model}-holdout, split: all }}",
                 cancellationToken: Token
             );
             return await silo.GetResultAsync(task.Id);
@@ -67,6 +69,27 @@ public sealed class PromotionConditionTests(CompatibilitySilo silo)
                 cancellationToken: Token
             );
             return (await silo.GetResultAsync(run.Job!))["steps"]![0]!["result"]!;
+        }
+    }
+
+    [Fact]
+    public async Task No_regression_promotes_an_equal_version_and_rejects_a_worse_one()
+    {
+        const string Model = "no-regression";
+        await RegisterAsync(Model);
+
+        Assert.True(await PromoteAsync(2));
+        Assert.True(await PromoteAsync(4));
+        Assert.False(await PromoteAsync(3));
+
+        async Task<bool> PromoteAsync(int version)
+        {
+            var task = await silo.Client.Work.SubmitAsync(
+                "promote",
+                $"{{ model: {Model}@{version}, if: no_regression, dataset: {Model}-holdout, split: all }}",
+                cancellationToken: Token
+            );
+            return (bool)(await silo.GetResultAsync(task.Id))["isPromoted"]!;
         }
     }
 

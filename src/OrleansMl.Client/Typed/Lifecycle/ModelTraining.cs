@@ -38,7 +38,7 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
         await using var spool = new RowSpool();
         await spool.AddAsync(rows, cancellationToken);
 
-        var (run, check, wasTrained) = await TrainAndCheckAsync(spool, document, cancellationToken);
+        var (run, wasLive) = await FindOrTrainAsync(spool, document, cancellationToken);
         await prepare();
 
         // From here on the call is not cancelled, because the caller could not know whether the version went live.
@@ -46,15 +46,11 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
         var promotion = await DecideAsync(run, checkOnly: false, CancellationToken.None);
         var outcome = promotion.State switch
         {
-            RunPromotionStates.Promoted
-                when wasTrained && check.State is RunPromotionStates.Promoted =>
-                TrainingOutcome.Unchanged,
+            RunPromotionStates.Promoted when wasLive => TrainingOutcome.Unchanged,
             RunPromotionStates.Promoted or RunPromotionStates.Replaced => TrainingOutcome.Promoted,
             RunPromotionStates.Rejected => TrainingOutcome.Rejected,
             _ => TrainingOutcome.Pending,
         };
-        if (outcome is TrainingOutcome.Promoted && promotion.Warnings is null)
-            promotion = promotion with { Reason = check.Reason, Warnings = check.Warnings };
         return await DescribeAsync(run, outcome, promotion);
     }
 
@@ -78,11 +74,11 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
         $"{request.Document(dataset).TrimEnd()}\nrow_class: \"{request.RowClass}\"\n";
 
     /// <summary>Goes through the IDs of these rows and options, past those whose results were deleted or replaced by another training.</summary>
-    private async Task<(
-        TrainingRunSnapshot Run,
-        RunPromotion Check,
-        bool WasTrained
-    )> TrainAndCheckAsync(RowSpool spool, string document, CancellationToken cancellationToken)
+    private async Task<(TrainingRunSnapshot Run, bool WasLive)> FindOrTrainAsync(
+        RowSpool spool,
+        string document,
+        CancellationToken cancellationToken
+    )
     {
         var options = JsonSerializer.Serialize(request.Import, ContractsJson.Options);
         var prefix = request.Model[..Math.Min(request.Model.Length, MaxModelLengthInId)];
@@ -107,9 +103,12 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
             try
             {
                 run = await TrainAsync(id, earlier, WriteDocument($"{dataset}"), cancellationToken);
+                if (earlier?.Phase is not TrainingRunPhase.Succeeded)
+                    return (run, false);
+
                 var check = await DecideAsync(run, checkOnly: true, cancellationToken);
                 if (check.State is not RunPromotionStates.Replaced)
-                    return (run, check, earlier?.Phase is TrainingRunPhase.Succeeded);
+                    return (run, check.State is RunPromotionStates.Promoted);
                 replaced++;
             }
             catch (OrleansMlException error)

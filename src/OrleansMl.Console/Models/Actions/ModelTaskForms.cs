@@ -32,7 +32,9 @@ internal static class ModelTaskForms
     {
         Choices =
         [
+            ("", "if it is significantly better, or is an update that is not clearly worse"),
             ("better", "if it is significantly better than the current version"),
+            ("no_regression", "unless it is clearly worse than the current version"),
             ("any", "without a comparison"),
         ],
     };

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
@@ -13,16 +14,16 @@ internal sealed record CanaryQuality(
 )
 {
     // Stricter than the usual 1.96, because the drop is tested after every report.
-    private const double MinStandardErrors = 2.5;
+    private static readonly double EarlyConfidence = LossComparison.ConfidenceOf(2.5);
 
-    /// <summary>The standard error of <see cref="Drop"/>. Reported values are taken at face value, so theirs is 0.</summary>
-    public double Noise { get; private init; }
+    /// <summary>The standard error of the difference. Reported values are taken at face value, so theirs is 0.</summary>
+    private double Noise { get; init; }
 
-    /// <summary>Whether the drop is clear enough to end a step early.</summary>
-    public bool IsSignificant => Drop > MinStandardErrors * Noise;
+    /// <summary>Whether the new version is worse clearly enough to end a step early.</summary>
+    public bool IsSignificant => Comparison.IsWorse(EarlyConfidence);
 
-    /// <summary>How much worse the new version is.</summary>
-    public double Drop => IsLowerBetter ? Candidate - Stable : Stable - Candidate;
+    private LossComparison Comparison =>
+        new(IsLowerBetter ? Stable - Candidate : Candidate - Stable, Noise, Outcomes);
 
     /// <summary>The outcomes of the version that has fewer.</summary>
     public long Outcomes => Math.Min(StableOutcomes, CandidateOutcomes);
@@ -91,7 +92,7 @@ internal sealed record CanaryQuality(
 
     /// <summary>Returns the reason for a rollback, or null if the drop is within the limit.</summary>
     public string? FindBreach(double? limit) =>
-        Drop > limit
+        limit is { } tolerance && Comparison.IsWorse(LossComparison.FaceValue, tolerance)
             ? Describe($"is more than {limit} {(IsLowerBetter ? "above" : "below")}")
             : null;
 

@@ -95,12 +95,12 @@ public static class CanaryRules
         var comparisons = CanaryQuality.Of(policy, evidence).ToList();
         if (
             lacks is not null
-            && comparisons.Find(each => each.Drop > policy.MaxQualityDrop) is { } worse
+            && comparisons
+                .Select(each => each.FindBreach(policy.MaxQualityDrop))
+                .FirstOrDefault(breach => breach is not null)
+                is { } worse
         )
-            return new(
-                CanaryMove.RollBack,
-                $"the wait for {lacks} timed out, and {worse.FindBreach(policy.MaxQualityDrop)}"
-            );
+            return new(CanaryMove.RollBack, $"the wait for {lacks} timed out, and {worse}");
 
         // A version that flags nothing has no precision, and must not pass for that reason.
         if (

@@ -13,4 +13,11 @@ public sealed record MetricInfo(string Name, string Words, double Min = 0, doubl
     /// <summary>Defines a metric that has no upper limit, and whose lower values are better.</summary>
     public static MetricInfo Error(string name, string words, double min = 0) =>
         new(name, words, min, double.PositiveInfinity) { IsLowerBetter = true };
+
+    /// <summary>Returns this metric's value, or 1 minus it if higher is better; NaN if the scores lack it.</summary>
+    internal double LossIn(IReadOnlyDictionary<string, double>? scores)
+    {
+        var value = scores?.GetValueOrDefault(Name, double.NaN) ?? double.NaN;
+        return IsLowerBetter ? value : 1 - value;
+    }
 }

@@ -202,7 +202,7 @@ public sealed class ForecastComparer(
 
         Dictionary<string, double> Convert(IReadOnlyDictionary<string, double> metrics)
         {
-            var renamed = ComparedMetrics.Rename(metrics);
+            var renamed = ComparedMetrics.ToWire(metrics);
             if (
                 variance > 0
                 && metrics.TryGetValue(MetricNames.RootMeanSquaredError, out var error)

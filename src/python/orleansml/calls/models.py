@@ -123,16 +123,17 @@ class ModelCalls(TaskCalls):
         self,
         model: Model,
         *,
-        condition: Literal["better", "not_worse", "any"] = "better",
+        condition: Literal["better", "no_regression", "any", "not_worse"] | None = None,
         when: str | Sequence[str] | None = None,
         wait: bool = True,
         progress: bool | None = None,
         **keys: Any,
     ) -> Promotion:
-        """Makes a version the champion if it wins the comparison with the current one; warns if it does not.
+        """Makes a version the champion if it passes the comparison with the current one; warns if it does not.
 
         `condition` is the key `if` of a promotion document, and `when` lists rules such as "roc_auc >= 0.7".
-        Its other keys, such as `alias`, `dataset`, `slices` and `canary`, can be passed as keyword arguments.
+        The default condition is "no_regression" for an update with `rows: new`, and otherwise "better".
+        The document's other keys, such as `alias`, `dataset`, `slices` and `canary`, can be passed as keyword arguments.
         For a version from `deploy`, pass a hold-out dataset: `dataset="churn-holdout", split="all"`.
         """
         for key, value in keys.items():
