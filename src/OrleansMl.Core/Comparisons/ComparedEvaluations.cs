@@ -43,7 +43,8 @@ public static class ComparedEvaluations
         ArgumentNullException.ThrowIfNull(scores);
         return scores
             .Slices.SelectMany(slice =>
-                ComparedMetrics.FromWire(select(slice))
+                ComparedMetrics
+                    .FromWire(select(slice))
                     .Select(metric =>
                         (
                             MetricNames.Prefix(slice.Output ?? "", scores.Slices.Count)

@@ -11,7 +11,9 @@ internal static class VersionKinds
 {
     /// <summary>Checks whether a version was trained with <c>rows: new</c>, and has a judged fit.</summary>
     public static bool IsUpdate(ModelVersionSnapshot version) =>
-        version is { Judged: not null, Lineage.Config: { } yaml } && TrainingConfigParser.TryParse(yaml, out var config, out _) && config.Rows is TrainingRowScope.New;
+        version is { Judged: not null, Lineage.Config: { } yaml }
+        && TrainingConfigParser.TryParse(yaml, out var config, out _)
+        && config.Rows is TrainingRowScope.New;
 
     /// <summary>Checks whether an online run or a federated job trained a version, on rows that no dataset has.</summary>
     public static bool LearnedOutsideDataset(ModelVersionSnapshot version) =>

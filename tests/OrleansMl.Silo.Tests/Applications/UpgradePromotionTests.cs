@@ -35,10 +35,19 @@ public sealed class UpgradePromotionTests
         Assert.Equal(TrainingOutcome.Promoted, await TrainAsync(limit: 100));
         Assert.Null((await ReadLastPromotionAsync()).Comparison);
         var task = await Assert.ThrowsAsync<ConflictException>(() =>
-            grains.GetGrain<IWorkGrain>("early").SubmitAsync(new() { Kind = "promote", Document = Promotion }, Cancel)
+            grains
+                .GetGrain<IWorkGrain>("early")
+                .SubmitAsync(new() { Kind = "promote", Document = Promotion }, Cancel)
         );
         var flow = await Assert.ThrowsAsync<ConflictException>(() =>
-            grains.GetGrain<IFlowGrain>("early").SetAsync($"steps: {{ champion: {{ do: promote, with: {Promotion} }} }}", "test", null, Cancel)
+            grains
+                .GetGrain<IFlowGrain>("early")
+                .SetAsync(
+                    $"steps: {{ champion: {{ do: promote, with: {Promotion} }} }}",
+                    "test",
+                    null,
+                    Cancel
+                )
         );
         Assert.All([task, flow], error => Assert.Contains("oml upgrade finish", error.Message));
 
@@ -57,8 +66,13 @@ public sealed class UpgradePromotionTests
         async Task<PromotedVersion> ReadLastPromotionAsync()
         {
             var model = await grains.GetGrain<IModelGrain>("late").GetAsync(Cancel);
-            var mover = await grains.GetGrain<IWorkGrain>(model!.History[0].By["work/".Length..]).GetAsync(Cancel);
-            return JsonSerializer.Deserialize<PromotedVersion>(mover!.Result!, ContractsJson.Options)!;
+            var mover = await grains
+                .GetGrain<IWorkGrain>(model!.History[0].By["work/".Length..])
+                .GetAsync(Cancel);
+            return JsonSerializer.Deserialize<PromotedVersion>(
+                mover!.Result!,
+                ContractsJson.Options
+            )!;
         }
     }
 
