@@ -30,6 +30,7 @@ using OrleansMl.Gateway.Serving.Repository;
 using OrleansMl.Gateway.Training;
 using OrleansMl.Services.Bundles;
 using OrleansMl.Services.Code;
+using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Connections;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Features.Inputs;
@@ -105,7 +106,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<ImportResponder>();
         services.AddSingleton<ModelImports>();
         services.AddSingleton<IModelImporter, UploadedModelImporter>();
-        services.AddSingleton<ModelReviews>();
+        services.AddSingleton<ModelReviews>().AddSingleton<BatchScores>();
         services.AddSingleton<ReferenceExport>().AddSingleton<BundledFeatures>();
         services.TryAddSingleton<Derivations>();
         services.AddProjectIsolation();

@@ -7,11 +7,16 @@ namespace OrleansMl.Cli.Models;
 
 internal static class ModelHistoryCommand
 {
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+
+    // The scoring goes on in the cluster, and the next call shows it.
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
+
     public static Command Build()
     {
         var command = new Command(
             "history",
-            "Score each version on the test rows that each dataset version added, to show whether new data helped and earlier data was forgotten."
+            "Score each version on the batch that followed it, and on the test rows that each dataset version added, to show whether new data helped and earlier data was forgotten."
         );
         var model = command.Argument<string>("MODEL", "The model's name.");
         var limit = command.Option(
@@ -22,18 +27,51 @@ internal static class ModelHistoryCommand
         command.Examples("oml model history fashion", "oml model history fashion --json");
         return command.Runs(async session =>
         {
-            var history = await session.Client.Models.GetHistoryAsync(
-                session.Get(model),
-                session.Get(limit),
-                session.Stopping
-            );
+            var history = await ReadAsync(session, session.Get(model), session.Get(limit));
             session.Result(history, () => Show(session, history));
             return ExitCodes.Done;
         });
     }
 
+    private static async Task<ModelHistory> ReadAsync(CliSession session, string model, int limit)
+    {
+        var time = session.Environment.TimeProvider;
+        var started = time.GetTimestamp();
+        while (true)
+        {
+            var history = await session.Client.Models.GetHistoryAsync(model, limit, session.Stopping);
+            if (history.PendingBatches == 0 || time.GetElapsedTime(started) > MaxWait)
+                return history;
+
+            await Task.Delay(Pause, time, session.Stopping);
+        }
+    }
+
+    private static void ShowBatches(CliSession session, ModelHistory history)
+    {
+        var scored = history.Versions.Where(version => version.NextBatch is not null).ToList();
+        if (scored.Count > 0)
+        {
+            session.Line($"{history.BatchMetric} of {history.Model}'s versions on the batch that followed each");
+            session.Table(
+                scored,
+                ("version", version => $"{version.Version}"),
+                ("batch", version => $"{version.NextBatch!.Dataset}"),
+                ("rows", version => TextFormat.Count(version.NextBatch!.Rows)),
+                ("this version", version => Text(version.NextBatch!.Score)),
+                ("first version", version => Text(version.NextBatch!.FirstScore))
+            );
+            session.Line("");
+        }
+        if (history.PendingBatches > 0)
+            session.Note(
+                "note: Some batches are still being scored. Run the command again to see them."
+            );
+    }
+
     private static void Show(CliSession session, ModelHistory history)
     {
+        ShowBatches(session, history);
         session.Line(
             $"{history.Metric} of {history.Model}'s versions, overall and by dataset version"
         );

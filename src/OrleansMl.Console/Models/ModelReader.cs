@@ -15,6 +15,7 @@ using OrleansMl.Core.Serving.Statistics;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
+using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Serving.Rollout;
 using OrleansMl.Services.Serving.Routing;
 
@@ -30,6 +31,7 @@ internal sealed class ModelReader(
     ModelRoutes routes,
     VersionWarmUp warmUp,
     ModelReviews reviews,
+    BatchScores batches,
     TimeProvider time
 )
 {
@@ -114,7 +116,7 @@ internal sealed class ModelReader(
 
     /// <summary>Reads the score history of a model that the viewer is already authorized to see.</summary>
     public Task<ModelHistory> ReadHistoryAsync(string model, CancellationToken cancellationToken) =>
-        HistoryReading.ReadAsync(grains, model, HistoryReading.DefaultVersions, cancellationToken);
+        HistoryReading.ReadAsync(grains, batches, model, HistoryReading.DefaultVersions, cancellationToken);
 
     /// <summary>Returns the version that serves requests which name none; null if it cannot be served.</summary>
     public async Task<ModelVersionSnapshot?> FindServedAsync(

@@ -19,4 +19,12 @@ public sealed record ModelHistory
     /// <summary>The versions, newest first.</summary>
     [Id(2)]
     public required IReadOnlyList<ModelHistoryVersion> Versions { get; init; }
+
+    /// <summary>The metric of <see cref="ModelHistoryVersion.NextBatch"/>: the one that decides promotions. Null if batches are not scored.</summary>
+    [Id(3)]
+    public string? BatchMetric { get; init; }
+
+    /// <summary>The number of versions whose next batch is still being scored. Read the history again to get their scores.</summary>
+    [Id(4)]
+    public int PendingBatches { get; init; }
 }

@@ -42,4 +42,8 @@ public sealed record ModelHistoryVersion
     /// <summary>Whether the version comes from online learning. Such a version is scored on incoming events instead of test rows.</summary>
     [Id(7)]
     public bool IsScoredOnEvents { get; init; }
+
+    /// <summary>The score on the batch of rows that followed the version; null if none has, or if it is not scored yet.</summary>
+    [Id(8)]
+    public BatchScore? NextBatch { get; init; }
 }

@@ -29,7 +29,7 @@ public sealed record TrainingStart
     [Id(10)]
     public Datasets.SplitBoundary? TrainedUntil { get; init; }
 
-    /// <summary>Whether the model version was trained with cross-validation. If so, its training data included the validation rows.</summary>
+    /// <summary>Whether the model version's training data included the validation rows, as after a cross-validation or a refit.</summary>
     [Id(11)]
     public bool IsCrossValidated { get; init; }
 

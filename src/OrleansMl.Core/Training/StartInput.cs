@@ -25,7 +25,7 @@ public abstract record StartInput
     /// <summary>The rows that it has seen; null if they are unknown, or if an earlier release submitted the run.</summary>
     public SeenRows? Seen { get; init; }
 
-    /// <summary>Whether the version was cross-validated, and therefore also trained on the validation rows.</summary>
+    /// <summary>Whether the version was also trained on the validation rows, as after a cross-validation or a refit.</summary>
     public bool IsCrossValidated { get; init; }
 
     /// <summary>Whether inferred input types and omitted tree settings are inherited from the version. False for runs that release 0.2.0 submitted or may resume.</summary>

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.WarmStart;
+using OrleansMl.Services.Comparisons;
 
 namespace OrleansMl.Gateway.Models;
 
@@ -17,6 +18,7 @@ internal static class HistoryReading
     /// <exception cref="NotFoundException">There is no such model.</exception>
     public static async Task<ModelHistory> ReadAsync(
         IGrainFactory grains,
+        BatchScores batches,
         string model,
         int limit,
         CancellationToken cancellationToken
@@ -26,14 +28,16 @@ internal static class HistoryReading
         var snapshot =
             await grain.GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Model '{model}' was not found.");
-        var versions = await Task.WhenAll(
-            snapshot
-                .Versions()
-                .Where(snapshot.IsServable)
-                .Reverse()
-                .Take(limit)
-                .Select(number => grain.GetVersionAsync(number, cancellationToken))
+        var numbers = snapshot.Versions().Where(snapshot.IsServable).ToList();
+        var read = await Task.WhenAll(
+            Enumerable.Reverse(numbers).Take(limit).Select(number => grain.GetVersionAsync(number, cancellationToken))
         );
-        return ModelHistories.Of(model, [.. versions.OfType<ModelVersionSnapshot>()]);
+        List<ModelVersionSnapshot> versions = [.. read.OfType<ModelVersionSnapshot>()];
+        return await batches.AddAsync(
+            ModelHistories.Of(model, versions),
+            versions,
+            numbers.Count > limit ? await grain.GetVersionAsync(numbers[0], cancellationToken) : null,
+            cancellationToken
+        );
     }
 }

@@ -14,6 +14,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
+using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Serving.Rollout;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Training;
@@ -52,7 +53,7 @@ internal static class ModelEndpoints
             .WithSummary("Show whether a version can be fine-tuned, and its parameter groups");
         models
             .MapGet("/{model}/history", ReadHistoryAsync)
-            .WithSummary("Show how each version of a model scores on older and newer data")
+            .WithSummary("Show how each version of a model scores on the next batch, and on older and newer data")
             .TakesQuery(
                 "limit",
                 $"Maximum number of versions, newest first: 1 to {HistoryReading.MaxVersions}; default {HistoryReading.DefaultVersions}.",
@@ -187,12 +188,14 @@ internal static class ModelEndpoints
     private static Task<ModelHistory> ReadHistoryAsync(
         string model,
         IGrainFactory grains,
+        BatchScores batches,
         HttpContext context
     )
     {
         QueryReading.Name(model, "model");
         return HistoryReading.ReadAsync(
             grains,
+            batches,
             model,
             QueryReading.Integer(
                 context.Request,

@@ -94,6 +94,7 @@ get_quality = _default.get_quality
 get_model = _default.get_model
 list_models = _default.list_models
 list_versions = _default.list_versions
+get_history = _default.get_history
 get_aliases = _default.get_aliases
 set_alias = _default.set_alias
 delete_alias = _default.delete_alias
@@ -177,6 +178,7 @@ __all__ = [
     "get_dataset_privacy",
     "get_erasure",
     "get_feature_view",
+    "get_history",
     "get_labeling",
     "get_learner",
     "get_model",

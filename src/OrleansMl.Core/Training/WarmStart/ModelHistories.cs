@@ -109,7 +109,7 @@ public static class ModelHistories
             ];
 
     // Parts are numbered by the versions of the source, not by those of the rows joined with features.
-    private static DatasetVersionId? SourceOf(ModelVersionSnapshot version) =>
+    internal static DatasetVersionId? SourceOf(ModelVersionSnapshot version) =>
         version.Lineage.Data?.Source ?? version.Lineage.Dataset;
 
     internal static bool IsOnline(ModelLineage lineage) =>

@@ -1,3 +1,4 @@
+import time
 from collections.abc import Sequence
 from typing import Any, Literal
 
@@ -17,6 +18,8 @@ from .tasks import TaskCalls
 
 Model = ModelVersion | Run | Search | str
 """A version: `name`, `name@3`, `name@alias`, or a result that has one."""
+
+_HISTORY_PAUSE_SECONDS = 0.5
 
 
 class ModelCalls(TaskCalls):
@@ -106,6 +109,27 @@ class ModelCalls(TaskCalls):
             }
             rows.append(row | {key: found.get(key) for key in ("dataset", "split")} | (found.get("metrics") or {}))
         return pd.DataFrame(rows).set_index("version") if rows else pd.DataFrame()
+
+    def get_history(self, name: str, *, limit: int = 30, timeout: float = 60) -> pd.DataFrame:
+        """Returns a row per version of a model, newest first, with its score on the batch of rows that followed it.
+
+        `first_score` is the first version's score on the same rows, and `attrs["metric"]` names the metric. The first
+        call starts the scoring. Versions that are not scored after `timeout` seconds have missing values.
+        """
+        deadline = time.monotonic() + timeout
+        history = self._transport.get(api("models", name, "history"), limit=limit)
+        while history.get("pendingBatches") and time.monotonic() < deadline:
+            time.sleep(_HISTORY_PAUSE_SECONDS)
+            history = self._transport.get(api("models", name, "history"), limit=limit)
+
+        fields = {"batch": "dataset", "rows": "rows", "score": "score", "first_score": "firstScore"}
+        rows = [
+            {"version": each["version"]} | {key: (each.get("nextBatch") or {}).get(wire) for key, wire in fields.items()}
+            for each in history["versions"]
+        ]
+        table = pd.DataFrame(rows, columns=["version", *fields]).set_index("version")
+        table.attrs["metric"] = history.get("batchMetric")
+        return table
 
     def get_aliases(self, name: str) -> dict[str, int]:
         return dict(self._transport.get(api("models", name))["aliases"])
