@@ -105,9 +105,9 @@ internal static class ComparisonCommands
         );
         var split = command.Option<string?>(
             "--split SPLIT",
-            "The rows to score: test (default), validation, train or all."
+            "The rows to score: test (default), validation, train, all, or new for those that were appended after both versions were trained."
         );
-        split.AcceptOnlyFromAmong("test", "validation", "train", "all");
+        split.AcceptOnlyFromAmong("test", "validation", "train", "all", "new");
         var slices = command.Option<string[]>(
             "--slice SLICE",
             "Also compare on a subset of the rows: COLUMN for each of its values, or NAME=CONDITION in SQL. You can repeat this option."

@@ -39,7 +39,11 @@ internal static class ModelHistoryCommand
         var started = time.GetTimestamp();
         while (true)
         {
-            var history = await session.Client.Models.GetHistoryAsync(model, limit, session.Stopping);
+            var history = await session.Client.Models.GetHistoryAsync(
+                model,
+                limit,
+                session.Stopping
+            );
             if (history.PendingBatches == 0 || time.GetElapsedTime(started) > MaxWait)
                 return history;
 
@@ -52,7 +56,9 @@ internal static class ModelHistoryCommand
         var scored = history.Versions.Where(version => version.NextBatch is not null).ToList();
         if (scored.Count > 0)
         {
-            session.Line($"{history.BatchMetric} of {history.Model}'s versions on the batch that followed each");
+            session.Line(
+                $"{history.BatchMetric} of {history.Model}'s versions on the batch that followed each"
+            );
             session.Table(
                 scored,
                 ("version", version => $"{version.Version}"),

@@ -5,6 +5,7 @@ using OrleansMl.Cli.Models;
 using OrleansMl.Client;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Cli.Serving;
@@ -111,7 +112,11 @@ internal static class EvaluateCommand
                     session.Stopping
                 );
             var version = await ResolveAsync(session.Client, served, session.Stopping);
-            if (IsScoredInCluster(version, session.Get(target), session.Get(images)))
+            var hasLearnedRows = HasLearned(version, session.Get(dataset), session.Get(split));
+            if (
+                IsScoredInCluster(version, session.Get(target), session.Get(images))
+                || (hasLearnedRows && session.Get(split) == "test" && session.Get(target) is null && HasOneTarget(version))
+            )
             {
                 var evaluation = new TaskEvaluation(session, version);
                 try
@@ -130,13 +135,19 @@ internal static class EvaluateCommand
                     );
                 }
                 catch (OrleansMlException error)
-                    when (error.Status is HttpStatusCode.Forbidden && PredictsNumbers(version))
+                    when (error.Status is HttpStatusCode.Forbidden && (hasLearnedRows || PredictsNumbers(version)))
                 {
-                    session.Note(
-                        $"note: the predictions are scored as plain numbers, because this key cannot compute the task's own metrics: {error.Message}"
-                    );
+                    if (TaskRegistry.Of(version.Signature).IsNamed)
+                        session.Note(
+                            $"note: the predictions are scored as plain numbers, because this key cannot compute the task's own metrics: {error.Message}"
+                        );
                 }
             }
+
+            if (hasLearnedRows)
+                session.Note(
+                    $"warning: {version.Id} has learned rows of this split, so these scores are too optimistic. For its scores on unseen rows, run: oml model compare {version.Id}"
+                );
 
             var report = await EvaluationReport.CreateAsync(
                 session,
@@ -171,6 +182,17 @@ internal static class EvaluateCommand
             );
         return false;
     }
+
+    /// <summary>Returns whether the version was refitted on held-out rows of a dataset. Only the cluster can leave those out.</summary>
+    private static bool HasLearned(ModelVersionSnapshot version, string? dataset, string split) =>
+        dataset is not null
+        && split != "train"
+        && TrainedRows.IncludeTestRows(version.Lineage.Seen)
+        && DatasetReference.Parse(dataset).Name is var name
+        && (name == version.Lineage.Seen!.Dataset.Name || name == version.Lineage.Dataset?.Name);
+
+    private static bool HasOneTarget(ModelVersionSnapshot version) =>
+        version.Evaluations.All(evaluation => evaluation.Outputs.Count <= 1);
 
     private static bool PredictsNumbers(ModelVersionSnapshot version) =>
         version.Signature is { Objective: null, Outputs: [{ Datatype: not "BYTES" }, ..] };

@@ -11,7 +11,7 @@ using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary>Evaluates a named task in the cluster, because its metrics need whole queries, a series' history or the graph's own statistics.</summary>
+/// <summary>Evaluates a named task in the cluster, because its metrics need whole queries, a series' history or the graph's own statistics. It also evaluates an update on unseen rows.</summary>
 internal sealed class TaskEvaluation(CliSession session, ModelVersionSnapshot version)
 {
     /// <summary>Imports a file under the name that Python's <c>evaluate</c> uses for a table, and returns the dataset's version.</summary>

@@ -116,7 +116,13 @@ internal sealed class ModelReader(
 
     /// <summary>Reads the score history of a model that the viewer is already authorized to see.</summary>
     public Task<ModelHistory> ReadHistoryAsync(string model, CancellationToken cancellationToken) =>
-        HistoryReading.ReadAsync(grains, batches, model, HistoryReading.DefaultVersions, cancellationToken);
+        HistoryReading.ReadAsync(
+            grains,
+            batches,
+            model,
+            HistoryReading.DefaultVersions,
+            cancellationToken
+        );
 
     /// <summary>Returns the version that serves requests which name none; null if it cannot be served.</summary>
     public async Task<ModelVersionSnapshot?> FindServedAsync(

@@ -8,6 +8,12 @@ namespace OrleansMl.Core.Comparisons;
 internal sealed class VersionMetricsAccumulator(TaskEvaluator evaluator, long maxScores)
 {
     private static readonly string[] Areas = [MetricNames.RocAuc, MetricNames.PrAuc];
+    private static readonly string[] OfSeveralClasses =
+    [
+        MetricNames.MacroF1,
+        MetricNames.MacroPrecision,
+        MetricNames.MacroRecall,
+    ];
 
     private readonly MetricSums _sums = new();
     private readonly MetricSums _baselineSums = new();
@@ -59,7 +65,14 @@ internal sealed class VersionMetricsAccumulator(TaskEvaluator evaluator, long ma
     /// <summary>Computes the version's metrics.</summary>
     public Dictionary<string, double> Metrics() =>
         Scores?.Compute()
-        ?? Combine(_sums, Classes?.Compute(), [.. Areas, .. MetricNames.OfTwoClasses]);
+        ?? Combine(
+            _sums,
+            Classes?.Compute(),
+            [
+                .. Areas,
+                .. Classes?.Confusion.Classes > 2 ? OfSeveralClasses : MetricNames.OfTwoClasses,
+            ]
+        );
 
     /// <summary>Computes the metrics of the version's baseline on the same rows; empty when it has none.</summary>
     public Dictionary<string, double> BaselineMetrics()

@@ -30,13 +30,18 @@ internal static class HistoryReading
             ?? throw new NotFoundException($"Model '{model}' was not found.");
         var numbers = snapshot.Versions().Where(snapshot.IsServable).ToList();
         var read = await Task.WhenAll(
-            Enumerable.Reverse(numbers).Take(limit).Select(number => grain.GetVersionAsync(number, cancellationToken))
+            Enumerable
+                .Reverse(numbers)
+                .Take(limit)
+                .Select(number => grain.GetVersionAsync(number, cancellationToken))
         );
         List<ModelVersionSnapshot> versions = [.. read.OfType<ModelVersionSnapshot>()];
         return await batches.AddAsync(
             ModelHistories.Of(model, versions),
             versions,
-            numbers.Count > limit ? await grain.GetVersionAsync(numbers[0], cancellationToken) : null,
+            numbers.Count > limit
+                ? await grain.GetVersionAsync(numbers[0], cancellationToken)
+                : null,
             cancellationToken
         );
     }

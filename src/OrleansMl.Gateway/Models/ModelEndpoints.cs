@@ -53,7 +53,9 @@ internal static class ModelEndpoints
             .WithSummary("Show whether a version can be fine-tuned, and its parameter groups");
         models
             .MapGet("/{model}/history", ReadHistoryAsync)
-            .WithSummary("Show how each version of a model scores on the next batch, and on older and newer data")
+            .WithSummary(
+                "Show how each version of a model scores on the next batch, and on older and newer data"
+            )
             .TakesQuery(
                 "limit",
                 $"Maximum number of versions, newest first: 1 to {HistoryReading.MaxVersions}; default {HistoryReading.DefaultVersions}.",

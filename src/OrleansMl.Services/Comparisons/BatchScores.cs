@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Operations;

@@ -77,7 +77,8 @@ class Evaluation(Task, kinds=("evaluate",)):
             for score in self._comparison.get("slices", [])
             if score["slice"] == "all" and score.get("positiveClass")
         ]
-        return [*self._failure(), *positives, *self._data_warnings()]
+        rows = [note] if (note := self._comparison.get("rowNote")) else []
+        return [*self._failure(), *rows, *positives, *self._data_warnings()]
 
 
 class Promotion(Evaluation, kinds=("promote",)):

@@ -24,12 +24,25 @@ public sealed class JudgedUpdateTests(CasesSilo silo)
             .EnumerateArray()
             .Single(each => each.GetProperty("split").GetString() == "test");
 
-        var compared = await model.SubmitAsync("evaluate", "model: judged@2, slices: { high: a > 0 }");
+        var compared = await model.SubmitAsync(
+            "evaluate",
+            "model: judged@2, slices: { high: a > 0 }"
+        );
         var all = compared.GetProperty("slices")[0];
         Assert.Equal(Number(test, "examples"), Number(all, "rows"));
-        Assert.Equal(Number(test, "metrics", "rmse"), Number(all, "metrics", "rootMeanSquareError"), tolerance: 0.001);
-        Assert.InRange(Number(compared.GetProperty("slices")[1], "rows"), 1, Number(all, "rows") - 1);
+        Assert.Equal(
+            Number(test, "metrics", "rmse"),
+            Number(all, "metrics", "rootMeanSquareError"),
+            tolerance: 0.001
+        );
+        Assert.InRange(
+            Number(compared.GetProperty("slices")[1], "rows"),
+            1,
+            Number(all, "rows") - 1
+        );
         Assert.Equal("judged@2", compared.GetProperty("judgedFits")[0].GetString());
+
+        (await silo.Oml("model", "evaluate", "judged@2", "--dataset", "judged", "--check")).Done();
 
         // The champion's stored error is lower, but it comes from before the shift.
         var promoted = await model.SubmitAsync(
@@ -42,11 +55,17 @@ public sealed class JudgedUpdateTests(CasesSilo silo)
         Assert.Equal(Number(all, "rows"), Number(back.GetProperty("slices")[0], "rows"));
         Assert.True(back.GetProperty("slices")[0].GetProperty("isWorse").GetBoolean());
 
-        var bundle = silo.Scratch("judged.zip");
+        var bundle = silo.Scratch("judged.omlbundle");
         (await silo.Oml("model", "export", "judged@2", bundle)).Done();
-        var predictions = (await model.GetAsync(2)).GetProperty("judged").GetProperty("predictions").GetString()!;
+        var predictions = (await model.GetAsync(2))
+            .GetProperty("judged")
+            .GetProperty("predictions")
+            .GetString()!;
         await using var archive = await ZipFile.OpenReadAsync(bundle, Token);
-        Assert.DoesNotContain(archive.Entries, entry => entry.Name.Contains(predictions[^32..], StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            archive.Entries,
+            entry => entry.Name.Contains(predictions[^32..], StringComparison.Ordinal)
+        );
     }
 
     [Fact]
@@ -60,7 +79,11 @@ public sealed class JudgedUpdateTests(CasesSilo silo)
         await model.AddBatchAsync();
 
         var history = (await silo.Oml("model", "history", "batches", "--json")).Done().Json;
-        var batches = history.GetProperty("versions").EnumerateArray().Select(each => each.GetProperty("nextBatch")).ToList();
+        var batches = history
+            .GetProperty("versions")
+            .EnumerateArray()
+            .Select(each => each.GetProperty("nextBatch"))
+            .ToList();
 
         Assert.Equal("rmse", history.GetProperty("batchMetric").GetString());
         Assert.All(batches, batch => Assert.Equal(BatchRows, Number(batch, "rows")));
@@ -68,7 +91,10 @@ public sealed class JudgedUpdateTests(CasesSilo silo)
         Assert.Equal(Number(batches[1], "score"), Number(batches[1], "firstScore"));
         Assert.Contains(
             "What each batch was worth",
-            await silo.Http.GetStringAsync(new Uri("console/models/batches", UriKind.Relative), Token),
+            await silo.Http.GetStringAsync(
+                new Uri("console/models/batches", UriKind.Relative),
+                Token
+            ),
             StringComparison.Ordinal
         );
     }
@@ -85,10 +111,29 @@ public sealed class JudgedUpdateTests(CasesSilo silo)
         await model.AddBatchAsync();
         await model.TrainAsync(Update);
 
-        (await own.Oml("erasure", "create", "--column", "email", "user7@example.com", "--retrain")).Done();
+        (
+            await own.Oml(
+                "erasure",
+                "create",
+                "--column",
+                "email",
+                "user7@example.com",
+                "--retrain"
+            )
+        ).Done();
 
-        Assert.Null((await model.GetAsync(2)).GetProperty("judged").Deserialize<Dictionary<string, object?>>()!.GetValueOrDefault("predictions"));
-        Assert.Null((await model.GetAsync(3)).GetProperty("lineage").Deserialize<Dictionary<string, object?>>()!.GetValueOrDefault("parent"));
+        Assert.Null(
+            (await model.GetAsync(2))
+                .GetProperty("judged")
+                .Deserialize<Dictionary<string, object?>>()!
+                .GetValueOrDefault("predictions")
+        );
+        Assert.Null(
+            (await model.GetAsync(3))
+                .GetProperty("lineage")
+                .Deserialize<Dictionary<string, object?>>()!
+                .GetValueOrDefault("parent")
+        );
         var compared = await model.SubmitAsync("evaluate", "model: erased@2, against: erased@1");
         Assert.False(compared.TryGetProperty("judgedFits", out _));
     }
@@ -115,7 +160,15 @@ public sealed class JudgedUpdateTests(CasesSilo silo)
                 );
             var file = silo.Scratch($"{name}.csv");
             await File.WriteAllLinesAsync(file, rows.Prepend("t,email,a,y"), Token);
-            (await silo.Oml(["dataset", _batches == 0 ? "import" : "append", name, file, .. options])).Done();
+            (
+                await silo.Oml([
+                    "dataset",
+                    _batches == 0 ? "import" : "append",
+                    name,
+                    file,
+                    .. options,
+                ])
+            ).Done();
             _batches++;
         }
 
@@ -128,11 +181,16 @@ public sealed class JudgedUpdateTests(CasesSilo silo)
         }
 
         public async Task<JsonElement> SubmitAsync(string kind, string keys) =>
-            (await silo.Oml("task", "submit", kind, await WriteAsync(keys), "--follow", "--json")).Done().Json.GetProperty("result");
+            (await silo.Oml("task", "submit", kind, await WriteAsync(keys), "--follow", "--json"))
+                .Done()
+                .Json.GetProperty("result");
 
         public async Task<JsonElement> GetAsync(int version) =>
             JsonSerializer.Deserialize<JsonElement>(
-                await silo.Http.GetStringAsync(new Uri($"api/v1/models/{name}/versions/{version}", UriKind.Relative), Token)
+                await silo.Http.GetStringAsync(
+                    new Uri($"api/v1/models/{name}/versions/{version}", UriKind.Relative),
+                    Token
+                )
             );
 
         private async Task<string> WriteAsync(string keys)

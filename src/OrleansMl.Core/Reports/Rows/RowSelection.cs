@@ -68,14 +68,14 @@ internal sealed record RowSelection(string Split, bool? IsHeldOut, string? Membe
             return new(Split, IsHeldOut: false, Obstacle)
             {
                 Note =
-                    $"The model learned its test rows after it was scored on them. For its scores before that, run: oml model evaluate {version.Id}",
+                    $"The model learned its test rows after it was scored on them. For its scores before that, run: oml model compare {version.Id}",
             };
 
         return new(Split, IsHeldOut: true, Obstacle)
         {
             Learned = seen,
             Note =
-                $"Test rows that the model has learned were left out. For its scores on its newest rows, run: oml model evaluate {version.Id}",
+                $"Test rows that the model has learned were left out. For its scores on its newest rows, run: oml model compare {version.Id}",
         };
     }
 
