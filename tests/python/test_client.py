@@ -382,3 +382,18 @@ def test_a_redirect_is_not_followed_with_the_key(silo, proxy):
 
     with pytest.raises(orleansml.OrleansMlError, match="302"):
         orleansml.Client(proxy(redirect), silo.key).submit("features", {})
+
+
+def test_the_history_scores_a_version_on_the_rows_that_were_appended_after_it(client):
+    name = unique("history")
+    a = np.random.default_rng(0).normal(size=400)
+    rows = pd.DataFrame({"a": a, "y": 2 * a + np.random.default_rng(1).normal(size=400)})
+    client.import_dataset(name, rows[:300])
+    client.train(model=name, dataset=name, input_features="all", output_features=[{"name": "y", "type": "number"}])
+    client.append_dataset(name, rows[300:])
+
+    history = client.get_history(name)
+
+    assert history.attrs["metric"] == "rmse"
+    assert history.loc[1, "rows"] == 100
+    assert history.loc[1, "score"] == pytest.approx(1, abs=0.3)

@@ -111,16 +111,8 @@ public sealed class JudgedUpdateTests(CasesSilo silo)
         await model.AddBatchAsync();
         await model.TrainAsync(Update);
 
-        (
-            await own.Oml(
-                "erasure",
-                "create",
-                "--column",
-                "email",
-                "user7@example.com",
-                "--retrain"
-            )
-        ).Done();
+        // The receipt is incomplete, because the affected versions are kept.
+        (await own.Oml("erasure", "create", "--column", "email", "user7@example.com", "--retrain")).Ended(1);
 
         Assert.Null(
             (await model.GetAsync(2))
