@@ -1,4 +1,4 @@
-# Fine-tunes the model of examples/parcels.yaml on new rows, replaying earlier rows to prevent forgetting.
+# Updates the model of examples/parcels.yaml with the rows that were appended since.
 model: parcels-late
 dataset: parcels
 start_from: parcels-late@latest

@@ -1,0 +1,183 @@
+"""The real tables, each in the order in which its rows arose. docs/reference/benchmarks.md names their sources."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+
+import numpy as np
+import pandas as pd
+
+PERIODS = 10
+TARGET = "y"
+POSITION = "t"
+
+
+@dataclass(frozen=True)
+class Table:
+    """Rows with the target in `y`. Strings are categories, so a string target means classification."""
+
+    name: str
+    rows: pd.DataFrame
+
+    @property
+    def classes(self) -> list[str] | None:
+        target = self.rows[TARGET]
+        return sorted(target.unique()) if target.dtype == object else None
+
+    @property
+    def inputs(self) -> list[str]:
+        return [column for column in self.rows if column not in (TARGET, POSITION)]
+
+    def periods(self) -> list[pd.DataFrame]:
+        return [self.rows.iloc[part] for part in np.array_split(np.arange(len(self.rows)), PERIODS)]
+
+    def shuffled(self) -> "Table":
+        return numbered(self.name, self.rows.sample(frac=1, random_state=0))
+
+    def loss(self, predictions: list[np.ndarray]) -> float:
+        """The log loss or RMSE of one version per period, each on the period after the one that it learned last."""
+        return self.loss_on(pd.concat(self.periods()[-len(predictions) :]), np.concatenate(predictions))
+
+    def loss_on(self, rows: pd.DataFrame, predicted: np.ndarray) -> float:
+        truth = rows[TARGET]
+        if self.classes is None:
+            return float(np.sqrt(np.mean((predicted - truth.to_numpy()) ** 2)))
+        of_truth = predicted[np.arange(len(truth)), np.searchsorted(self.classes, truth)]
+        return float(-np.mean(np.log(np.clip(of_truth, 1e-15, 1))))
+
+
+def numbered(name: str, rows: pd.DataFrame) -> Table:
+    return Table(name, rows.reset_index(drop=True).assign(**{POSITION: np.arange(len(rows))}))
+
+
+def pick(rows: pd.DataFrame, target: pd.Series, inputs: str, categories: str = "") -> pd.DataFrame:
+    picked = rows[inputs.split() + categories.split()].assign(**{TARGET: target}).dropna()
+    picked = picked.assign(**{column: "c" + picked[column].astype(str) for column in categories.split()})
+    return picked.rename(columns=lambda column: column.replace(".", ""))
+
+
+def flag(values: pd.Series) -> pd.Series:
+    return values.map({True: "up", False: "down"})
+
+
+def with_clock(rows: pd.DataFrame, column: str) -> pd.DataFrame:
+    times = pd.to_datetime(rows[column])
+    return rows.assign(hour=times.dt.hour, weekday=times.dt.weekday)
+
+
+def elec(rows: pd.DataFrame) -> pd.DataFrame:
+    return pick(rows, flag(rows["class"] == 1), "period nswprice nswdemand vicprice vicdemand transfer")[::5]
+
+
+def weather(rows: pd.DataFrame) -> pd.DataFrame:
+    return pick(rows, flag(rows.target == 1), " ".join(rows.columns[:-1]))[::2]
+
+
+def bikes(rows: pd.DataFrame) -> pd.DataFrame:
+    return pick(rows, rows.users, "holiday workingday temp atemp hum windspeed weekday", "weather hour")
+
+
+def days(rows: pd.DataFrame) -> pd.DataFrame:
+    by_day = rows.groupby(rows.date_time.str[:10])
+    return pick(by_day.mean(numeric_only=True), by_day.users.sum(), "workingday temp hum windspeed")
+
+
+def demand(rows: pd.DataFrame) -> pd.DataFrame:
+    return pick(with_clock(rows, "Time"), rows.Demand, "Temperature", "Holiday hour weekday")[::5]
+
+
+def turbine(rows: pd.DataFrame) -> pd.DataFrame:
+    return pick(rows, rows.NOX, "AT AP AH AFDP GTEP TIT TAT TEY CDP")[::3]
+
+
+def storms(rows: pd.DataFrame) -> pd.DataFrame:
+    kinds = rows.status.where(rows.status.isin(["hurricane", "tropical storm", "tropical depression"]), "other")
+    return pick(rows, kinds, "month lat long pressure")[::2]
+
+
+def flights(rows: pd.DataFrame) -> pd.DataFrame:
+    rows = rows.sort_values(["month", "day", "dep_time"], kind="stable")
+    return pick(rows, flag(rows.arr_delay > 15), "hour distance", "carrier origin")[::2]
+
+
+def wages(rows: pd.DataFrame) -> pd.DataFrame:
+    rows = rows.sort_values("year", kind="stable")
+    return pick(rows, rows.ln_wage, "age grade ttl_exp tenure hours south not_smsa", "race occ_code")[::2]
+
+
+def diamonds(rows: pd.DataFrame) -> pd.DataFrame:
+    # The file is sorted by price, so it only serves as a table without drift.
+    rows = rows.sample(frac=0.3, random_state=1)
+    return pick(rows, np.log(rows.price), "carat depth table x z", "cut color clarity")
+
+
+def air(rows: pd.DataFrame) -> pd.DataFrame:
+    return pick(with_clock(rows, "datetime"), rows.no2, "o3 pm10 veloc. direc. so2", "hour weekday")[::5]
+
+
+def hotel(rows: pd.DataFrame) -> pd.DataFrame:
+    numbers = "lead_time stays_in_weekend_nights stays_in_week_nights adults children total_of_special_requests"
+    return pick(rows, rows.avg_price_per_room, numbers, "meal market_segment reserved_room_type customer_type")
+
+
+def chicago(rows: pd.DataFrame) -> pd.DataFrame:
+    return pick(with_clock(rows, "date"), rows.ridership, "Austin Clark_Lake Belmont temp wind percip", "weekday")
+
+
+def covid(rows: pd.DataFrame) -> pd.DataFrame:
+    rows = rows.sort_values("pan_day", kind="stable")
+    return pick(rows, flag(rows.result == "positive"), "age drive_thru_ind orderset col_rec_tat", "gender demo_group")
+
+
+def housing(rows: pd.DataFrame) -> pd.DataFrame:
+    rows = rows.sort_values("date", kind="stable")
+    return pick(rows, rows["median"], "month sales listings inventory", "city")
+
+
+def football(rows: pd.DataFrame) -> pd.DataFrame:
+    result = np.sign(rows.HomeGoals - rows.AwayGoals).map({1: "home", 0: "draw", -1: "away"})
+    return pick(rows, result, "Round", "HomeTeam AwayTeam")
+
+
+def vocabulary(rows: pd.DataFrame) -> pd.DataFrame:
+    return pick(rows, rows.vocab, "age educ", "gender nativeBorn")[::2]
+
+
+def crashes(rows: pd.DataFrame) -> pd.DataFrame:
+    rows = rows.sort_values("yearacc", kind="stable")
+    return pick(rows, flag(rows.injSeverity >= 3), "frontal ageOFocc yearVeh deploy", "dvcat seatbelt sex occRole")[::2]
+
+
+Reader = tuple[str, Callable[[pd.DataFrame], pd.DataFrame]]
+
+# The update methods were designed on these tables.
+DESIGN: dict[str, Reader] = {
+    "elec": ("elec", elec),
+    "weather": ("weather", weather),
+    "bikes": ("bike_sharing_dataset_clean", bikes),
+    "days": ("bike_sharing_dataset_clean", days),
+    "demand": ("vic_electricity", demand),
+    "turbine": ("turbine_emission", turbine),
+    "storms": ("storms", storms),
+    "flights": ("nycflights", flights),
+    "wages": ("nlswork", wages),
+    "diamonds": ("diamonds", diamonds),
+}
+
+HELD_OUT: dict[str, Reader] = {
+    "air": ("air_quality_valencia_no_missing", air),
+    "hotel": ("hotel_rates", hotel),
+    "chicago": ("Chicago", chicago),
+    "covid": ("covid_testing", covid),
+    "housing": ("txhousing", housing),
+    "football": ("Bundesliga", football),
+    "vocabulary": ("GSSvocab", vocabulary),
+    "crashes": ("nassCDS", crashes),
+}
+
+TABLES = DESIGN | HELD_OUT
+
+
+def read(name: str, folder: Path) -> Table:
+    file, prepare = TABLES[name]
+    return numbered(name, prepare(pd.read_csv(folder / f"{file}.csv")))
