@@ -115,7 +115,12 @@ internal static class EvaluateCommand
             var hasLearnedRows = HasLearned(version, session.Get(dataset), session.Get(split));
             if (
                 IsScoredInCluster(version, session.Get(target), session.Get(images))
-                || (hasLearnedRows && session.Get(split) == "test" && session.Get(target) is null && HasOneTarget(version))
+                || (
+                    hasLearnedRows
+                    && session.Get(split) == "test"
+                    && session.Get(target) is null
+                    && HasOneTarget(version)
+                )
             )
             {
                 var evaluation = new TaskEvaluation(session, version);
@@ -135,7 +140,9 @@ internal static class EvaluateCommand
                     );
                 }
                 catch (OrleansMlException error)
-                    when (error.Status is HttpStatusCode.Forbidden && (hasLearnedRows || PredictsNumbers(version)))
+                    when (error.Status is HttpStatusCode.Forbidden
+                        && (hasLearnedRows || PredictsNumbers(version))
+                    )
                 {
                     if (TaskRegistry.Of(version.Signature).IsNamed)
                         session.Note(

@@ -112,7 +112,16 @@ public sealed class JudgedUpdateTests(CasesSilo silo)
         await model.TrainAsync(Update);
 
         // The receipt is incomplete, because the affected versions are kept.
-        (await own.Oml("erasure", "create", "--column", "email", "user7@example.com", "--retrain")).Ended(1);
+        (
+            await own.Oml(
+                "erasure",
+                "create",
+                "--column",
+                "email",
+                "user7@example.com",
+                "--retrain"
+            )
+        ).Ended(1);
 
         Assert.Null(
             (await model.GetAsync(2))

@@ -99,7 +99,11 @@ internal sealed class AffectedModels(
         version.Judged?.Predictions is null
             ? Task.CompletedTask
             : attempt.EraseAsync(
-                new("predictions", $"{version.Id}", "its predictions for held-out rows, and its statistics for updates"),
+                new(
+                    "predictions",
+                    $"{version.Id}",
+                    "its predictions for held-out rows, and its statistics for updates"
+                ),
                 () =>
                     grains
                         .GetGrain<IHeldVersion>($"{version.Id}")
