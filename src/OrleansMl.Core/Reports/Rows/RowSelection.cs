@@ -75,7 +75,7 @@ internal sealed record RowSelection(string Split, bool? IsHeldOut, string? Membe
         {
             Learned = seen,
             Note =
-                $"Test rows that the model has learned were left out. For its scores on its newest rows, run: oml model compare {version.Id}",
+                $"Test rows that the model has learned were left out. Those that predate an update show how well it fits the past, which is worse after a shift. For its scores on its newest rows, run: oml model compare {version.Id}",
         };
     }
 

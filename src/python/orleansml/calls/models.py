@@ -124,7 +124,8 @@ class ModelCalls(TaskCalls):
 
         fields = {"batch": "dataset", "rows": "rows", "score": "score", "first_score": "firstScore"}
         rows = [
-            {"version": each["version"]} | {key: (each.get("nextBatch") or {}).get(wire) for key, wire in fields.items()}
+            {"version": each["version"]}
+            | {key: (each.get("nextBatch") or {}).get(wire) for key, wire in fields.items()}
             for each in history["versions"]
         ]
         table = pd.DataFrame(rows, columns=["version", *fields]).set_index("version")
