@@ -99,7 +99,8 @@ internal sealed class AttemptResults(
                         : [],
                     plan.Model.Trees is null ? choice.LossRecorder.Losses : [],
                     trainer.Progress.Step,
-                    warnings
+                    warnings,
+                    isUpdate: plan.Update is not null
                 ),
             ],
         };

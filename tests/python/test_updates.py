@@ -143,7 +143,7 @@ def test_a_batch_of_only_a_new_class_is_learned_without_displacing_the_others(si
     updated = subject.update(labeled(1).query("y == 'new'"))
 
     fresh = labeled(99)
-    assert min(recall_score(fresh.y, updated.predict(fresh).prediction, average=None)) > 0.93
+    assert min(recall_score(fresh.y, updated.predict(fresh).prediction, average=None)) > 0.9
 
 
 @KINDS

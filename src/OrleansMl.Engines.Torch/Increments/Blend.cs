@@ -17,7 +17,7 @@ internal sealed record Blend(Votes Correction, Votes Confidence, double LearnedR
 
     private static readonly Ballot CorrectionBallot = new(
         [0, 0.25, 0.5, 0.75, 1, 1.25],
-        Prior: 0.65,
+        Prior: 0.7,
         Memory: 0.85
     );
 

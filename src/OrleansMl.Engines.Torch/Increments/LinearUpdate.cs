@@ -37,6 +37,9 @@ internal sealed class LinearUpdate(
     private const double AnchorFraction = 0.02;
     private const int MaxAnchorRows = 2_000;
 
+    /// <summary>More recent rows would hardly change the correction.</summary>
+    private const int MaxRecentRows = 12_000;
+
     /// <summary>Keeps the correction from learning rare values and terms a second time.</summary>
     private const double RarePenaltyFactor = 64;
 
@@ -139,7 +142,7 @@ internal sealed class LinearUpdate(
         bool isServed
     )
     {
-        var learned = rows.Learned(isServed, RowRoles.Recent);
+        var learned = RowTables.Thin(rows.Learned(isServed, RowRoles.Recent), MaxRecentRows);
         var ages = Array.ConvertAll(rows.AgesOf(learned), age => age / rows.Horizon);
         var weights = Array.ConvertAll(
             ages,
@@ -233,7 +236,7 @@ internal sealed class LinearUpdate(
         var stable = earlier.Score(batch);
         var correction = ToModel(Read(name => carried.Find(CarriedArrays.Recent, name)!))
             .Score(batch);
-        var periods = (double)learned.Length / rows.Horizon;
+        var periods = rows.PeriodsOf(learned);
         return
         [
             .. blends.Select(

@@ -110,4 +110,17 @@ internal sealed class RefitMembers
             Plans,
             [.. models.Select((model, i) => model.Predict(_tables[i].Take(rows), 0, rows.Length))]
         );
+
+    /// <summary>Returns the training loss of the members' mean prediction on some rows.</summary>
+    public double LossOf(IEnumerable<IFittedModel> models, int[] rows)
+    {
+        var table = _tables[0].Take(rows);
+        var predictions = Predict(models, rows);
+        return _plan
+            .Model.Heads.Select(
+                (head, i) =>
+                    head.Weight * PredictionScorer.Loss(head, predictions[i], table.Targets[i], 0)
+            )
+            .Sum();
+    }
 }

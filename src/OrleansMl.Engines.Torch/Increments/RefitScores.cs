@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Metrics;
@@ -18,9 +19,13 @@ internal sealed class RefitScores(
     IReadOnlyList<IFittedModel> judged
 )
 {
+    /// <summary>The test rows are compared in this many consecutive blocks, because neighboring rows may be correlated.</summary>
+    private const int Blocks = 30;
+    private const double Tolerance = 0.02;
+
     private readonly IReadOnlyList<OutputBaseline> _baselines = BaselinesOf(members, plan.Model);
 
-    /// <summary>The warnings about the model's new classes.</summary>
+    /// <summary>The warnings about new classes and about a decline from the start version.</summary>
     public List<string> Warnings { get; } = [];
 
     /// <summary>Scores the rows of a split.</summary>
@@ -89,6 +94,8 @@ internal sealed class RefitScores(
             );
             if (plan.Continuation is { } continuation)
                 Warnings.AddRange(WarmStartWarnings.OfNewClasses(model, continuation, all));
+            if (starts.Count == judged.Count && DescribeDecline(starts, test) is { } decline)
+                Warnings.Add(decline);
             var forgetting = all.Metrics.Where(metric =>
                 metric.Key.EndsWith(MetricNames.Forgetting, StringComparison.Ordinal)
             );
@@ -113,6 +120,28 @@ internal sealed class RefitScores(
                 _baselines,
                 (part, into) => Add(model, models, rows[part.Start..(part.Start + part.Rows)], into)
             );
+    }
+
+    private string? DescribeDecline(IReadOnlyList<IFittedModel> starts, int[] test)
+    {
+        if (test.Length < Blocks)
+            return null;
+
+        var losses = test.Chunk(test.Length / Blocks)
+            .Select(rows =>
+                (Before: members.LossOf(starts, rows), After: members.LossOf(judged, rows))
+            )
+            .ToList();
+        var before = losses.Average(block => block.Before);
+        var gain = before - losses.Average(block => block.After);
+        var squares = losses.Sum(block => Math.Pow(block.Before - block.After - gain, 2));
+        var comparison = new LossComparison(
+            gain,
+            Math.Sqrt(squares / (losses.Count - 1) / losses.Count)
+        );
+        return comparison.IsWorse(LossComparison.Significant, Tolerance * before)
+            ? $"Warning: the model is worse than its starting point, {plan.Continuation!.Start.Version}, on the {test.Length:N0} test rows (loss {before - gain:G4} versus {before:G4}). Check the new rows and the configuration's settings."
+            : null;
     }
 
     private void Add(

@@ -137,17 +137,17 @@ internal sealed class RefitTraining : ITrainingAttempt
     public void Write(ModelFiles files)
     {
         int[] golden = [.. Enumerable.Range(0, (int)_members.RawInputs[0].Shape[0])];
-        var trained = _served.Zip(
-            _members.Plans,
-            (fit, member) =>
-                fit.Model.Trained is var model
-                    ? model with
+        var trained = _served
+            .Select(fit => fit.Model.Trained)
+            .Zip(
+                _members.Plans,
+                (model, member) =>
+                    model with
                     {
                         Weight = member.Weight,
                         Plan = ThresholdTuning.CopyTo(model.Plan, Model),
                     }
-                    : null!
-        );
+            );
         files.Write([.. trained], _members.RawInputs, Predict(_served, golden));
 
         var test = Rows.With(RowRoles.Test);
@@ -195,13 +195,13 @@ internal sealed class RefitTraining : ITrainingAttempt
 
     private void CheckServed(int[] heldOut)
     {
-        var served = LossOf(
+        var served = _members.LossOf(
             _served.Select(fit => fit.Model),
             heldOut.Length > 0 ? heldOut : Rows.With(RowRoles.New)
         );
         if (
             heldOut.Length > 0
-            && LossOf(_judged.Select(fit => fit.Model), heldOut) is var judged
+            && _members.LossOf(_judged.Select(fit => fit.Model), heldOut) is var judged
             && (
                 !double.IsFinite(served)
                 || (heldOut.Length >= MinComparedRows && served > MaxRefitLossRatio * judged)
@@ -232,24 +232,12 @@ internal sealed class RefitTraining : ITrainingAttempt
         if (test.Length < MinComparedRows || _judged.All(fit => fit.Stable is null))
             return;
 
-        var stable = LossOf(_judged.Select(fit => fit.Stable ?? fit.Model), test);
-        var corrected = LossOf(_judged.Select(fit => fit.Model), test);
+        var stable = _members.LossOf(_judged.Select(fit => fit.Stable ?? fit.Model), test);
+        var corrected = _members.LossOf(_judged.Select(fit => fit.Model), test);
         if (corrected < ShiftLossRatio * stable)
             _notes.Add(
                 $"The new rows show a shift, which the update follows: favoring recent rows lowers the loss on the {test.Length:N0} test rows by {100 * (1 - (corrected / stable)):0}%. If no change was expected, check the rows."
             );
-    }
-
-    private double LossOf(IEnumerable<IFittedModel> models, int[] rows)
-    {
-        var table = _members.Take(rows);
-        var predictions = _members.Predict(models, rows);
-        return Model
-            .Heads.Select(
-                (head, i) =>
-                    head.Weight * PredictionScorer.Loss(head, predictions[i], table.Targets[i], 0)
-            )
-            .Sum();
     }
 
     private ModelPlan TuneThresholds(RefitScores scores)

@@ -18,11 +18,8 @@ namespace OrleansMl.Engines.Torch.Increments;
 /// </summary>
 internal sealed class TreeUpdate : IRefittedMember
 {
-    /// <summary>The periods of old rows that the correction learns from. Older rows would weigh under 1%.</summary>
+    /// <summary>The periods of old rows that the correction learns from. </summary>
     public const double RecentHorizons = 0.5;
-
-    /// <summary>The half-life of a row in the correction, in periods.</summary>
-    private const double HalfLife = 0.18;
 
     /// <summary>The factor of the stable trees in an update that adds the most rounds.</summary>
     private const double Shrinkage = 0.7;
@@ -38,13 +35,12 @@ internal sealed class TreeUpdate : IRefittedMember
     private readonly SplitTable _table;
     private readonly RefitRows _rows;
     private readonly CarriedArrays _carried;
-    private readonly NetworkTrainer _trainer;
+    private readonly TreeStages _stages;
     private readonly UpdatedMeans _means;
     private readonly Dictionary<string, HeadTrees> _stable;
     private readonly Dictionary<string, HeadTrees> _recent;
     private readonly int _rounds;
     private (SplitTable Table, HeadTrees[] Trees, double[][] Scores)? _shrunk;
-    private IReadOnlyList<int>? _stoppedAt;
 
     public TreeUpdate(
         TrainingPlan plan,
@@ -60,7 +56,7 @@ internal sealed class TreeUpdate : IRefittedMember
         _table = table;
         _rows = rows;
         _carried = carried;
-        _trainer = trainer;
+        _stages = new TreeStages(plan, trainer);
         _means = means;
         _stable = WarmStartTrees.Read(plan.Model, _continuation, carried.GetStable);
         _recent = WarmStartTrees.Read(
@@ -187,67 +183,31 @@ internal sealed class TreeUpdate : IRefittedMember
             heldOut.Length == 0
                 ? null
                 : _shrunk!.Value.Table.Take(heldOut).Offset(ScoresOf(heldOut));
-        using var fitted = Grow(
-            StableSettings with
-            {
-                NumIterations = _rounds,
-            },
-            sample,
-            validation,
-            _stoppedAt
-        );
-        _stoppedAt = validation is null ? null : fitted.Rounds;
-        return TreesOf(fitted);
+        return _stages.GrowStable(_rounds, sample, validation);
     }
 
     private HeadTrees[]? GrowRecent(SplitTable table, HeadTrees[]? added, bool isServed)
     {
-        var settings = _plan.Update!.RecentTrees!;
-        if (_rows.LacksClass || settings.NumIterations == 0)
+        if (_rows.LacksClass || _plan.Update!.RecentTrees!.NumIterations == 0)
             return null;
 
         var learned = _rows.Learned(isServed, RowRoles.Recent);
-        var weights = Array.ConvertAll(
-            _rows.AgesOf(learned),
-            age => Math.Pow(0.5, age / (HalfLife * _rows.Horizon))
-        );
-        var rows = table.Take(learned).Weight(weights);
+        var rows = table.Take(learned);
         var scores = ScoresOf(learned)
             .Select(
                 (old, i) => added is null ? old : RowTables.Add(old, 1, added[i].Predict(rows))
             );
-        using var fitted = Grow(settings, rows.Offset(scores), validation: null, rounds: null);
-        return TreesOf(fitted);
-    }
-
-    private FittedTrees Grow(
-        TreesConfig settings,
-        SplitTable rows,
-        SplitTable? validation,
-        IReadOnlyList<int>? rounds
-    )
-    {
-        TargetEncoding.HideRareValues(_plan.Model, rows);
-        var model = TargetEncoding.AsNumbers(_plan.Model) with { Trees = settings };
-        return _trainer.FitTrees(
-            _plan with
-            {
-                Model = model,
-                RoundsByOutput = rounds,
-            },
-            rows,
-            validation
+        return _stages.GrowRecent(
+            rows.Offset(scores),
+            Array.ConvertAll(_rows.AgesOf(learned), age => age / _rows.Horizon)
         );
     }
-
-    private HeadTrees[] TreesOf(FittedTrees fitted) =>
-        [.. Heads.Select(head => fitted.Trained.Trees[head.Name])];
 
     /// <summary>Lets the new rows vote on the factors, by the start version's predictions for them.</summary>
     private Blend[] Vote(int[] learned, TreeTarget[] targets)
     {
         var batch = _table.Take(RowTables.Thin(learned));
-        var periods = (double)learned.Length / _rows.Horizon;
+        var periods = _rows.PeriodsOf(learned);
         return [.. Heads.Select(BlendOf)];
 
         Blend BlendOf(HeadPlan head, int index)

@@ -34,7 +34,9 @@ public sealed class TrainabilityReader(TrainingStarts starts, ILocalArtifacts lo
                 $"it is quantized; a warm start uses its original, {original}"
             );
         if (TrainingStarts.IsEnsemble(version))
-            return Trainabilities.None("it is an ensemble of several models");
+            return Trainabilities.None(
+                "it is an ensemble of several models, which can only be updated with 'rows: new'"
+            );
         if (_graphs.TryGetValue(version.Onnx, out var known) && version.Weights is null)
             return known;
 

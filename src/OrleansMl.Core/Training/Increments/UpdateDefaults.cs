@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Increments;
 /// <summary>Chooses the settings of an update's trees. <c>scripts/bench increments</c> measures them on real tables.</summary>
 public static class UpdateDefaults
 {
-    /// <summary>The rounds that an update adds to the stable model, at most, and to the correction.</summary>
+    /// <summary>The rounds that an update adds to the stable model, at most.</summary>
     public const int Rounds = 30;
 
     /// <summary>The learning rate of the stable model's new trees.</summary>
@@ -15,6 +15,7 @@ public static class UpdateDefaults
     private const double StablePenalty = 5;
 
     // The correction learns from few rows, so its trees are small.
+    private const int RecentRounds = 40;
     private const double RecentRate = 0.2;
     private const double RecentPenalty = 1;
     private const int RecentLeaves = 10;
@@ -34,8 +35,12 @@ public static class UpdateDefaults
 
         var trees = config.Trees;
         var defaults = new TreesConfig();
-        var rounds = Choose("num_iterations", trees.NumIterations, 2 * Rounds);
-        var recentRounds = Math.Min(Rounds, rounds / 2);
+        var rounds = Choose("num_iterations", trees.NumIterations, Rounds + RecentRounds);
+        var recentRounds = Choose(
+            "num_iterations",
+            Math.Min(RecentRounds, rounds / 2),
+            RecentRounds
+        );
         return plan with
         {
             HasFixedRounds = config.HasKey("trees.num_iterations"),

@@ -69,6 +69,9 @@ public static class LeakageChecks
                 columns => data.Read(columns.Select(data.Column))
             ),
         ];
-        return new LeakageFindings(plan.Model, warnings, isWeak);
+        return new LeakageFindings(plan.Model, warnings, isWeak)
+        {
+            IsUpdate = plan.Update is not null,
+        };
     }
 }

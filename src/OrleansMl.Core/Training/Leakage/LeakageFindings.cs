@@ -12,11 +12,23 @@ public sealed class LeakageFindings(
     bool hasWeakLabels
 )
 {
+    /// <summary>The training score of an update with fewer new rows says nothing about overfitting.</summary>
+    private const int MinUpdateRows = 100;
+
+    /// <summary>Whether the scores describe only an update's new rows.</summary>
+    internal bool IsUpdate { get; init; }
+
     /// <summary>Returns all warnings, including those that the scores raise.</summary>
     public IReadOnlyList<TrainingWarning> With(IReadOnlyList<Evaluation> evaluations)
     {
         // A biased split causes the same gap as overfitting, and has another remedy.
         if (warnings.Any(warning => warning.Code == TrainingWarningCodes.BiasedSplit))
+            return warnings;
+
+        if (
+            IsUpdate
+            && evaluations.Any(scores => scores is { Split: "train", Examples: < MinUpdateRows })
+        )
             return warnings;
 
         // A gap between the functions' labels in training and people's labels in the test shows poor functions, not overfitting.

@@ -93,7 +93,7 @@ internal static class OverfittingCheck
             Column = head.Column,
             Finding = finding,
             Message =
-                $"{finding} If the change is real, let the model follow it: update it with 'rows: new', or retrain with 'half_life'. Otherwise, check those rows.",
+                $"{finding} An update ('rows: new') or a retraining with 'half_life' follows a real change. If none was expected, check those rows.",
         };
     }
 

@@ -39,7 +39,8 @@ public static class BaselineNotes
         IReadOnlyList<Evaluation> evaluations,
         IReadOnlyList<double> losses,
         long steps,
-        IReadOnlyList<TrainingWarning>? warnings = null
+        IReadOnlyList<TrainingWarning>? warnings = null,
+        bool isUpdate = false
     )
     {
         ArgumentNullException.ThrowIfNull(model);
@@ -91,6 +92,8 @@ public static class BaselineNotes
                 return inputs.Count == 1
                     ? $"'{inputs[0].Column}' has the same value in every training row"
                     : "each input has the same value in every training row";
+            if (isUpdate)
+                return "an update is scored on a part of its new rows, which may be too few, or show a shift";
             if (model.Heads.Any(head => head.SampleWeight is not null))
                 return "this metric ignores the sample weights, which the model was fitted to";
             if (!scores.LearnedTraining && IsFalling(losses))

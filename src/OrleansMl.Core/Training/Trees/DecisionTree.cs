@@ -52,6 +52,16 @@ public sealed class DecisionTree : ISplitTree
     /// <summary>The variance of the leaf values over those rows.</summary>
     internal double Variance => MeanOf(leaf => leaf * leaf) - (Mean * Mean);
 
+    /// <summary>Returns whether a split tests for a set of categories.</summary>
+    public bool IsCategorical(int decision) => (_kinds[decision] & IsCategory) != 0;
+
+    /// <summary>Returns the categories that go left at a categorical split, one bit each.</summary>
+    public ReadOnlySpan<uint> CategoryBits(int decision)
+    {
+        var place = (int)Thresholds[decision];
+        return _categoryBits.AsSpan(_categoryStarts[place].._categoryStarts[place + 1]);
+    }
+
     /// <summary>Returns the categories that go left at a split; null for a numeric split.</summary>
     public IEnumerable<int>? CategoriesOf(int decision)
     {
@@ -86,7 +96,6 @@ public sealed class DecisionTree : ISplitTree
         );
 
     /// <summary>Returns the leaf value for a row.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public double Predict(ReadOnlySpan<float> row)
     {
         var place = Features.Length == 0 ? -1 : 0;
@@ -96,7 +105,6 @@ public sealed class DecisionTree : ISplitTree
     }
 
     /// <summary>Returns the child that a split sends a row to: another split, or the complement of a leaf index.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Next(int decision, ReadOnlySpan<float> row) =>
         GoesLeft(decision, row[Features[decision]]) ? Left[decision] : Right[decision];
 

@@ -59,6 +59,9 @@ public sealed class HeadTrees(double[] begin, string text)
         bool IsKept(int tree) => kept.Contains(tree / Begin.Length);
     }
 
+    /// <summary>Returns the trees for rows that have the lowest value of a feature, which they then no longer read.</summary>
+    public HeadTrees Prune(int feature) => new(Begin, TreeText.Prune(Text, feature));
+
     /// <summary>Returns the trees that give the sum of these scores and of later ones.</summary>
     public HeadTrees Add(HeadTrees later)
     {

@@ -109,6 +109,19 @@ internal static class TreeText
         }
     }
 
+    /// <inheritdoc cref="TreePruning"/>
+    public static string Prune(string text, int feature)
+    {
+        var (header, trees) = Parse(text);
+        return Format(
+            header,
+            trees.Zip(
+                DecisionTree.ReadAll(text),
+                (lines, tree) => TreePruning.Prune(lines, tree, feature)
+            )
+        );
+    }
+
     /// <summary>Appends the trees of a later model, whose header describes the features of both.</summary>
     public static string Join(string earlier, string later)
     {

@@ -24,12 +24,12 @@ public static class Trainabilities
     {
         ArgumentNullException.ThrowIfNull(plan);
         if (plan.IsKernel())
-            return None("it is a kernel model, which is always fitted to all rows at once");
+            return None("it is a kernel model, which can only be updated with 'rows: new'");
         if (plan.Heads is [{ Task: { } task }])
             return None($"a model of type {task.Descriptor.Key} is always trained from scratch");
         if (plan.Trees is null && LogLinks.AreIn(plan))
             return None(
-                "it is a linear model with a Poisson or Tweedie loss, which is always fitted to all rows at once"
+                "it is a linear model with a Poisson or Tweedie loss, which can only be updated with 'rows: new'"
             );
         if (plan.Trees is not null)
             return new Trainability { IsTrainable = true, Kind = "trees" };

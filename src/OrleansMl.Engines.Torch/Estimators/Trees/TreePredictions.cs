@@ -16,19 +16,24 @@ internal static class TreePredictions
     public static double[] Predict(this HeadTrees head, SplitTable table, int start, int rows)
     {
         var classes = head.Begin.Length;
-        var features = ((FeatureColumn.Dense)table.Features[0]).Values;
-        DecisionTree[] trees = [.. head.Trees];
+        var finder = new LeafFinder(((FeatureColumn.Dense)table.Features[0]).Values);
         var scores = new double[rows * classes];
-        for (var row = 0; row < rows; row++)
+        for (var first = 0; first < rows; first += LeafFinder.ChunkRows)
         {
-            var here = scores.AsSpan(row * classes, classes);
-            head.Begin.CopyTo(here);
-            var values = features[start + row];
+            var count = Math.Min(LeafFinder.ChunkRows, rows - first);
+            var chunk = scores.AsSpan(first * classes, count * classes);
+            finder.Load(start + first, count);
+            for (var row = 0; row < count; row++)
+                head.Begin.CopyTo(chunk[(row * classes)..]);
+
             // Sum in training order for bit-identical results.
-            for (var round = 0; round < trees.Length; round += classes)
+            for (var i = 0; i < head.Trees.Count; i++)
             {
-                for (var k = 0; k < classes; k++)
-                    here[k] += trees[round + k].Predict(values);
+                var values = head.Trees[i].Leaves;
+                var leaves = finder.Find(head.Trees[i]);
+                var score = i % classes;
+                for (var row = 0; row < count; row++)
+                    chunk[(row * classes) + score] += values[~leaves[row]];
             }
         }
         return scores;

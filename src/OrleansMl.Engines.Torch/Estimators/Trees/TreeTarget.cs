@@ -42,7 +42,7 @@ internal sealed class TreeTarget
             ];
         Begin = head.Type switch
         {
-            _ when target.Offsets is { } offsets => new double[offsets.Length / rows],
+            _ when target.Offsets is { } offsets => ShiftOf(offsets),
             _ when target.Probabilities is { } labels => SoftShares(head, labels, rows),
             FeatureType.Category when head.Classes.Count > 2 => ClassShares(head.Classes.Count),
             FeatureType.Category or FeatureType.Binary => [LogOdds()],
@@ -51,7 +51,7 @@ internal sealed class TreeTarget
             [
                 Math.Log(Math.Max(MinProbability, Mean() / Mean(row => target.ExposureOf(row)))),
             ],
-            _ => [head.Loss is LossKind.MeanSquared ? Mean() : At(head.Share ?? 0.5f)],
+            _ => [CenterOf(Values)],
         };
     }
 
@@ -140,13 +140,62 @@ internal sealed class TreeTarget
         return sum / all;
     }
 
-    /// <summary>Returns a quantile of the targets.</summary>
-    private double At(float share)
+    /// <summary>
+    /// Returns the constant that corrects an earlier model's scores. Trees alone would not learn it: with an L2 penalty, no split of equal
+    /// errors has a gain.
+    /// </summary>
+    private double[] ShiftOf(double[] offsets)
+    {
+        if (_head.VariancePower is not null)
+            return
+            [
+                LogRatio(Mean(), Mean(row => Math.Exp(offsets[row]) * _target.ExposureOf(row))),
+            ];
+        if (_head.Type is FeatureType.Number)
+            return [CenterOf([.. Values.Select((value, row) => (float)(value - offsets[row]))])];
+
+        var predicted = FittedTrees.Answer(_head, offsets).Values;
+        if (_head.Type is FeatureType.Binary)
+            return
+            [
+                LogRatio(Mean(), Mean(row => predicted[row]))
+                    - LogRatio(1 - Mean(), Mean(row => 1 - predicted[row])),
+            ];
+
+        var classes = _head.Classes.Count;
+        double[] shifts =
+        [
+            .. Enumerable
+                .Range(0, classes)
+                .Select(label =>
+                    LogRatio(
+                        Mean(row => Values[row] == label ? 1 : 0),
+                        Mean(row => predicted[(row * classes) + label])
+                    )
+                ),
+        ];
+        return shifts is [var first, var second] ? [second - first] : shifts;
+    }
+
+    /// <summary>One more row on either side keeps the ratio finite, and near 1 if there is little evidence.</summary>
+    private double LogRatio(double observed, double expected)
+    {
+        var oneRow = 1.0 / (Weights?.Sum() ?? Values.Length);
+        return Math.Log((observed + oneRow) / (expected + oneRow));
+    }
+
+    private double CenterOf(float[] numbers) =>
+        _head.Loss is LossKind.MeanSquared
+            ? Mean(row => numbers[row])
+            : At(numbers, _head.Share ?? 0.5f);
+
+    /// <summary>Returns a weighted quantile of one number per row.</summary>
+    private double At(float[] numbers, float share)
     {
         if (Weights is null)
-            return OrderStatistics.Quantile(Values, share);
+            return OrderStatistics.Quantile(numbers, share);
 
-        float[] values = [.. Values];
+        float[] values = [.. numbers];
         float[] weights = [.. Weights];
         Array.Sort(values, weights);
         var remaining = share * weights.Sum(weight => (double)weight);

@@ -19,8 +19,9 @@ internal sealed class TreeValidationScorer
         _head = head;
         _rows = rows;
         _index = index;
-        // Trees that are fitted onto offsets begin at 0.
-        _scores = rows.Targets[index].Offsets?.ToArray() ?? before.Predict(rows);
+        _scores = before.Predict(rows);
+        if (rows.Targets[index].Offsets is { } offsets)
+            _scores = [.. _scores.Zip(offsets, (score, offset) => score + offset)];
         Loss = Score();
     }
 

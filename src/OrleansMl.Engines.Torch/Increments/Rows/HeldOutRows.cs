@@ -19,20 +19,28 @@ internal sealed class HeldOutRows(
     /// <summary>More rows would not change a decision, and their predictions are stored with the version.</summary>
     private const int MaxRows = 20_000;
 
-    /// <summary>A retraining is scored on at least this many rows of a time split, however small the last append was.</summary>
-    private const int MinRetrainingRows = 100;
+    /// <summary>A split by time holds out at least this many rows if it has enough unseen ones, however small the last append was.</summary>
+    private const int MinRows = 100;
 
     /// <summary>Marks a part of an update's new rows.</summary>
-    public void MarkForUpdate(RowRoles[] roles)
+    /// <param name="roles">The roles of all rows.</param>
+    /// <param name="appended">The new rows without the old ones that the start version held out.</param>
+    public void MarkForUpdate(RowRoles[] roles, int appended)
     {
         var newest = NewestFirst(roles);
         var heldOut = newest.FindAll(row => rows[row].Split != DatasetSplits.Train);
         if (splits.Time is not null || splits.Validation + splits.Test == 0)
+            MarkNewest(
+                roles,
+                newest,
+                (int)Math.Min(Fraction * newest.Count, Math.Max(MinRows, Fraction * appended))
+            );
+        // A batch that has no training rows is held out like one without splits.
+        else if (heldOut.Count == newest.Count)
             MarkNewest(roles, newest, (int)(Fraction * newest.Count));
         else if (needsValidation)
             MarkSplits(roles, heldOut);
-        // Of a very small batch, every row may be in the test split.
-        else if (heldOut.Count < newest.Count)
+        else
             Mark(roles, heldOut, RowRoles.Test);
     }
 
@@ -48,7 +56,7 @@ internal sealed class HeldOutRows(
         }
 
         var last = rows.Max(row => row.Version);
-        var wanted = Math.Max(MinRetrainingRows, Fraction * rows.Count(row => row.Version == last));
+        var wanted = Math.Max(MinRows, Fraction * rows.Count(row => row.Version == last));
         var count = (int)Math.Min(wanted, test > 0 ? test : Fraction * rows.Count);
         MarkNewest(roles, newest, needsValidation ? 2 * count : count);
     }
@@ -77,12 +85,6 @@ internal sealed class HeldOutRows(
 
     private void MarkSplits(RowRoles[] roles, List<int> newest)
     {
-        if (
-            newest.Count == roles.Count(role => role == RowRoles.New)
-            && newest.TrueForAll(row => rows[row].Split != DatasetSplits.Train)
-        )
-            return;
-
         Mark(roles, newest.Where(row => rows[row].Split == DatasetSplits.Test), RowRoles.Test);
         if (needsValidation)
             Mark(

@@ -56,6 +56,9 @@ internal sealed record RefitRows(ScannedRow[] Rows, RowRoles[] Roles, int[] Ages
         return Array.ConvertAll(sample, row => OldRows[ClassOf(row)] / counts[ClassOf(row)]);
     }
 
+    /// <summary>Returns the size of a batch in periods, up to 1.</summary>
+    public double PeriodsOf(int[] rows) => Math.Min(1, (double)rows.Length / Horizon);
+
     /// <summary>Returns the ages of some rows, counted from the newest of them.</summary>
     public double[] AgesOf(int[] rows)
     {

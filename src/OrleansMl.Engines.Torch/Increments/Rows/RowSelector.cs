@@ -65,8 +65,12 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
 
         List<RowBlock> old = [.. byIsNew[false]];
         var oldRows = old.Sum(block => (long)block.Rows) + scannedNew.Count - count;
+        var appended = scannedNew.Count(row => row.Version > plan.Continuation!.Since);
         var horizon = (int)
-            Math.Max(count, Math.Min(MinHorizonFraction * oldRows, MaxWidenedHorizon));
+            Math.Max(
+                Math.Max(1, appended),
+                Math.Min(MinHorizonFraction * oldRows, MaxWidenedHorizon)
+            );
         var replay = plan.Update!.Replay;
         var recent = (int)
             Math.Clamp(((1 + recentHorizons) * horizon) - count, 0, replay / 2 ?? MaxSample);
@@ -81,7 +85,7 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
         ];
         var ages = RowAges.Of(rows, ClassesIn(rows));
         var roles = rows.Select(row => IsNew(row) ? RowRoles.New : RowRoles.None).ToArray();
-        HeldOutOf(rows, ages).MarkForUpdate(roles);
+        HeldOutOf(rows, ages).MarkForUpdate(roles, appended);
 
         var byIsUnseen = Enumerable
             .Range(0, rows.Count)

@@ -19,7 +19,9 @@ internal static class KernelPlanner
         if (config.Combiner.Kind is not CombinerKind.Kernel)
             return;
 
-        var keys = AutomaticSettings.StepKeys.Concat(["online", "privacy", "start_from"]);
+        var keys = AutomaticSettings.StepKeys.Concat(["online", "privacy"]);
+        if (!config.IsUpdate)
+            keys = keys.Append("start_from");
         if (config.Trainer.Optimizer.Kind is OptimizerKind.Newton)
             keys = keys.Except(["trainer.optimizer"]);
         foreach (var key in keys.Where(config.HasKey))
