@@ -149,7 +149,9 @@ def test_a_batch_of_only_a_new_class_is_learned_without_displacing_the_others(si
 @KINDS
 def test_sample_weights_decide_what_an_update_learns(silo, kind):
     def mixed(count, seed):
-        return pd.concat([rows(count, seed).assign(w=1.0), rows(count, seed + 50, shift=8).assign(w=0.001)]).sample(frac=1, random_state=0)
+        return pd.concat([rows(count, seed).assign(w=1.0), rows(count, seed + 50, shift=8).assign(w=0.001)]).sample(
+            frac=1, random_state=0
+        )
 
     subject = Subject(silo, mixed(1000, 0), {"sample_weight": "w"}, **kind)
     subject.train()
@@ -173,7 +175,9 @@ def test_every_loss_follows_a_shift(silo, kind, loss_type):
     updated = [subject.update(shops(1000, seed, shift=3)) for seed in (1, 2, 3)][-1]
 
     retrained = Subject(silo, shops(3000, 1, shift=3), {"loss": keys}, **kind).train()
-    ours, theirs = (mean_pinball_loss(fresh.y, each.predict(fresh).prediction, alpha=level) for each in (updated, retrained))
+    ours, theirs = (
+        mean_pinball_loss(fresh.y, each.predict(fresh).prediction, alpha=level) for each in (updated, retrained)
+    )
     assert ours < 1.12 * theirs
 
 
@@ -203,6 +207,20 @@ def test_a_batch_that_is_sorted_by_its_target_is_no_shift(silo, kind):
     first = subject.train()
 
     assert rmse(subject.update(rows(1000, 1).sort_values("y")), fresh) < 1.03 * rmse(first, fresh)
+
+
+@pytest.mark.parametrize("value", [-9999, 1e30])
+def test_a_sentinel_does_not_ruin_this_linear_update_or_the_next(silo, value):
+    subject = Subject(silo, rows(2000, 0))
+    subject.train()
+    batch = rows(400, 1)
+    batch.loc[::40, "a"] = value
+
+    spoiled = subject.update(batch)
+
+    assert "10 new rows whose 'a'" in subject.report
+    fresh = rows(2000, 99)
+    assert max(rmse(spoiled, fresh), rmse(subject.update(rows(400, 2)), fresh)) < 1.05
 
 
 def test_an_ensemble_is_updated_without_naming_its_members(silo):

@@ -35,7 +35,7 @@ public static class ComparedEvaluations
     }
 
     /// <summary>Returns some metrics of a comparison without slices, under the names that training and promotion rules use.</summary>
-    public static Dictionary<string, double> Metrics(
+    public static IReadOnlyDictionary<string, double> Metrics(
         ModelComparison scores,
         Func<SliceScore, IReadOnlyDictionary<string, double>> select
     )
@@ -81,7 +81,7 @@ public static class ComparedEvaluations
             Func<SliceScore, IReadOnlyDictionary<string, double>> select
         )
         {
-            var metrics = Metrics(scores, select);
+            var metrics = Metrics(scores, select).ToDictionary();
             var losses = scores.Slices.Select(slice => FindLoss(select(slice))).ToList();
             if (losses.TrueForAll(loss => loss is not null))
                 metrics[MetricNames.Loss] = losses.Sum(loss => loss!.Value);

@@ -15,15 +15,10 @@ internal sealed record Blend(Votes Correction, Votes Confidence, double LearnedR
 {
     private const string Kind = "blend.";
 
-    private static readonly Ballot CorrectionBallot = new(
-        [0, 0.25, 0.5, 0.75, 1, 1.25],
-        Prior: 0.7,
-        Memory: 0.85
-    );
-
     private static readonly Ballot ConfidenceBallot = new(
         [0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 1, 1.1],
         Prior: 1,
+        PriorWeight: 1,
         Memory: 0.7
     );
 
@@ -37,20 +32,20 @@ internal sealed record Blend(Votes Correction, Votes Confidence, double LearnedR
             : new(default, default, 0);
 
     /// <summary>Returns the correction's factor. It grows with the first period's rows, because a few rows are no reason to change a model.</summary>
-    public double CorrectionFactor(int horizon) =>
-        Correction.MeanWith(CorrectionBallot) * Math.Min(1, LearnedRows / horizon);
+    public double CorrectionFactor(Ballot ballot, int horizon) =>
+        Correction.MeanWith(ballot) * Math.Min(1, LearnedRows / horizon);
 
     /// <summary>Adds a batch's vote on the correction's factor.</summary>
+    /// <param name="ballot">The factors.</param>
     /// <param name="lossOf">Returns the batch's loss with a factor.</param>
     /// <param name="periods">The size of the batch, from 0 to 1.</param>
-    public Blend VoteOnCorrection(Func<double, double> lossOf, double periods) =>
+    public Blend VoteOnCorrection(Ballot ballot, Func<double, double> lossOf, double periods) =>
         this with
         {
-            Correction = Correction.Add(CorrectionBallot, lossOf, periods),
+            Correction = Correction.Add(ballot, lossOf, periods),
         };
 
     /// <summary>Adds a batch's vote on the factor of the logits.</summary>
-    /// <inheritdoc cref="VoteOnCorrection"/>
     public Blend VoteOnConfidence(Func<double, double> lossOf, double periods) =>
         this with
         {

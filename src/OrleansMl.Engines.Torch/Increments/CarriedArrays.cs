@@ -8,11 +8,14 @@ namespace OrleansMl.Engines.Torch.Increments;
 /// <summary>The statistics that an update left for the next. A version without them, such as a first one, counts as its own stable model.</summary>
 internal sealed class CarriedArrays
 {
-    /// <summary>The prefix of the model of all rows.</summary>
+    /// <summary>The prefix of the model that the next update continues from.</summary>
     public const string Stable = "stable.";
 
     /// <summary>The prefix of the correction for recent rows.</summary>
     public const string Recent = "recent.";
+
+    /// <summary>The prefix of the correction for all rows alike.</summary>
+    public const string LongRun = "long_run.";
 
     private readonly SafetensorsFile _weights;
     private readonly SafetensorsFile? _carried;

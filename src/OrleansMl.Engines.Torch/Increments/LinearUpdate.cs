@@ -43,6 +43,13 @@ internal sealed class LinearUpdate(
     /// <summary>Keeps the correction from learning rare values and terms a second time.</summary>
     private const double RarePenaltyFactor = 64;
 
+    private static readonly Ballot Factors = new(
+        [0, 0.25, 0.5, 0.75, 1, 1.25],
+        Prior: 0.7,
+        PriorWeight: 1,
+        Memory: 0.85
+    );
+
     private static readonly InputPlan Trend = new(
         "?trend",
         "",
@@ -105,10 +112,10 @@ internal sealed class LinearUpdate(
         var blends = Vote(earlier, learned);
         var served = recent is null
             ? stable
-            : Add(stable, head => blends[head].CorrectionFactor(rows.Horizon), recent);
+            : Add(stable, head => blends[head].CorrectionFactor(Factors, rows.Horizon), recent);
         return new(ToModel(served, step.Notes))
         {
-            Stable = ToModel(stable),
+            LongRun = ToModel(stable),
             Carried =
             [
                 .. ToArrays(CarriedArrays.Stable, stable),
@@ -143,7 +150,7 @@ internal sealed class LinearUpdate(
     )
     {
         var learned = RowTables.Thin(rows.Learned(isServed, RowRoles.Recent), MaxRecentRows);
-        var ages = Array.ConvertAll(rows.AgesOf(learned), age => age / rows.Horizon);
+        var ages = rows.PeriodsAgo(learned);
         var weights = Array.ConvertAll(
             ages,
             age =>
@@ -242,6 +249,7 @@ internal sealed class LinearUpdate(
             .. blends.Select(
                 (blend, i) =>
                     blend.VoteOnCorrection(
+                        Factors,
                         tried =>
                             batch.Loss(Model, i, RowTables.Add(stable[i], tried, correction[i])),
                         periods

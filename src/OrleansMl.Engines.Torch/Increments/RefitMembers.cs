@@ -68,7 +68,11 @@ internal sealed class RefitMembers
             if (carried is null || member.NeedsTorch())
                 return new RetrainedMember(member, table, Rows, trainer);
             if (member.Model.Trees is null)
-                return new LinearUpdate(member, table, Rows, carried, pulse);
+            {
+                var extreme = ExtremeInputs.Find(member.Model, table, Rows);
+                Notes.AddRange(extreme.Notes);
+                return new LinearUpdate(member, table, extreme.Rows, carried, pulse);
+            }
 
             var means = new UpdatedMeans(
                 member,
@@ -84,6 +88,9 @@ internal sealed class RefitMembers
     public IReadOnlyList<IRefittedMember> Members { get; }
 
     public RefitRows Rows { get; }
+
+    /// <summary>The warnings about rows that a member leaves out.</summary>
+    public List<string> Notes { get; } = [];
 
     /// <summary>The inputs of the first rows, as a caller would send them.</summary>
     public IReadOnlyList<InferenceTensor> RawInputs { get; }

@@ -8,6 +8,7 @@ using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Estimators;
+using OrleansMl.Engines.Torch.Estimators.Trees;
 using OrleansMl.Engines.Torch.Increments.Rows;
 using OrleansMl.Engines.Torch.Training;
 
@@ -97,9 +98,13 @@ internal sealed class RefitTraining : ITrainingAttempt
     public double Seconds => _clock.Seconds;
 
     public IReadOnlyList<string> Notes =>
-        [.. _notes.Union(_served.SelectMany(fit => fit.Model.Notes))];
+        [.. _notes.Union(_members.Notes).Union(_served.SelectMany(fit => fit.Model.Notes))];
 
     public ModelPlan Model { get; private set; }
+
+    /// <summary>Target means hold the labels of learned rows, so predictions for those rows say little.</summary>
+    private bool HasTargetMeans =>
+        _members.Plans.Any(member => TargetEncoding.EncodedInputs(member.Plan.Model).Count > 0);
 
     private RefitRows Rows => _members.Rows;
 
@@ -204,7 +209,11 @@ internal sealed class RefitTraining : ITrainingAttempt
             && _members.LossOf(_judged.Select(fit => fit.Model), heldOut) is var judged
             && (
                 !double.IsFinite(served)
-                || (heldOut.Length >= MinComparedRows && served > MaxRefitLossRatio * judged)
+                || (
+                    heldOut.Length >= MinComparedRows
+                    && !HasTargetMeans
+                    && served > MaxRefitLossRatio * judged
+                )
             )
         )
         {
@@ -229,14 +238,14 @@ internal sealed class RefitTraining : ITrainingAttempt
             );
 
         var test = Rows.With(RowRoles.Test);
-        if (test.Length < MinComparedRows || _judged.All(fit => fit.Stable is null))
+        if (test.Length < MinComparedRows || _judged.All(fit => fit.LongRun is null))
             return;
 
-        var stable = _members.LossOf(_judged.Select(fit => fit.Stable ?? fit.Model), test);
+        var longRun = _members.LossOf(_judged.Select(fit => fit.LongRun ?? fit.Model), test);
         var corrected = _members.LossOf(_judged.Select(fit => fit.Model), test);
-        if (corrected < ShiftLossRatio * stable)
+        if (corrected < ShiftLossRatio * longRun)
             _notes.Add(
-                $"The new rows show a shift, which the update follows: favoring recent rows lowers the loss on the {test.Length:N0} test rows by {100 * (1 - (corrected / stable)):0}%. If no change was expected, check the rows."
+                $"The new rows show a shift, which the update follows: favoring recent rows lowers the loss on the {test.Length:N0} test rows by {100 * (1 - (corrected / longRun)):0}%. If no change was expected, check the rows."
             );
     }
 

@@ -6,7 +6,8 @@ internal readonly record struct Votes(double Sum, double Weight)
     /// <summary>A vote counts half if the losses of the choices differ by this fraction.</summary>
     private const double ClearDifference = 0.02;
 
-    public double MeanWith(Ballot ballot) => (Sum + ballot.Prior) / (Weight + 1);
+    public double MeanWith(Ballot ballot) =>
+        (Sum + (ballot.Prior * ballot.PriorWeight)) / (Weight + ballot.PriorWeight);
 
     /// <summary>Adds the vote of a batch whose size is a fraction of a period.</summary>
     public Votes Add(Ballot ballot, Func<double, double> lossOf, double periods)

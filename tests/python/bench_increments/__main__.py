@@ -34,7 +34,10 @@ def geometric_mean(values) -> float:
 
 
 def report(row: dict) -> dict:
-    print("  ".join(f"{key}={value:.4g}" if isinstance(value, float) else f"{key}={value}" for key, value in row.items()), flush=True)
+    print(
+        "  ".join(f"{key}={value:.4g}" if isinstance(value, float) else f"{key}={value}" for key, value in row.items()),
+        flush=True,
+    )
     return row
 
 
@@ -58,7 +61,13 @@ def drift(client, tables: list[Table], options) -> tuple[list[dict], bool]:
             report({"table": table.name, "model": kind, **losses})
             for by_time in (False, True):
                 result = replay(client, table, kind, by_time)
-                row = {"table": table.name, "model": kind, "time": by_time, "loss": result.latest, "ratio": result.latest / best}
+                row = {
+                    "table": table.name,
+                    "model": kind,
+                    "time": by_time,
+                    "loss": result.latest,
+                    "ratio": result.latest / best,
+                }
                 row["champion"] = result.champion / result.latest
                 row["rejected"] = sum(not each.promoted for each in result.decisions)
                 row["worse passed"] = sum(each.promoted and each.ratio > WORSE for each in result.decisions)
@@ -75,7 +84,9 @@ def shuffled(client, tables: list[Table], options) -> tuple[list[dict], bool]:
     rows = []
     for table in map(Table.shuffled, tables):
         for kind in options.kinds:
-            ratio = replay(client, table, kind, by_time=False).latest / references.replay(table, kind, references.RETRAINED)
+            ratio = replay(client, table, kind, by_time=False).latest / references.replay(
+                table, kind, references.RETRAINED
+            )
             rows.append(report({"shuffled": table.name, "model": kind, "ratio": ratio}))
 
     ratios = pd.DataFrame(rows).groupby("model").ratio.agg([geometric_mean, "max"])
@@ -89,7 +100,9 @@ def worse(client, tables: list[Table], _) -> tuple[list[dict], bool]:
     for table in map(Table.shuffled, tables):
         for rate in (0.1, 0.5):
             keys = {"trees": OVERFITTED | {"learning_rate": rate}}
-            rows += [vars(each) | {"table": table.name} for each in replay(client, table, "trees", False, keys).decisions]
+            rows += [
+                vars(each) | {"table": table.name} for each in replay(client, table, "trees", False, keys).decisions
+            ]
 
     frame = pd.DataFrame(rows).query("ratio >= @WORSE")
     judged = frame[frame.rows >= MIN_JUDGING_ROWS]

@@ -22,8 +22,12 @@ def draw(count: int, seed: int) -> pd.DataFrame:
     codes = [random.integers(levels, size=count) for levels in LEVELS]
     score = x[0] * x[1] + np.sin(2 * x[2]) + np.abs(x[3]) - 1 + (x[4] > 0.5) * x[5] + 0.3 * x[6:10].sum(axis=0)
     score += sum(0.5 * np.sin(code) for code in codes) + 0.4 * (codes[0] - 1.5) * x[10]
-    columns = {f"x{i}": values for i, values in enumerate(x)} | {f"c{i}": np.char.add("v", code.astype(str)) for i, code in enumerate(codes)}
-    return pd.DataFrame(columns | {POSITION: 0, TARGET: np.where(score + random.logistic(size=count) > 0, "up", "down")})
+    columns = {f"x{i}": values for i, values in enumerate(x)} | {
+        f"c{i}": np.char.add("v", code.astype(str)) for i, code in enumerate(codes)
+    }
+    return pd.DataFrame(
+        columns | {POSITION: 0, TARGET: np.where(score + random.logistic(size=count) > 0, "up", "down")}
+    )
 
 
 def measure(silo: Silo, client: orleansml.Client, kind: str, rows: int, updates: int) -> tuple[dict, bool]:

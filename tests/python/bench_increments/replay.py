@@ -58,7 +58,9 @@ class Subject:
         predicted = version.predict(rows[self.table.inputs])
         if self.table.classes is None:
             return predicted.prediction.to_numpy(float)
-        return predicted.reindex(columns=[f"probability_{label}" for label in self.table.classes], fill_value=0).to_numpy()
+        return predicted.reindex(
+            columns=[f"probability_{label}" for label in self.table.classes], fill_value=0
+        ).to_numpy()
 
 
 @dataclass

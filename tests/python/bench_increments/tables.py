@@ -148,6 +148,45 @@ def crashes(rows: pd.DataFrame) -> pd.DataFrame:
     return pick(rows, flag(rows.injSeverity >= 3), "frontal ageOFocc yearVeh deploy", "dvcat seatbelt sex occRole")[::2]
 
 
+def building(rows: pd.DataFrame) -> pd.DataFrame:
+    return pick(with_clock(rows, "timestamp"), rows.building_1, "building_2", "hour weekday")
+
+
+def rain(rows: pd.DataFrame) -> pd.DataFrame:
+    rows = rows.sort_values("time_hour", kind="stable")
+    return pick(rows, flag(rows.precip > 0), "temp dewp humid wind_speed visib", "origin")[::3]
+
+
+def salaries(rows: pd.DataFrame) -> pd.DataFrame:
+    rows = rows.sort_values("yearID", kind="stable")
+    rows = rows.assign(seasons=rows.groupby("playerID").cumcount())
+    return pick(rows, np.log(rows.salary.clip(lower=1e4)), "seasons", "teamID lgID")[::3]
+
+
+def police(rows: pd.DataFrame) -> pd.DataFrame:
+    rows = rows.sort_values("response_datetime", kind="stable")
+    return pick(rows, flag(rows.force_type == "Bodily Force"), "age", "is_911_call sex race precinct")
+
+
+def doctors(rows: pd.DataFrame) -> pd.DataFrame:
+    rows = rows.sort_values("year", kind="stable")
+    return pick(rows, rows.docvis, "age outwork female married kids hhninc educ")[::2]
+
+
+def emissions(rows: pd.DataFrame) -> pd.DataFrame:
+    return pick(rows, rows.LNOx, "LNOxEm sqrtWS")
+
+
+def earnings(rows: pd.DataFrame) -> pd.DataFrame:
+    rows = rows.sort_values("year", kind="stable")
+    return pick(rows, rows.earnings, "age", "gender degree")[::2]
+
+
+def strikes(rows: pd.DataFrame) -> pd.DataFrame:
+    rows = rows.iloc[np.argsort(pd.to_datetime(rows.date).to_numpy(), kind="stable")]
+    return pick(rows, flag(rows.effect.notna()), "height speed ac_mass num_engs", "time_of_day phase_of_flt sky")
+
+
 Reader = tuple[str, Callable[[pd.DataFrame], pd.DataFrame]]
 
 # The update methods were designed on these tables.
@@ -162,9 +201,6 @@ DESIGN: dict[str, Reader] = {
     "flights": ("nycflights", flights),
     "wages": ("nlswork", wages),
     "diamonds": ("diamonds", diamonds),
-}
-
-HELD_OUT: dict[str, Reader] = {
     "air": ("air_quality_valencia_no_missing", air),
     "hotel": ("hotel_rates", hotel),
     "chicago": ("Chicago", chicago),
@@ -173,6 +209,17 @@ HELD_OUT: dict[str, Reader] = {
     "football": ("Bundesliga", football),
     "vocabulary": ("GSSvocab", vocabulary),
     "crashes": ("nassCDS", crashes),
+}
+
+HELD_OUT: dict[str, Reader] = {
+    "building": ("bdg2_hourly_sample", building),
+    "rain": ("nycweather", rain),
+    "salaries": ("Salaries", salaries),
+    "police": ("mn_police_use_of_force", police),
+    "doctors": ("rwm5yr", doctors),
+    "emissions": ("NOxEmissions", emissions),
+    "earnings": ("CPSSW9204", earnings),
+    "strikes": ("birds", strikes),
 }
 
 TABLES = DESIGN | HELD_OUT

@@ -28,11 +28,6 @@ internal static class AutomaticSettings
     /// <summary>The per-row overhead in addition to the inputs. It also bounds rows × outputs, which are held in memory.</summary>
     private const long MinWidth = 8;
 
-    /// <summary>By default, as many old rows are replayed as there are new ones, within these bounds.</summary>
-    private const int MinReplay = 5_000;
-
-    private const int MaxReplay = 100_000;
-
     /// <summary>Keys that apply only to gradient descent. Setting one selects it.</summary>
     public static readonly string[] StepKeys =
     [
@@ -61,7 +56,7 @@ internal static class AutomaticSettings
             return
                 config is { ModelType: ModelType.Trees, Rows: TrainingRowScope.New }
                 && start is not null
-                ? Replay(config, dataset, start)
+                ? ReplayDefaults.Replay(config, dataset, start)
                 : (config, []);
         var (shaped, shape) = config.LearnsRepresentation
             ? RepresentationKeys.Decide(config, dataset, start)
@@ -112,8 +107,8 @@ internal static class AutomaticSettings
         List<ChosenKey> replay = [];
         if (config.Rows is TrainingRowScope.New)
         {
-            (config, replay) = Replay(config, dataset, start);
-            rows = Math.Min(all, RowsOfIncrement(config, dataset, start));
+            (config, replay) = ReplayDefaults.Replay(config, dataset, start);
+            rows = Math.Min(all, ReplayDefaults.RowsOfIncrement(config, dataset, start));
         }
         var (decided, chosen) = Step(
             config,
@@ -404,8 +399,8 @@ internal static class AutomaticSettings
         ModelStart start
     )
     {
-        (config, var chosen) = Replay(config, dataset, start);
-        var rows = RowsOfIncrement(config, dataset, start);
+        (config, var chosen) = ReplayDefaults.Replay(config, dataset, start);
+        var rows = ReplayDefaults.RowsOfIncrement(config, dataset, start);
         var trainer = config.Trainer;
         if (!config.HasKey("trainer.batch_size"))
         {
@@ -432,32 +427,6 @@ internal static class AutomaticSettings
         }
         return (config with { Trainer = trainer }, chosen);
     }
-
-    /// <summary>Replays old rows with the new ones, unless another setting prevents forgetting.</summary>
-    public static (TrainingConfig Config, List<ChosenKey> Chosen) Replay(
-        TrainingConfig config,
-        DatasetManifest dataset,
-        ModelStart start
-    )
-    {
-        if (config is not { Replay: null, Consolidation: 0, Distillation: 0, IsUpdate: false })
-            return (config, []);
-        var rows = (int)Math.Clamp(NewTrainingRows(dataset, start), MinReplay, MaxReplay);
-        return (config with { Replay = rows }, [new ChosenKey("replay", Write(rows))]);
-    }
-
-    private static long RowsOfIncrement(
-        TrainingConfig config,
-        DatasetManifest dataset,
-        ModelStart start
-    ) => NewTrainingRows(dataset, start) + (config.Replay ?? (config.IsUpdate ? MinReplay : 0));
-
-    /// <summary>Estimates the training rows that a dataset gained since a version was trained.</summary>
-    public static long NewTrainingRows(DatasetManifest dataset, ModelStart start) =>
-        (long)(
-            start.NewRowsOf(dataset)
-            * ((double)RowsOf(dataset, "train") / Math.Max(1, dataset.Rows))
-        );
 
     /// <summary>Checks whether the input is categorical and has no configured encoder.</summary>
     private static bool IsOpen(TrainingConfig config, int input) =>
@@ -495,7 +464,7 @@ internal static class AutomaticSettings
             : 1
         );
 
-    private static long RowsOf(DatasetManifest dataset, string split) =>
+    public static long RowsOf(DatasetManifest dataset, string split) =>
         dataset.Statistics.FirstOrDefault(s => s.Split == split)?.Rows ?? 0;
 
     private static string Write(IFormattable value) =>

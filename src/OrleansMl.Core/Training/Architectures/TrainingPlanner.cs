@@ -85,7 +85,7 @@ public static class TrainingPlanner
         }
 
         (config, var allRowsNew) = StartRules.ResolveNewRows(config, start);
-        (config, var refitNotes) = RefitRules.Resolve(config, start, reading);
+        (config, var refitNotes) = RefitRules.Resolve(config, dataset, start, reading);
         var stored = (Dataset: dataset, Start: start);
         if (config.Refit is true)
             dataset = RefitRules.WithAllRowsTrained(dataset);

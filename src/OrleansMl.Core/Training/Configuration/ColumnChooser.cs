@@ -118,10 +118,11 @@ public static class ColumnChooser
                 keepsConstantNumbers && column.Kind is ColumnKind.Number or ColumnKind.Integer
             );
 
-            // No held-out row has a group that training has seen.
+            // No held-out row has a group or a time that training has seen.
             return
                 revision >= DefaultsRevisions.CountedVocabularies
                 && column.Name != dataset.Splits.Group
+                && column.Name != dataset.Splits.Time
                 && mayBeId?.Invoke(column) is not false
                 ? RepeatedIds.Revise(choice, column, train)
                 : choice;

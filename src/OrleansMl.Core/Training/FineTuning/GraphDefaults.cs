@@ -102,11 +102,11 @@ internal static class GraphDefaults
         if (start is null || config.Rows is not TrainingRowScope.New)
             return (config, [], rows);
 
-        (config, var chosen) = AutomaticSettings.Replay(config, dataset, start);
+        (config, var chosen) = ReplayDefaults.Replay(config, dataset, start);
         return (
             config,
             chosen,
-            Math.Min(rows, AutomaticSettings.NewTrainingRows(dataset, start) + (config.Replay ?? 0))
+            Math.Min(rows, ReplayDefaults.NewTrainingRows(dataset, start) + (config.Replay ?? 0))
         );
     }
 

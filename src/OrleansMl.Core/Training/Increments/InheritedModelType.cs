@@ -4,9 +4,11 @@ using OrleansMl.Core.Training.Configuration.Kinds;
 
 namespace OrleansMl.Core.Training.Increments;
 
-/// <summary>Gives an update the model type of its start version, so that the result of a search can be updated without knowing it.</summary>
+/// <summary>Gives an update the model type and inputs of its start version, so that the result of a search can be updated without knowing it.</summary>
 internal static class InheritedModelType
 {
+    private const string Inputs = "input_features";
+
     private static readonly string[] ModelKeys = ["members", "trees", "combiner", "trainer"];
 
     /// <summary>Returns whether a configuration leaves its model to the start version.</summary>
@@ -22,6 +24,11 @@ internal static class InheritedModelType
             return config.Source;
 
         var root = Read(config.Source);
+        // A search may have left columns out, and adding them would break the version's callers.
+        if (root.Find(Inputs) is ScalarNode { Text: "all" })
+            root = (MappingNode)
+                DocumentWriter.Put(root, Inputs, Read(earlier.Source).Find(Inputs)!);
+
         var own = root.Entries.Where(entry => entry.Key.Text != "model_type").ToList();
         own.AddRange(
             inherited.Where(entry =>

@@ -4,6 +4,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Increments;
@@ -16,6 +17,7 @@ internal static class RefitRules
     /// <summary>Returns the configuration with <see cref="TrainingConfig.Refit"/> decided, and the notes on what that changed.</summary>
     public static (TrainingConfig Config, IReadOnlyList<string> Notes) Resolve(
         TrainingConfig config,
+        DatasetManifest dataset,
         ModelStart? start,
         PlanReading reading
     )
@@ -27,6 +29,21 @@ internal static class RefitRules
 
         var isDefault =
             config is { Refit: null, Rows: TrainingRowScope.New } && !TakesSteps(config);
+        if (
+            isDefault
+            && obstacle is null
+            && config.Members.Count == 0
+            && NeedsForgetting(config, dataset)
+        )
+            return (
+                config with
+                {
+                    Refit = false,
+                },
+                [
+                    "A promotion rule needs 'forgetting', so this run leaves the newest rows of the split by time unseen. For an update that learns them, remove that rule.",
+                ]
+            );
         if (obstacle is not null || !(isRequested || isDefault))
         {
             RequireNoUpdateKeys(config, obstacle, reading);
@@ -61,7 +78,11 @@ internal static class RefitRules
             );
         return dataset with
         {
-            Statistics = [.. all, .. dataset.Statistics.Where(split => split.Split != Train)],
+            Statistics =
+            [
+                .. all,
+                .. dataset.Statistics.Where(split => split.Split != Train).Select(WithoutMissing),
+            ],
         };
     }
 
@@ -87,6 +108,21 @@ internal static class RefitRules
                 "this model does not support row weights; use model_type: trees, or a linear model that is solved with the newton optimizer."
             );
     }
+
+    // The planner adds up the missing values of all splits.
+    private static SplitStatistics WithoutMissing(SplitStatistics split) =>
+        split with
+        {
+            Columns = [.. split.Columns.Select(column => column with { Missing = 0 })],
+        };
+
+    /// <summary>An update of a split by time learns every row, which leaves no old test rows for that metric.</summary>
+    private static bool NeedsForgetting(TrainingConfig config, DatasetManifest dataset) =>
+        dataset.Splits.Time is not null
+        && config.Promotion?.When.Any(rule =>
+            rule.Contains(MetricNames.Forgetting, StringComparison.Ordinal)
+        )
+            is true;
 
     private static bool TakesSteps(TrainingConfig config) =>
         config.Trainer.Optimizer.Kind is not OptimizerKind.Newton

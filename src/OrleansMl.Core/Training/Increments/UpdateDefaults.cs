@@ -15,10 +15,11 @@ public static class UpdateDefaults
     private const double StablePenalty = 5;
 
     // The correction learns from few rows, so its trees are small.
-    private const int RecentRounds = 40;
+    private const int RecentRounds = 20;
     private const double RecentRate = 0.2;
     private const double RecentPenalty = 1;
     private const int RecentLeaves = 10;
+    private const int LongRunLeaves = 15;
     private const int RecentRowsPerLeaf = 10;
     private const double RecentFeatureFraction = 0.8;
 
@@ -41,7 +42,7 @@ public static class UpdateDefaults
             Math.Min(RecentRounds, rounds / 2),
             RecentRounds
         );
-        return plan with
+        plan = plan with
         {
             HasFixedRounds = config.HasKey("trees.num_iterations"),
             StableTrees = trees with
@@ -73,6 +74,20 @@ public static class UpdateDefaults
                     Math.Min(trees.FeatureFraction, RecentFeatureFraction)
                 ),
                 EarlyStoppingRounds = null,
+            },
+        };
+
+        return plan with
+        {
+            LongRunTrees = plan.RecentTrees! with
+            {
+                LambdaL2 = plan.StableTrees!.LambdaL2,
+                MinDataInLeaf = trees.MinDataInLeaf,
+                NumLeaves = Choose(
+                    "num_leaves",
+                    trees.NumLeaves,
+                    Math.Min(trees.NumLeaves, LongRunLeaves)
+                ),
             },
         };
 

@@ -11,8 +11,11 @@ public sealed record UpdatePlan
     /// <summary>The settings of the trees that join the stable model; null for other models.</summary>
     public TreesConfig? StableTrees { get; init; }
 
-    /// <summary>The settings of the correction's trees; null for other models.</summary>
+    /// <summary>The settings of the trees that correct the stable model toward recent rows; null for other models.</summary>
     public TreesConfig? RecentTrees { get; init; }
+
+    /// <summary>The settings of the trees that correct the stable model toward all rows alike; null for other models.</summary>
+    public TreesConfig? LongRunTrees { get; init; }
 
     /// <summary>Whether the configuration sets the number of new trees, which otherwise falls with the fraction of new rows.</summary>
     public bool HasFixedRounds { get; init; }

@@ -66,5 +66,18 @@ internal sealed record RefitRows(ScannedRow[] Rows, RowRoles[] Roles, int[] Ages
         return Array.ConvertAll(rows, row => (double)Ages[row] - newest);
     }
 
+    /// <summary>Returns those ages in periods.</summary>
+    public double[] PeriodsAgo(int[] rows) => Array.ConvertAll(AgesOf(rows), age => age / Horizon);
+
+    /// <summary>Returns the weights with which some new and sampled rows represent all rows alike. Their mean is 1.</summary>
+    public double[] RepresentativeWeights(int[] rows)
+    {
+        var sample = With(RowRoles.Sample);
+        var represented = sample.Zip(SampleWeights(sample)).ToDictionary();
+        var weights = Array.ConvertAll(rows, row => represented.GetValueOrDefault(row, 1));
+        var mean = weights.Average();
+        return Array.ConvertAll(weights, weight => weight / mean);
+    }
+
     private double ClassOf(int row) => HasClasses ? Rows[row].Target : 0;
 }

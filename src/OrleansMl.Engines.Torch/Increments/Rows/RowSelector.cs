@@ -87,23 +87,9 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
         var roles = rows.Select(row => IsNew(row) ? RowRoles.New : RowRoles.None).ToArray();
         HeldOutOf(rows, ages).MarkForUpdate(roles, appended);
 
-        var byIsUnseen = Enumerable
-            .Range(0, rows.Count)
-            .Where(row => roles[row] == RowRoles.None)
-            .ToLookup(row => IsUnseenTest(rows[row]));
-        var hasTestRows = roles.Count(role => role.HasFlag(RowRoles.Test)) >= MinTestRows;
-        Mark(
-            byIsUnseen[true].OrderBy(KeyOf).Take(MaxEarlierTestRows),
-            hasTestRows ? RowRoles.EarlierTest : RowRoles.Test
-        );
-        Mark(byIsUnseen[false].OrderBy(row => ages[row]).Take(recent), RowRoles.Recent);
-        Mark(
-            Draw([.. byIsUnseen[false].OrderBy(KeyOf)], row => ClassOf(rows[row]), sample),
-            RowRoles.Sample
-        );
-
+        var learnable = MarkOldRows(rows, ages, roles, recent, sample);
         var scannedOld = blocks.Sum(block => (long)block.Rows) + scannedNew.Count - count;
-        var totals = byIsUnseen[false]
+        var totals = learnable
             .CountBy(row => ClassOf(rows[row]))
             .ToDictionary(pair => pair.Key, pair => (double)pair.Value * oldRows / scannedOld);
         var present = rows.Where(IsNew).Select(ClassOf).ToHashSet();
@@ -122,6 +108,32 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
                 !present.Contains(total.Key) && count * total.Value / all >= MinExpectedRows
             ),
         };
+    }
+
+    /// <summary>Gives the old rows their roles, and returns those that an update may learn.</summary>
+    private IEnumerable<int> MarkOldRows(
+        List<ScannedRow> rows,
+        int[] ages,
+        RowRoles[] roles,
+        int recent,
+        int sample
+    )
+    {
+        var byIsUnseen = Enumerable
+            .Range(0, rows.Count)
+            .Where(row => roles[row] == RowRoles.None)
+            .ToLookup(row => IsUnseenTest(rows[row]));
+        var hasTestRows = roles.Count(role => role.HasFlag(RowRoles.Test)) >= MinTestRows;
+        Mark(
+            byIsUnseen[true].OrderBy(KeyOf).Take(MaxEarlierTestRows),
+            hasTestRows ? RowRoles.EarlierTest : RowRoles.Test
+        );
+        Mark(byIsUnseen[false].OrderBy(row => ages[row]).Take(recent), RowRoles.Recent);
+        Mark(
+            Draw([.. byIsUnseen[false].OrderBy(KeyOf)], row => ClassOf(rows[row]), sample),
+            RowRoles.Sample
+        );
+        return byIsUnseen[false];
 
         ulong KeyOf(int row) => RandomKey(rows[row].Position);
 

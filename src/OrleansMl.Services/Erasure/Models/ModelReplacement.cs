@@ -204,7 +204,8 @@ internal sealed class ModelReplacement(
             lineage.Config!,
             lineage.Data?.Source ?? lineage.Dataset!.Value,
             start,
-            start == lineage.Parent
+            start == lineage.Parent,
+            refits: version.Judged is not null
         );
         var submitted = await runs.SubmitAsync(
             yaml,

@@ -23,11 +23,13 @@ internal static class RetrainingConfig
     /// <param name="dataset">The dataset version to train on.</param>
     /// <param name="start">The nearest unaffected ancestor; null to train from scratch.</param>
     /// <param name="isParent">Whether the version itself started from that ancestor.</param>
+    /// <param name="refits">Whether the version has learned its held-out rows, which its replacement then must too.</param>
     public static string Create(
         string yaml,
         DatasetVersionId dataset,
         ModelVersionId? start,
-        bool isParent
+        bool isParent,
+        bool refits
     )
     {
         var limits = TrainingConfigLimits.Default;
@@ -36,6 +38,7 @@ internal static class RetrainingConfig
         string[] removed =
         [
             "promotion",
+            .. refits ? (string[])["cross_validation"] : [],
             .. isParent ? [] : IncrementalKeys.Where(key => start is null || key != "start_from"),
         ];
 
@@ -47,6 +50,12 @@ internal static class RetrainingConfig
             "dataset",
             new ScalarNode(1, 1, $"{dataset}", Quoted: true)
         );
+        if (refits)
+            config = DocumentWriter.Put(
+                config,
+                "refit",
+                new ScalarNode(1, 1, "true", Quoted: false)
+            );
         if (start is not null)
             config = DocumentWriter.Put(
                 config,
