@@ -47,7 +47,8 @@ internal sealed record TreeGrowth(int Rounds, double Strength, bool UsesAges)
         var wanted =
             Math.Round(RoundsPerGrowth * Math.Log(old + added.Length))
             - Math.Round(RoundsPerGrowth * Math.Log(old));
-        if (votes.MeanWith(TreeParts.BallotOf(hasLongRun: true)) >= LastingDrift)
+        var drift = votes.MeanWith(TreeParts.BallotOf(plan.Model.Heads[0], hasLongRun: true));
+        if (drift >= LastingDrift)
             wanted = Math.Max(wanted, Math.Ceiling(settings.NumIterations * rows.PeriodsOf(added)));
 
         var rounds =
@@ -58,11 +59,13 @@ internal sealed record TreeGrowth(int Rounds, double Strength, bool UsesAges)
             1,
             rounds * settings.LearningRate / (UpdateDefaults.Rounds * UpdateDefaults.StableRate)
         );
+        // The newest rows hold few of a rare class, and with class weights the trees would take that for a change.
         var usesAges =
             strength >= MinStrength
             && !rows.LacksClass
+            && plan.Model.Heads.All(head => head.ClassWeights.Count == 0)
             && rows.PeriodsOf(added) >= MinStrength
-            && votes.MeanWith(TreeParts.BallotOf(hasLongRun: true)) > PassingDrift
+            && drift > PassingDrift
             && !HasManyNewValues(plan, table, RowTables.Thin(added));
         return new(rounds, strength, usesAges);
     }

@@ -26,8 +26,14 @@ internal sealed record TreeParts(HeadTrees Stable, HeadTrees? Recent, HeadTrees?
         Prior = 0.7,
     };
 
-    /// <summary>Returns the ballot on the factor of the corrections.</summary>
-    public static Ballot BallotOf(bool hasLongRun) => hasLongRun ? BothWays : RecentOnly;
+    /// <summary>
+    /// Returns the ballot on the factor of the corrections. With class weights, a correction rests on a few rare rows, so it needs votes.
+    /// </summary>
+    public static Ballot BallotOf(HeadPlan head, bool hasLongRun)
+    {
+        var ballot = hasLongRun ? BothWays : RecentOnly;
+        return head.ClassWeights.Count > 0 ? ballot with { Prior = 0 } : ballot;
+    }
 
     /// <summary>Adds a correction, and moves the scores toward a constant.</summary>
     /// <param name="factor">The correction's factor.</param>

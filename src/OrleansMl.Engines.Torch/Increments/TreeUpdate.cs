@@ -77,7 +77,8 @@ internal sealed class TreeUpdate(
         var parts = Grow(sample, learned, isServed);
         return new(
             ToModel(i =>
-                blends[i].CorrectionFactor(TreeParts.BallotOf(_growth.IsStrong), rows.Horizon)
+                blends[i]
+                    .CorrectionFactor(TreeParts.BallotOf(Heads[i], _growth.IsStrong), rows.Horizon)
             )
         )
         {
@@ -233,7 +234,7 @@ internal sealed class TreeUpdate(
             )
                 return blend;
 
-            var ballot = TreeParts.BallotOf(parts.LongRun is not null);
+            var ballot = TreeParts.BallotOf(head, parts.LongRun is not null);
             var score = parts.Score(batch, targets[index].Begin);
             blend = blend.VoteOnCorrection(
                 ballot,

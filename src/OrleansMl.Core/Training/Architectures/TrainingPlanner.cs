@@ -348,7 +348,7 @@ public static class TrainingPlanner
             Encoders = config.Encoders,
             Online = config.Online,
             Refits = config.Refit is true,
-            Update = config.IsUpdate ? UpdateDefaults.Plan(config) : null,
+            Update = config.IsUpdate ? UpdateDefaults.Plan(config, model) : null,
             HalfLife = config.HalfLife,
             Continuation = start is null
                 ? null

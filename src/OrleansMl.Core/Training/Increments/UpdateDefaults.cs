@@ -1,3 +1,4 @@
+using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
 
@@ -28,7 +29,7 @@ public static class UpdateDefaults
     ["num_iterations", "learning_rate", "lambda_l2"];
 
     /// <summary>Plans an update. Settings in the configuration apply to all of its trees.</summary>
-    internal static UpdatePlan Plan(TrainingConfig config)
+    internal static UpdatePlan Plan(TrainingConfig config, ModelPlan model)
     {
         var plan = new UpdatePlan { Replay = config.Replay };
         if (config.ModelType is not ModelType.Trees)
@@ -36,6 +37,9 @@ public static class UpdateDefaults
 
         var trees = config.Trees;
         var defaults = new TreesConfig();
+
+        // A heavy row would outweigh the penalty, so that the trees memorize a rare class and lose its recall.
+        var heaviest = model.Heads.SelectMany(head => head.ClassWeights).Append(1).Max();
         var rounds = Choose("num_iterations", trees.NumIterations, Rounds + RecentRounds);
         var recentRounds = Choose(
             "num_iterations",
@@ -49,13 +53,13 @@ public static class UpdateDefaults
             {
                 NumIterations = rounds - recentRounds,
                 LearningRate = Choose("learning_rate", trees.LearningRate, StableRate),
-                LambdaL2 = Choose("lambda_l2", trees.LambdaL2, StablePenalty),
+                LambdaL2 = Choose("lambda_l2", trees.LambdaL2, StablePenalty * heaviest),
             },
             RecentTrees = trees with
             {
                 NumIterations = recentRounds,
                 LearningRate = Choose("learning_rate", trees.LearningRate, RecentRate),
-                LambdaL2 = Choose("lambda_l2", trees.LambdaL2, RecentPenalty),
+                LambdaL2 = Choose("lambda_l2", trees.LambdaL2, RecentPenalty * heaviest),
                 NumLeaves = Choose(
                     "num_leaves",
                     trees.NumLeaves,

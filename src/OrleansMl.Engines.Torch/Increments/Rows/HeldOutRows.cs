@@ -29,15 +29,22 @@ internal sealed class HeldOutRows(
     {
         var newest = NewestFirst(roles);
         var heldOut = newest.FindAll(row => rows[row].Split != DatasetSplits.Train);
-        if (splits.Time is not null || splits.Validation + splits.Test == 0)
+
+        // Rows that belong together, or that the user has assigned, stay in their splits.
+        var keepsSplits =
+            splits.Time is null
+            && (
+                splits.Kind is SplitKind.Given
+                || (splits.Group ?? splits.Key ?? splits.Column) is not null
+            )
+            && heldOut.Count > 0
+            && heldOut.Count < newest.Count;
+        if (!keepsSplits)
             MarkNewest(
                 roles,
                 newest,
                 (int)Math.Min(Fraction * newest.Count, Math.Max(MinRows, Fraction * appended))
             );
-        // A batch that has no training rows is held out like one without splits.
-        else if (heldOut.Count == newest.Count)
-            MarkNewest(roles, newest, (int)(Fraction * newest.Count));
         else if (needsValidation)
             MarkSplits(roles, heldOut);
         else
