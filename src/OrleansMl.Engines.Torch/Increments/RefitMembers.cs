@@ -14,7 +14,7 @@ namespace OrleansMl.Engines.Torch.Increments;
 internal sealed class RefitMembers
 {
     private readonly TrainingPlan _plan;
-    private readonly IReadOnlyList<SplitTable> _tables;
+    private readonly List<SplitTable> _tables;
 
     /// <param name="pulse">Called between batches and passes; may throw to stop.</param>
     public RefitMembers(
