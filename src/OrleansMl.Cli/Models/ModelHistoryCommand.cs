@@ -9,7 +9,7 @@ internal static class ModelHistoryCommand
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    // The scoring goes on in the cluster, and the next call shows it.
+    // The scoring continues in the cluster, and the next call shows it.
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
     public static Command Build()

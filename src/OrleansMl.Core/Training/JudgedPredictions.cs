@@ -19,24 +19,29 @@ public sealed record JudgedPredictions(long[] Rows, IReadOnlyList<InferenceTenso
     private const string RowsName = "rows";
     private const string OutputPrefix = "outputs.";
 
-    /// <summary>Reads what <see cref="Write"/> wrote.</summary>
-    /// <exception cref="InvalidDataException">The file is damaged.</exception>
-    public static JudgedPredictions Read(string path)
+    /// <summary>Reads the arrays and metadata of a file that was written from <see cref="ToArrays"/>.</summary>
+    public static JudgedPredictions Of(
+        IReadOnlyList<SafetensorsTensor> arrays,
+        IReadOnlyDictionary<string, string> metadata
+    )
     {
-        var file = SafetensorsFile.Read(path);
-        var outputs = file.Tensors.Where(array =>
+        ArgumentNullException.ThrowIfNull(metadata);
+        var rows = arrays.Single(array => array.Name == RowsName);
+        var outputs = arrays.Where(array =>
             array.Name.StartsWith(OutputPrefix, StringComparison.Ordinal)
         );
         return new(
-            MemoryMarshal.Cast<byte, long>(file.Get(RowsName).Data.Span).ToArray(),
-            [.. outputs.Select(array => ToTensor(array, file.Metadata[array.Name]))]
+            MemoryMarshal.Cast<byte, long>(rows.Data.Span).ToArray(),
+            [.. outputs.Select(array => ToTensor(array, metadata[array.Name]))]
         );
     }
 
-    /// <summary>Writes a safetensors file. That format has no strings, so each output is stored as bytes, with its type and shape as metadata.</summary>
-    /// <param name="path">The file.</param>
+    /// <summary>Returns the contents of a safetensors file. That format has no strings, so each output is bytes, with its type and shape as metadata.</summary>
     /// <param name="carried">The statistics for the next update. They share the file, because they must likewise stay out of exports.</param>
-    public void Write(string path, IEnumerable<SafetensorsTensor>? carried = null)
+    public (
+        IReadOnlyList<SafetensorsTensor> Arrays,
+        IReadOnlyDictionary<string, string> Metadata
+    ) ToArrays(IEnumerable<SafetensorsTensor> carried)
     {
         var rows = MemoryMarshal.AsBytes(Rows.AsSpan()).ToArray();
         var outputs = Outputs.Select(output => new SafetensorsTensor(
@@ -49,14 +54,11 @@ public sealed record JudgedPredictions(long[] Rows, IReadOnlyList<InferenceTenso
             output => OutputPrefix + output.Name,
             output => string.Join(' ', output.Shape.Select(Format).Prepend(output.Datatype))
         );
-        new SafetensorsFile(
-            [
-                new(RowsName, SafetensorsType.I64, [Rows.Length], rows),
-                .. outputs,
-                .. carried?.Select(array => array with { Name = CarriedPrefix + array.Name }) ?? [],
-            ],
+        var statistics = carried.Select(array => array with { Name = CarriedPrefix + array.Name });
+        return (
+            [new(RowsName, SafetensorsType.I64, [Rows.Length], rows), .. outputs, .. statistics],
             types
-        ).Write(path);
+        );
     }
 
     private static string Format(long length) => length.ToString(CultureInfo.InvariantCulture);

@@ -32,8 +32,8 @@ internal sealed record Blend(Votes Correction, Votes Confidence, double LearnedR
             : new(default, default, 0);
 
     /// <summary>Returns the correction's factor. It grows with the first period's rows, because a few rows are no reason to change a model.</summary>
-    public double CorrectionFactor(Ballot ballot, int horizon) =>
-        Correction.MeanWith(ballot) * Math.Min(1, LearnedRows / horizon);
+    public double CorrectionFactor(Ballot ballot, int periodRows) =>
+        Correction.MeanWith(ballot) * Math.Min(1, LearnedRows / periodRows);
 
     /// <summary>Adds a batch's vote on the correction's factor.</summary>
     /// <param name="ballot">The factors.</param>

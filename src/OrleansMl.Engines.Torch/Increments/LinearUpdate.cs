@@ -26,7 +26,7 @@ internal sealed class LinearUpdate(
 ) : IRefittedMember
 {
     /// <summary>The periods of old rows that the correction learns from.</summary>
-    public const double RecentHorizons = 5;
+    public const double RecentPeriods = 5;
 
     // A row's weight in the correction has a short half-life for the level, and a long one for the trend. Both are in periods.
     private const double ShortHalfLife = 0.25;
@@ -112,7 +112,7 @@ internal sealed class LinearUpdate(
         var blends = Vote(earlier, learned);
         var served = recent is null
             ? stable
-            : Add(stable, head => blends[head].CorrectionFactor(Factors, rows.Horizon), recent);
+            : Add(stable, head => blends[head].CorrectionFactor(Factors, rows.PeriodRows), recent);
         return new(ToModel(served, step.Notes))
         {
             LongRun = ToModel(stable),

@@ -41,8 +41,8 @@ internal sealed class RefitMembers
                 ),
                 Plans.Max(member =>
                     member.Plan.Model.Trees is null
-                        ? LinearUpdate.RecentHorizons
-                        : TreeUpdate.RecentHorizons
+                        ? LinearUpdate.RecentPeriods
+                        : TreeUpdate.RecentPeriods
                 )
             );
 

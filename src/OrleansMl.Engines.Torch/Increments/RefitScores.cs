@@ -82,7 +82,7 @@ internal sealed class RefitScores(
             .ToList();
         try
         {
-            // Following a drift costs accuracy on old rows, so the general warnings of a warm start would mislead.
+            // Following a drift costs accuracy on old rows, so the general warnings of a warm start would mislead, unless nothing was replayed.
             var all = PerVersionEvaluation.Of(
                 table,
                 model,
@@ -90,7 +90,7 @@ internal sealed class RefitScores(
                 dataset,
                 since => PartsOf(judged, since),
                 since => PartsOf(starts, since),
-                warnings: []
+                warnings: members.Rows.With(RowRoles.Sample).Length == 0 ? Warnings : []
             );
             if (plan.Continuation is { } continuation)
                 Warnings.AddRange(WarmStartWarnings.OfNewClasses(model, continuation, all));

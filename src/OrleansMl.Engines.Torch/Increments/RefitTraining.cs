@@ -11,6 +11,7 @@ using OrleansMl.Engines.Torch.Estimators;
 using OrleansMl.Engines.Torch.Estimators.Trees;
 using OrleansMl.Engines.Torch.Increments.Rows;
 using OrleansMl.Engines.Torch.Training;
+using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Increments;
 
@@ -169,10 +170,11 @@ internal sealed class RefitTraining : ITrainingAttempt
                     }
                 )
         );
-        new JudgedPredictions(
+        var (arrays, metadata) = new JudgedPredictions(
             Array.ConvertAll(test, row => Rows.Rows[row].Position),
             outputs
-        ).Write(files.JudgedPath, carried);
+        ).ToArrays(carried);
+        new SafetensorsFile(arrays, metadata).Write(files.JudgedPath);
     }
 
     public void Dispose() => _fits.ForEach(fit => fit.Model.Dispose());

@@ -23,7 +23,7 @@ internal sealed class TreeUpdate(
 ) : IRefittedMember
 {
     /// <summary>The periods of old rows that the recent correction learns from. Older rows would weigh under 1%.</summary>
-    public const double RecentHorizons = 0.5;
+    public const double RecentPeriods = 0.5;
 
     /// <summary>The half-life of a row in the recent correction, in periods.</summary>
     private const double HalfLife = 0.18;
@@ -78,7 +78,10 @@ internal sealed class TreeUpdate(
         return new(
             ToModel(i =>
                 blends[i]
-                    .CorrectionFactor(TreeParts.BallotOf(Heads[i], _growth.IsStrong), rows.Horizon)
+                    .CorrectionFactor(
+                        TreeParts.BallotOf(Heads[i], _growth.IsStrong),
+                        rows.PeriodRows
+                    )
             )
         )
         {
@@ -241,7 +244,7 @@ internal sealed class TreeUpdate(
                 tried => batch.Loss(plan.Model, index, score(tried, earlier.ConfidenceFactor)),
                 periods
             );
-            var factor = earlier.CorrectionFactor(ballot, rows.Horizon);
+            var factor = earlier.CorrectionFactor(ballot, rows.PeriodRows);
             return head.Type is FeatureType.Number
                 ? blend
                 : blend.VoteOnConfidence(

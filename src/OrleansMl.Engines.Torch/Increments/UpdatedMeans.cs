@@ -44,7 +44,8 @@ internal sealed class UpdatedMeans(
             var all = new float[count * category.MeansPerValue];
             foreach (var (i, stored) in OldSumsOf(inputs[input], category).Index())
             {
-                var (head, label) = ((int)stored[0], (int)stored[1]);
+                var head = (int)stored[0];
+                var label = (int)stored[1];
                 var read = TargetEncoding.TargetOf(model, table, head, label);
                 var means = ShrunkMeans.Read(stored.AsSpan(2), count, TargetEncoding.Folds);
                 foreach (var row in learned)

@@ -144,6 +144,18 @@ internal sealed class RunInputs(
         };
     }
 
+    /// <summary>Lists the files that an attempt produced.</summary>
+    public static ArtifactId[] FilesOf(AttemptResult result) =>
+        [
+            .. new[]
+            {
+                result.Onnx,
+                result.Weights,
+                result.Golden,
+                result.Judged?.Predictions,
+            }.OfType<ArtifactId>(),
+        ];
+
     private static ArtifactId[] FilesOf(TrainingStart start) =>
         start.Carried is { } carried
             ? [start.Onnx, start.Weights, carried]

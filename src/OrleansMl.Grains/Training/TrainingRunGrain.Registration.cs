@@ -1,6 +1,5 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
@@ -85,19 +84,7 @@ internal sealed partial class TrainingRunGrain : IOnlineRunGrain
     {
         var trained = JsonSerializer.Deserialize<AttemptResult>(result, ContractsJson.Options)!;
         trained = await Inputs.WarnOfInputsAsync(trained, CancellationToken.None);
-        await References.AddAsync(
-            Owner,
-            [
-                .. new[]
-                {
-                    trained.Onnx,
-                    trained.Weights,
-                    trained.Golden,
-                    trained.Judged?.Predictions,
-                }.OfType<ArtifactId>(),
-            ],
-            CancellationToken.None
-        );
+        await References.AddAsync(Owner, RunInputs.FilesOf(trained), CancellationToken.None);
 
         _progress = trained.Progress;
         _elapsedSeconds = trained.TrainingSeconds;

@@ -7,6 +7,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Diagnostics;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Updates.Safetensors;
 using Polly;
 
 namespace OrleansMl.Hosting.Training;
@@ -243,7 +244,7 @@ internal sealed partial class AttemptReporter
             ? null
             : new()
             {
-                Rows = JudgedPredictions.Read(path).Rows.Length,
+                Rows = ReadJudged(path).Rows.Length,
                 Predictions = (await PutAsync(path, cancellationToken)).Id,
             };
 
@@ -291,4 +292,10 @@ internal sealed partial class AttemptReporter
         ArtifactId weights,
         AttemptDirective directive
     );
+
+    private static JudgedPredictions ReadJudged(string path)
+    {
+        var file = SafetensorsFile.Read(path);
+        return JudgedPredictions.Of(file.Tensors, file.Metadata);
+    }
 }

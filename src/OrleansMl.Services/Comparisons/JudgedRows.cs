@@ -6,6 +6,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Prediction;
+using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Services.Comparisons;
 
@@ -46,12 +47,7 @@ internal sealed class JudgedRows(JudgedPredictions predictions)
             return null;
 
         using var file = await artifacts.AcquireAsync(artifact, cancellationToken);
-        return new(
-            await ScoringCalls.OffPoolAsync(
-                () => JudgedPredictions.Read(file.Path),
-                cancellationToken
-            )
-        );
+        return new(await ScoringCalls.OffPoolAsync(() => ReadJudged(file.Path), cancellationToken));
     }
 
     public bool Contains(long position) => IndexOf(position) >= 0;
@@ -77,4 +73,10 @@ internal sealed class JudgedRows(JudgedPredictions predictions)
     }
 
     private int IndexOf(long position) => Array.BinarySearch(predictions.Rows, position);
+
+    private static JudgedPredictions ReadJudged(string path)
+    {
+        var file = SafetensorsFile.Read(path);
+        return JudgedPredictions.Of(file.Tensors, file.Metadata);
+    }
 }

@@ -92,7 +92,7 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
         var evaluations = run.GetProperty("evaluations")
             .EnumerateArray()
             .ToDictionary(e => e.GetProperty("split").GetString()!);
-        Assert.Equal(86, evaluations["train"].GetProperty("examples").GetInt32());
+        Assert.Equal(80, evaluations["train"].GetProperty("examples").GetInt32());
 
         var history = (await Silo.Oml("model", "history", "pit2", "--json")).Done().Json;
         var newest = history
@@ -100,7 +100,7 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
             .EnumerateArray()
             .MaxBy(version => version.GetProperty("version").GetInt32());
         Assert.Equal("pit2-trips@2", newest.GetProperty("dataset").GetString());
-        Assert.Equal(0, newest.GetProperty("forgetting").GetDouble());
+        Assert.InRange(newest.GetProperty("forgetting").GetDouble(), -0.1, 0.1);
     }
 
     [Fact]

@@ -8,6 +8,7 @@ using OrleansMl.Core.Tests.Monitoring;
 using OrleansMl.Core.Tests.Training.Architectures;
 using OrleansMl.Core.Training;
 using OrleansMl.Services.Comparisons;
+using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Core.Tests.Comparisons;
 
@@ -184,7 +185,8 @@ public sealed class ComparedRowsTests : IDisposable
         public ArtifactId Add(JudgedPredictions predictions)
         {
             var id = ArtifactId.Of(Guid.NewGuid().ToByteArray());
-            predictions.Write(PathOf(id));
+            var (arrays, metadata) = predictions.ToArrays([]);
+            new SafetensorsFile(arrays, metadata).Write(PathOf(id));
             return id;
         }
 

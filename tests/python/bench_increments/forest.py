@@ -24,6 +24,12 @@ def main():
     targets = [row.pop("y") for row in rows]
     classes = sorted(set(targets)) if isinstance(targets[0], str) else None
     kind = ensemble.AdaptiveRandomForestClassifier if classes else ensemble.AdaptiveRandomForestRegressor
+    if not classes:
+        # The regressor has linear models in its leaves, which need numbers.
+        rows = [
+            dict((f"{key}={value}", 1) if isinstance(value, str) else (key, value) for key, value in row.items())
+            for row in rows
+        ]
     forest = kind(seed=0, nominal_attributes=[column for column, value in rows[0].items() if isinstance(value, str)])
 
     def predict(row):

@@ -16,7 +16,7 @@ internal sealed record RefitRows(ScannedRow[] Rows, RowRoles[] Roles, int[] Ages
     public bool HasClasses { get; init; }
 
     /// <summary>The number of rows that count as one period of drift.</summary>
-    public int Horizon { get; init; } = 1;
+    public int PeriodRows { get; init; } = 1;
 
     /// <summary>Whether the new rows lack a frequent class, so that they are a selection and not a sample of recent rows.</summary>
     public bool LacksClass { get; init; }
@@ -57,7 +57,7 @@ internal sealed record RefitRows(ScannedRow[] Rows, RowRoles[] Roles, int[] Ages
     }
 
     /// <summary>Returns the size of a batch in periods, up to 1.</summary>
-    public double PeriodsOf(int[] rows) => Math.Min(1, (double)rows.Length / Horizon);
+    public double PeriodsOf(int[] rows) => Math.Min(1, (double)rows.Length / PeriodRows);
 
     /// <summary>Returns the ages of some rows, counted from the newest of them.</summary>
     public double[] AgesOf(int[] rows)
@@ -67,7 +67,8 @@ internal sealed record RefitRows(ScannedRow[] Rows, RowRoles[] Roles, int[] Ages
     }
 
     /// <summary>Returns those ages in periods.</summary>
-    public double[] PeriodsAgo(int[] rows) => Array.ConvertAll(AgesOf(rows), age => age / Horizon);
+    public double[] PeriodsAgo(int[] rows) =>
+        Array.ConvertAll(AgesOf(rows), age => age / PeriodRows);
 
     /// <summary>Returns the weights with which some new and sampled rows represent all rows alike. Their mean is 1.</summary>
     public double[] RepresentativeWeights(int[] rows)

@@ -25,8 +25,8 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
     private const double RareFraction = 0.25;
 
     /// <summary>A small batch shows more noise than drift, so a period is at least this fraction of the old rows, up to a limit.</summary>
-    private const double MinHorizonFraction = 0.1;
-    private const int MaxWidenedHorizon = 2_000;
+    private const double MinPeriodFraction = 0.1;
+    private const int MaxWidenedPeriod = 2_000;
 
     /// <summary>A class counts as left out of a batch that should have this many of its rows.</summary>
     private const int MinExpectedRows = 10;
@@ -55,8 +55,8 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
 
     /// <summary>Chooses the new rows, the newest old rows and a seeded sample of all old rows.</summary>
     /// <param name="heldOutByTime">The old rows that the start version held out, which are new to it; null if there are none.</param>
-    /// <param name="recentHorizons">The periods of old rows that the correction learns from.</param>
-    public RefitRows ForUpdate(BitArray? heldOutByTime, double recentHorizons)
+    /// <param name="recentPeriods">The periods of old rows that the correction learns from.</param>
+    public RefitRows ForUpdate(BitArray? heldOutByTime, double recentPeriods)
     {
         _heldOutByTime = heldOutByTime;
         var byIsNew = reader.Blocks.ToLookup(HasNewRows);
@@ -66,14 +66,14 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
         List<RowBlock> old = [.. byIsNew[false]];
         var oldRows = old.Sum(block => (long)block.Rows) + scannedNew.Count - count;
         var appended = scannedNew.Count(row => row.Version > plan.Continuation!.Since);
-        var horizon = (int)
+        var periodRows = (int)
             Math.Max(
                 Math.Max(1, appended),
-                Math.Min(MinHorizonFraction * oldRows, MaxWidenedHorizon)
+                Math.Min(MinPeriodFraction * oldRows, MaxWidenedPeriod)
             );
         var replay = plan.Update!.Replay;
         var recent = (int)
-            Math.Clamp(((1 + recentHorizons) * horizon) - count, 0, replay / 2 ?? MaxSample);
+            Math.Clamp(((1 + recentPeriods) * periodRows) - count, 0, replay / 2 ?? MaxSample);
         var sample =
             replay - recent
             ?? (int)Math.Clamp((long)SampledPerNewRow * count, MinSample, MaxSample);
@@ -103,7 +103,7 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
         {
             OldRows = totals,
             HasClasses = HasClasses,
-            Horizon = horizon,
+            PeriodRows = periodRows,
             LacksClass = totals.Any(total =>
                 !present.Contains(total.Key) && count * total.Value / all >= MinExpectedRows
             ),
