@@ -72,7 +72,7 @@ public sealed class GraphCrossValidationTests : IDisposable
         Assert.InRange(Accuracy(other), 0.95, 1);
         Assert.Contains("the cross-validation scores are optimistic", string.Concat(other.Notes));
         Assert.Contains("has seen rows that the folds hold out", Rejection(Folds, start));
-        Assert.Contains("'rows: new' cannot be combined", Rejection(Folds + "rows: new", start));
+        Assert.Contains("only an update accepts this", Rejection(Folds + "rows: new", start));
     }
 
     [Fact]

@@ -127,5 +127,14 @@ public sealed class WarmStartTests : IDisposable
     }
 
     private WarmStartInput Start(MemoryDataset dataset, string config) =>
-        TrainingBench.StartOf(_bench.Train(dataset, config, _observer), dataset);
+        TrainingBench.StartOf(_bench.Train(dataset, config, _observer), dataset) with
+        {
+            // The cluster records these rows, and an update scores itself on the old test rows only if it knows that they are unseen.
+            Seen = new()
+            {
+                Dataset = dataset.Manifest.Id,
+                HeldOutFrom = 1,
+                HeldOutThrough = dataset.Manifest.Id.Version,
+            },
+        };
 }

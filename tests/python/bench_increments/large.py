@@ -1,5 +1,7 @@
 """Measures updates of a large generated table without drift: their cost, and the model after many of them."""
 
+import json
+
 import numpy as np
 import pandas as pd
 from silos import Silo
@@ -45,6 +47,10 @@ def measure(silo: Silo, client: orleansml.Client, kind: str, rows: int, updates:
     def size(version):
         return len(silo.http("GET", f"/api/v1/models/{version.name}/versions/{version.version}/onnx")[1])
 
+    def engine(version):
+        statistics = silo.http("GET", f"/v2/models/{version.name}/versions/{version.version}/stats")[1]
+        return json.loads(statistics)["model_stats"][0]["engines"][0]["name"]
+
     client.import_dataset(subject.dataset, draw(rows, seed=0))
     first, training_seconds = timed(subject.train)
     first_size, latest, seconds = size(first), first, []
@@ -61,5 +67,7 @@ def measure(silo: Silo, client: orleansml.Client, kind: str, rows: int, updates:
         "cost": float(np.median(seconds)) / training_seconds,
         "loss": loss(latest) / loss(retrained),
         "size": size(latest) / first_size,
+        "engine": engine(latest),
     }
-    return result, result["cost"] <= MAX_COST and result["loss"] <= MAX_LOSS and result["size"] <= MAX_SIZE
+    is_bounded = result["cost"] <= MAX_COST and result["size"] <= MAX_SIZE
+    return result, is_bounded and result["loss"] <= MAX_LOSS and result["engine"] == "vectorized"
