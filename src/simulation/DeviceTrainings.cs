@@ -1,5 +1,6 @@
 using OrleansMl.Client.Federated;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Simulation;
 using OrleansMl.Core.Training.Jobs.Simulation;
 
@@ -18,7 +19,9 @@ internal sealed class DeviceTrainings(
     private readonly GraphSimulation _graphs = new(host, source);
     private readonly SemaphoreSlim _processors = new(host.Threads);
     private readonly IReadOnlySet<int> _attackers = spec.Attackers();
-    private LocalTraining[] _trainings = [];
+    private Lazy<Task<LocalTraining[]>> _trainings = null!;
+    private LocalTraining[]? _counts;
+    private object? _countsLock;
     private LocalTraining? _probe;
 
     /// <summary>Loads the job's model, and distributes the examples.</summary>
@@ -26,13 +29,30 @@ internal sealed class DeviceTrainings(
     /// <exception cref="InvalidInputException">The examples do not fit the model.</exception>
     public async Task PrepareAsync(DeviceSession device, string job)
     {
+        _trainings = new(() => LoadAsync(device, job));
+
+        // A job that collects statistics has no model until they are counted.
+        if (!await _graphs.CollectsStatisticsAsync(device, job))
+            await _trainings.Value;
+    }
+
+    private async Task<LocalTraining[]> LoadAsync(DeviceSession device, string job)
+    {
         var model =
             await _graphs.PrepareAsync(device, job)
             ?? await DenseSimulation.PrepareAsync(host, source);
         var examples = new SimulationExamples(spec, source, model);
-        _trainings = [.. examples.AssignToDevices(_attackers).Select(rows => Split(model, rows))];
+        LocalTraining[] trainings = [.. examples.AssignToDevices(_attackers).Select(rows => Split(model, rows))];
         if (spec.Attack.Backdoor is { } trigger)
             _probe = model.CreateTraining(examples.Probe(trigger), []);
+        return trainings;
+    }
+
+    private LocalTraining[] PrepareCounts(DeviceMeasurement measurement)
+    {
+        var model = StatisticsSimulation.Prepare(source, measurement);
+        var examples = new SimulationExamples(spec, source, model);
+        return [.. examples.AssignToDevices(new HashSet<int>()).Select(rows => Split(model, rows))];
     }
 
     /// <summary>Runs one exchange with the cluster. Returns null if the device got no task.</summary>
@@ -94,13 +114,20 @@ internal sealed class DeviceTrainings(
         if (spec.DropsOut(device, task.Round))
             throw new OperationCanceledException("The simulated device dropped out.");
 
+        if (task.Plan.Measure is { Columns: not null } measurement)
+        {
+            var counts = LazyInitializer.EnsureInitialized(ref _counts, ref _countsLock, () => PrepareCounts(measurement));
+            return await counts[device](task, cancellationToken);
+        }
+
+        var trainings = await _trainings.Value;
         await _processors.WaitAsync(cancellationToken);
         try
         {
             var isAttacker = _attackers.Contains(device);
             if (_probe is not null && !isAttacker && task.Plan.Measure is null)
                 probed(await MeasureBackdoorAsync(_probe, task, cancellationToken));
-            var update = await _trainings[device](task, cancellationToken);
+            var update = await trainings[device](task, cancellationToken);
             if (isAttacker)
                 spec.Attack.Poison(spec.Seed, task.Base.Span, task.Weights.Values);
             return update;

@@ -76,6 +76,19 @@ internal sealed class GraphSimulation(SimulationHost host, SimulationSource sour
             );
     }
 
+    /// <summary>Returns whether the job has no model yet, because its statistics round comes first.</summary>
+    public async Task<bool> CollectsStatisticsAsync(DeviceSession device, string job)
+    {
+        try
+        {
+            return (await device.Connection.GetModelAsync(job, host.Stopping)).CollectsStatistics;
+        }
+        catch (OrleansMlException error) when (error.Status is HttpStatusCode.NotFound)
+        {
+            return false;
+        }
+    }
+
     public void Dispose()
     {
         _model?.Dispose();

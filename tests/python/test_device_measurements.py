@@ -84,7 +84,7 @@ def test_a_secure_job_without_central_rows_goes_from_statistics_to_a_promoted_ve
     assert (done["phase"], done["statistics"]["examples"]) == ("succeeded", len(pooled))
     assert plan["counts"] == [sum(pooled.plan == value) for value in ("free", "plus", "pro")]
     assert churned["counts"] == [sum(~pooled.churned), sum(pooled.churned)]
-    assert age["counts"] == np.bincount(np.floor(pooled.age / 100 * 200).astype(int), minlength=200).tolist()
+    assert age["counts"] == np.bincount(np.floor(pooled.age / 100 * 512).astype(int), minlength=512).tolist()
     assert (plan["other"], minutes["outOfRange"]) == (3, sum(pooled.minutes > 3000))
     assert (age["mean"], age["standardDeviation"]) == pytest.approx((pooled.age.mean(), pooled.age.std(ddof=0)), 1e-4)
     assert minutes["quantiles"]["p50"] == pytest.approx(pooled.minutes.median(), abs=15)

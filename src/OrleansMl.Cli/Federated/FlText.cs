@@ -44,7 +44,7 @@ internal static class FlText
         session.Line(
             FederatedNotes.HasNoModel(spec)
                 ? $"statistics with {cohort}"
-                : $"model {job.Version?.ToString() ?? spec.Model.RegisterAs}, initialized from {spec.Model.Start?.ToString() ?? "a configuration"}, {spec.Strategy.Name ?? spec.Strategy.Type} with {cohort}"
+                : $"model {job.Version?.ToString() ?? spec.Model.RegisterAs}, initialized from {spec.Model.Start?.ToString() ?? (spec.Model.Features is null ? "a configuration" : "its features")}, {spec.Strategy.Name ?? spec.Strategy.Type} with {cohort}"
         );
         session.Line(
             $"submitted {TextFormat.Time(job.SubmittedAt)}"

@@ -266,6 +266,12 @@ public sealed class DeviceSession
     {
         try
         {
+            if (response.Plan!.Measure is { Columns: not null })
+                return await _delivery.SendAsync(
+                    await MeasurementWork.CountAsync(response, training, cancellationToken),
+                    cancellationToken
+                );
+
             var work = await RoundWeights.BeginAsync(
                 response,
                 response.Plan!,

@@ -46,6 +46,29 @@ internal static class MeasurementWork
             );
     }
 
+    /// <summary>Runs a simulated device's statistics task, which has no weights.</summary>
+    public static async Task<PendingUpdate> CountAsync(
+        CheckInAnswer response,
+        LocalTraining count,
+        CancellationToken cancellationToken
+    )
+    {
+        var task = new LocalTask
+        {
+            Job = response.Job!,
+            Round = response.Round ?? 0,
+            Plan = response.Plan!,
+            Weights = new DeviceWeights(new([], 0), []),
+            Base = default,
+            Remaining = TimeSpan.FromSeconds(response.RemainingSeconds ?? 0),
+        };
+        var sums = (await count(task, cancellationToken)).Sums
+            ?? throw new InvalidOperationException(
+                "A statistics round needs the class Device. Remove the capability 'statistics'."
+            );
+        return Finish(response, sums);
+    }
+
     /// <summary>Turns the device's sums into an update that is ready to be sent or masked. They never exceed the plan's clipping norm.</summary>
     public static PendingUpdate Finish(
         CheckInAnswer response,

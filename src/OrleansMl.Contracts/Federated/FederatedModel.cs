@@ -7,7 +7,7 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.FederatedModel")]
 public sealed record FederatedModel
 {
-    /// <summary>The model version that provides the initial weights, or null if the initial model is trained from <see cref="Config"/>.</summary>
+    /// <summary>The model version that provides the initial weights, or null if the job starts from <see cref="Config"/> or <see cref="Features"/>.</summary>
     [Id(0)]
     public ModelVersionId? Start { get; init; }
 
@@ -46,4 +46,8 @@ public sealed record FederatedModel
     /// <summary>Whether the job has a training graph. If null, a configured network starts without one when none can be built.</summary>
     [Id(7)]
     public bool? Graph { get; init; }
+
+    /// <summary>The features that the job starts from instead of a version or a configuration, as JSON; otherwise null.</summary>
+    [Id(8)]
+    public string? Features { get; init; }
 }

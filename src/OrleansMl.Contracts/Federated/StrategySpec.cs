@@ -6,7 +6,7 @@ namespace OrleansMl.Contracts.Federated;
 public sealed record StrategySpec
 {
     /// <summary>
-    /// The name of the strategy: <c>fedavg</c>, <c>fedavgm</c>, <c>fedprox</c>, <c>fedadagrad</c>, <c>fedadam</c>, <c>fedyogi</c>,
+    /// The name of the strategy: <c>newton</c>, <c>adaptive</c>, <c>fedavg</c>, <c>fedavgm</c>, <c>fedprox</c>, <c>fedadagrad</c>, <c>fedadam</c>, <c>fedyogi</c>,
     /// <c>scaffold</c>, <c>fednova</c>, <c>qfedavg</c>, <c>fedbuff</c> or <c>custom</c>.
     /// </summary>
     [Id(0)]

@@ -65,7 +65,7 @@ public static class DenseNetworks
                 Repeat(1 / (255.0 * image.Deviation[0]), image.Height * image.Width),
                 Repeat(-(double)image.Mean[0] / image.Deviation[0], image.Height * image.Width)
             ),
-            NumberTransform { AllowsMissing: false } number => (
+            NumberTransform { AllowsMissing: false, Ramps: null } number => (
                 [1.0 / number.Scale],
                 [-number.Shift / number.Scale]
             ),

@@ -56,14 +56,14 @@ internal static class TableColumnWriter
         switch (transform)
         {
             case NumberTransform number:
-                destination[0] = number.Datatype switch
+                var scaled = number.Datatype switch
                 {
                     "FP32" or "FP64" => number.Apply(RawNumber(column, row)),
                     _ when IsMissing(column, row) => number.Apply(double.NaN),
                     _ => number.Apply(column.Integers![row]),
                 };
-                if (number.FlagsMissing)
-                    destination[1] = double.IsNaN(RawNumber(column, row)) ? 1 : 0;
+                var isMissing = number.FlagsMissing && double.IsNaN(RawNumber(column, row));
+                number.Write(scaled, isMissing, destination);
                 break;
             case DateTransform date:
                 date.Write(RawInteger(column, row), destination);

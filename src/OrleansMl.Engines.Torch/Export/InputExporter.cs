@@ -78,7 +78,7 @@ internal sealed class InputExporter(GraphWriter graph)
     private static Kind KindOf(InputTransform transform) =>
         transform switch
         {
-            NumberTransform { FlagsMissing: false } => Kind.Number,
+            NumberTransform { FlagsMissing: false, Ramps: null } => Kind.Number,
             BinaryTransform => Kind.Binary,
             _ => Kind.Separate,
         };

@@ -1,5 +1,6 @@
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Architectures.Numbers;
 using static OrleansMl.Core.Graphs.GraphWriter;
 using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;
 
@@ -71,6 +72,8 @@ internal sealed class TransformExporter(GraphWriter graph)
             "Where",
             [missing, Floats(column => column.Apply(double.NaN)), scaled]
         );
+        if (columns is [{ Ramps: { } ramps }])
+            filled = Ramps(ramps, filled);
         return columns is [{ FlagsMissing: true }]
             ? graph.JoinColumns([filled, graph.Cast(missing, DataType.Float)])
             : filled;
@@ -123,6 +126,13 @@ internal sealed class TransformExporter(GraphWriter graph)
             [keys, positions, Integer("default_int64", 0)],
             domain: MlDomain
         );
+    }
+
+    private string Ramps(Ramps ramps, string x)
+    {
+        var starts = graph.Floats([ramps.Count], [.. ramps.Knots.SkipLast(1)]);
+        var rising = Scaled(x, starts, graph.Floats([ramps.Count], ramps.Widths()));
+        return graph.Node("Clip", [rising, graph.Floats([], 0), graph.Floats([], 1)]);
     }
 
     private string Scaled(string x, string shift, string scale) =>

@@ -147,10 +147,13 @@ internal sealed class LossGraph
         return WithValidVariances(WithOutputs(outputs));
     }
 
+    /// <summary>Returns the graph of the loss alone.</summary>
+    public OnnxModel LossOnly() => WithOutputs([(Loss, GraphValues.Fixed(DeviceManifest.Loss, []))]);
+
     /// <summary>Returns the graph of the loss, the gradients and the new statistics.</summary>
     public OnnxModel Training(GraphProbe probe, bool dropout)
     {
-        var model = WithOutputs([(Loss, GraphValues.Fixed(DeviceManifest.Loss, []))]);
+        var model = LossOnly();
         GraphGradients.Add(
             model,
             DeviceManifest.Loss,

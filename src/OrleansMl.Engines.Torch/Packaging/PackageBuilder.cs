@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Federated.Rounds.SecondOrder;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Preprocessing;
@@ -38,6 +39,7 @@ internal sealed class PackageBuilder
     private const int TrainedCopies = 8;
 
     private readonly PackagePlan _plan;
+    private readonly NewtonLayout? _newton;
     private readonly ReferenceModel _reference;
     private readonly PackageFolder _folder;
     private readonly ServedTemplate _template;
@@ -52,9 +54,11 @@ internal sealed class PackageBuilder
         ReferenceModel reference,
         PackageFolder folder,
         IGraphRunner runner,
+        NewtonVariant? newton,
         Action pulse
     )
     {
+        _newton = newton is { } variant ? new NewtonLayout(plan.Model, variant) : null;
         _plan = plan;
         _reference = reference;
         _folder = folder;
@@ -83,7 +87,7 @@ internal sealed class PackageBuilder
     )
     {
         torch.set_num_threads(job.Threads);
-        var start = job.Start;
+        var start = InitialModel.Of(job);
         var tuning = ModelTuning.FromJson(job.Tuning);
         var plan = PackagePlanner.Plan(
             StartWeights.Read(start)!,
@@ -100,6 +104,7 @@ internal sealed class PackageBuilder
                 reference,
                 new PackageFolder(job.ScratchDirectory),
                 runner,
+                job.Newton,
                 Heartbeat
             ).Build(start);
             var path = Path.Combine(job.ScratchDirectory, PackageRequest.ResultFile);
@@ -154,7 +159,7 @@ internal sealed class PackageBuilder
         if (_graphs.RunEach(inference, samples.Select(InputsOf)) is [_, _] predictions)
             RequireIndependentRows(predictions, rows);
 
-        var training = Differentiate(samples[0]);
+        var training = _newton is null ? Differentiate(samples[0]) : NewtonGraph.Build(_forward, _newton);
         RequireFinite(_graphs.RunEach(training, samples.Select(InputsOf)));
         RequireFinite(_graphs.RunEach(evaluation, samples.Select(InputsOf)));
         if (Objective is { IsBatchLevel: false })
@@ -198,7 +203,7 @@ internal sealed class PackageBuilder
             Inference = _graphs.Store(inference),
             Features = features is null ? null : _graphs.Store(features),
             Frozen = _frozen.Files,
-            Parameters = _plan.Parameters,
+            Parameters = [.. _plan.Parameters, .. Carriers().Select(tensor => tensor.Name)],
             Statistics = _plan.Statistics,
             Inputs = [.. _forward.Columns.Select(WithTokenizer)],
             Targets =
@@ -221,7 +226,7 @@ internal sealed class PackageBuilder
         var file = _folder.Store(stream =>
             JsonSerializer.Serialize(stream, manifest, ContractsJson.Options)
         );
-        var weights = _folder.Store(_weights);
+        var weights = _folder.Store([.. _weights, .. Carriers()]);
         var operators = graphs
             .SelectMany(model => model.Graph.Node)
             .SelectMany(OnnxNodes.WithNested)
@@ -249,6 +254,12 @@ internal sealed class PackageBuilder
             Variances = _forward.Variances,
         };
     }
+
+    /// <summary>Returns the tensors that carry a device's sums. An SDK uploads only the changes of tensors that it has downloaded.</summary>
+    private IEnumerable<NamedParameter> Carriers() =>
+        (_newton?.Tensors ?? [])
+            .ExceptBy(_plan.Parameters, tensor => tensor.Name)
+            .Select(tensor => new NamedParameter(tensor.Name, tensor.Shape, new float[tensor.Elements]));
 
     // The two runtimes draw different masks, so they are compared without dropout.
     private OnnxModel Differentiate(SampleBatch sample)

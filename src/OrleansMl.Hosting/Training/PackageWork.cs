@@ -25,14 +25,24 @@ internal sealed class PackageWork(SupervisorServices services, PackageStarts sta
     {
         using var slot = new SlotSession(services, work.Slots[0], work.Id, work.Attempt, stop);
         var request = work.Document;
-        var (start, encoders, _) = await starts.PlanAsync(request, stop);
+        var version = request.Start is { } id ? await starts.FindAsync(id, stop) : null;
         var job = new PackageJob
         {
-            Start = await slot.Files.FetchAsync(start),
-            Encoders = await slot.Files.FetchAsync(encoders),
+            Declared = request.Declared,
+            Newton = request.Newton,
             Tuning = request.Tuning,
             Seed = request.Seed,
         };
+        if (version is not null)
+        {
+            var (start, encoders, _) = await starts.PlanAsync(request, stop);
+            job = job with
+            {
+                Start = await slot.Files.FetchAsync(start),
+                Encoders = await slot.Files.FetchAsync(encoders),
+                IsUntrained = PackageStarts.IsUntrained(version),
+            };
+        }
         var outcome = await slot.RunAsync(job);
 
         var package = JsonSerializer.Deserialize<DevicePackage>(
@@ -49,7 +59,7 @@ internal sealed class PackageWork(SupervisorServices services, PackageStarts sta
         if (job.Start is WarmStartInput)
             package = package with
             {
-                Signature = (await starts.FindAsync(request.Start, stop)).Signature,
+                Signature = version!.Signature,
             };
 
         // A signature may be too large for a task's result.

@@ -114,7 +114,7 @@ public sealed class DevicePublications(IGrainFactory grains, IDevicePackages? pa
 
         try
         {
-            await packages.CheckAsync(version, tuning: null, batch: 0, cancellationToken);
+            await packages.CheckAsync(new PackageRequest(version), batch: 0, cancellationToken);
             return null;
         }
         catch (InvalidInputException error)

@@ -10,9 +10,7 @@ internal sealed class ScriptedPackages : IDevicePackages
     public DevicePackage? Package { get; set; }
 
     public Task CheckAsync(
-        ModelVersionId start,
-        string? tuning,
-        int batch,
+        PackageRequest request, int batch,
         CancellationToken cancellationToken
     ) =>
         Package is null
@@ -20,11 +18,7 @@ internal sealed class ScriptedPackages : IDevicePackages
             : Task.CompletedTask;
 
     public Task<DevicePackage> BuildAsync(
-        string job,
-        ModelVersionId start,
-        string? tuning,
-        long seed,
-        CancellationToken cancellationToken
+        string job, PackageRequest request, CancellationToken cancellationToken
     ) => Task.FromResult(Package!);
 
     public Task<DevicePackage> BuildAsync(
@@ -32,6 +26,6 @@ internal sealed class ScriptedPackages : IDevicePackages
         CancellationToken cancellationToken
     ) => Task.FromResult(Package!);
 
-    public Task CancelAsync(string job, ModelVersionId start, string? tuning, long seed) =>
+    public Task CancelAsync(string job, PackageRequest request) =>
         Task.CompletedTask;
 }

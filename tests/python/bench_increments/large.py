@@ -1,7 +1,5 @@
 """Measures updates of a large generated table without drift: their cost, and the model after many of them."""
 
-import json
-
 import numpy as np
 import pandas as pd
 from silos import Silo
@@ -49,7 +47,7 @@ def measure(silo: Silo, client: orleansml.Client, kind: str, rows: int, updates:
 
     def engine(version):
         statistics = silo.http("GET", f"/v2/models/{version.name}/versions/{version.version}/stats")[1]
-        return json.loads(statistics)["model_stats"][0]["engines"][0]["name"]
+        return statistics["model_stats"][0]["engines"][0]["name"]
 
     client.import_dataset(subject.dataset, draw(rows, seed=0))
     first, training_seconds = timed(subject.train)

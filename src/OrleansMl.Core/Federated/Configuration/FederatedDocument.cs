@@ -43,6 +43,12 @@ public sealed record FederatedDocument : IUsesResources
     /// <summary>Whether the job creates a dataset from its statistics, which <see cref="Config"/> may read.</summary>
     public bool CreatesDataset => _spec.Statistics?.Dataset is not null;
 
+    /// <summary>Whether the definition has a key under <c>strategy</c>.</summary>
+    public bool NamesStrategy { get; private init; }
+
+    /// <summary>Whether the definition sets the devices' learning rate.</summary>
+    public bool NamesLearningRate { get; private init; }
+
     /// <summary>Reads a definition.</summary>
     /// <exception cref="InvalidInputException">The definition is invalid. The message lists each error on its own line, with line, column and key.</exception>
     public static FederatedDocument Parse(string text) =>
@@ -96,17 +102,18 @@ public sealed record FederatedDocument : IUsesResources
         var start = content.Model?.Start;
         var config = content.Model?.Config;
         var made = config is null ? null : Read(config, reading);
+        var features = content.Model?.ToFeatures();
         if (content.Model is null && content.Statistics is null)
             reading.ReportKey(
                 "model",
                 "expected the model to train, or 'statistics' to collect, got neither."
             );
-        else if (content.Model is not null && start is null == config is null)
+        else if (content.Model is not null && features is null && start is null == config is null)
             reading.ReportKey(
                 "model",
                 start is null ? "start" : "config",
                 start is null
-                    ? "expected a model version to start from, or a training configuration under 'config', got neither."
+                    ? "expected a model version to start from, a list of 'input_features', or a training configuration under 'config', got neither."
                     : "model.start already provides the initial weights; remove either 'start' or 'config'."
             );
         if (content is { Model: not null, Stop: null })
@@ -123,6 +130,10 @@ public sealed record FederatedDocument : IUsesResources
 
         // A job without a model still needs a name by which keys that are limited to some models see it.
         var spec = SpecOf(content, text, start?.Model ?? made?.Model ?? content.Name, reading);
+        var namesStrategy = reading.Places.Keys.Any(key =>
+            key.StartsWith("strategy.", StringComparison.Ordinal)
+        );
+        spec = TableStarts.Apply(spec, content, namesStrategy, reading);
         if (
             spec.Secure is { } secure
             && !reading.Places.ContainsKey("secure.ring_bits")
@@ -142,6 +153,8 @@ public sealed record FederatedDocument : IUsesResources
         {
             Start = start,
             Dataset = dataset,
+            NamesStrategy = namesStrategy,
+            NamesLearningRate = reading.Places.ContainsKey("work.learning_rate"),
             CompareWith = content.Evaluation?.CompareWith,
             ConfigPlace = reading.Places.GetValueOrDefault("model.config"),
         };

@@ -10,6 +10,7 @@ public static class FederatedPlanner
 {
     // The number of devices is unknown when the noise is calibrated. This allows for up to 5% of the cohorts being sampled again.
     private const double MinOpeningProbability = 0.95;
+    private const double TrainingPerStatistics = 3;
 
     /// <summary>Calibrates the noise so that all rounds fit the budget, unless the spec already sets it.</summary>
     /// <exception cref="InvalidInputException">No noise level keeps this many rounds within the budget, or the noise is too high for adaptive clipping.</exception>
@@ -159,6 +160,12 @@ public static class FederatedPlanner
             : rho;
     }
 
+    /// <summary>Returns the spec with the noise that its statistics round has.</summary>
+    public static FederatedSpec ForStatistics(FederatedSpec spec) =>
+        StatisticsCost(spec) is > 1 and var cost
+            ? spec with { Privacy = spec.Privacy! with { Noise = spec.Privacy.Noise / Math.Sqrt(cost) } }
+            : spec;
+
     /// <summary>Returns the smallest distance between two successful training rounds of one device.</summary>
     public static int Separation(FederatedSpec spec) => spec.Cohort.SitOutRounds + 1;
 
@@ -184,7 +191,7 @@ public static class FederatedPlanner
     private static double Calibrate(FederatedSpec spec, PrivacySpec privacy)
     {
         var rounds = spec.Stop.Rounds;
-        var measurements = (spec.Statistics is null ? 0 : 1) + CountEvaluations(spec, 0, rounds);
+        var measurements = (spec.Statistics is null ? 0 : StatisticsCost(spec)) + CountEvaluations(spec, 0, rounds);
         if (privacy.Correlation is { } matrix)
         {
             // The margin keeps a rounding error from costing the last round.
@@ -210,6 +217,19 @@ public static class FederatedPlanner
             rounds + measurements,
             Math.Min(1, GetUnamplifiedProbability(spec, population: 0) / MinOpeningProbability)
         );
+    }
+
+    /// <summary>
+    /// Returns the cost of the statistics round, in evaluation rounds. A model that is planned from the statistics gets up to a quarter of the
+    /// budget for them, so that they do not get noisier as a job gets longer. Devices with a budget of their own reserve the same for every round.
+    /// </summary>
+    private static int StatisticsCost(FederatedSpec spec)
+    {
+        if (spec is not { Model.Features: not null, Privacy: { Correlation: { } matrix, DeviceEpsilon: 0 } })
+            return 1;
+
+        var sensitivity = CorrelatedNoise.Sensitivity(matrix, spec.Stop.Rounds, Separation(spec));
+        return Math.Max(1, (int)(sensitivity * sensitivity / TrainingPerStatistics));
     }
 
     /// <summary>Counts the evaluation rounds of a job that has done some training rounds and will end after another.</summary>

@@ -32,6 +32,7 @@ public static class FederatedRules
             .. MeasurementRules.Find(spec, references),
             .. TrustRules.Find(spec),
             .. ClusterRules.Find(spec),
+            .. NewtonRules.Find(spec),
         ];
 
     private static IEnumerable<FederatedProblem> Cohort(CohortSpec cohort)

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Federated.Tables;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Updates.Codecs;
 
@@ -11,7 +12,7 @@ internal sealed record ModelContent : ModelTuning
 {
     [Key(
         "The model version that provides the initial weights. If you give an alias, it is resolved to a version when the job is submitted.",
-        Unset = "the job first trains an initial model from 'config'"
+        Unset = "the job starts from 'input_features' and 'output_features', or from 'config'"
     )]
     [Text(
         "a model version: name, name@version or name@alias",
@@ -29,7 +30,7 @@ internal sealed record ModelContent : ModelTuning
 
     [Key(
         "The model name under which the job registers new versions.",
-        Unset = "the name of the model that the job starts from"
+        Unset = "the name of the model that the job starts from, or else the job's"
     )]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? RegisterAs { get; init; }
@@ -58,4 +59,16 @@ internal sealed record ModelContent : ModelTuning
         Unset = "true, but a configured network starts without a graph if none can be built"
     )]
     public bool? Graph { get; init; }
+
+    [Key(
+        "In a job that starts from its features, the widths of a network's hidden layers.",
+        Unset = "an additive model"
+    )]
+    [Count(1, 8)]
+    [Range(1, 4_096)]
+    public IReadOnlyList<int> Hidden { get; init; } = [];
+
+    /// <summary>Returns the features that the job starts from, or null if it has another start.</summary>
+    public TableFeatures? ToFeatures() =>
+        this is { Start: null, Config: null, Inputs.Count: > 0 } ? new(Inputs, Outputs, Hidden) : null;
 }

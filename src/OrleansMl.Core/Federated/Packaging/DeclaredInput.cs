@@ -4,14 +4,14 @@ using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Federated.Packaging;
 
-/// <summary>What a federated job declares about an input of an imported model.</summary>
+/// <summary>What a federated job declares about an input of its table, or of an imported model.</summary>
 public sealed record DeclaredInput
 {
     /// <summary>What the column holds.</summary>
     [Key(
-        "What devices supply: a decoded image, which the graph gets as values from 0 to 255; a text; a vector with the input's own shape; or a tensor, whose variable dimensions may all differ between examples."
+        "What devices supply. A job that starts from its features takes a number, a category, a binary value or a text, whose words are hashed. An imported model takes a decoded image, which the graph gets as values from 0 to 255; a text; a vector with the input's own shape; or a tensor, whose variable dimensions may all differ between examples."
     )]
-    [Words("image", "text", "vector", "tensor")]
+    [Words("number", "category", "binary", "text", "image", "vector", "tensor")]
     public required FeatureType Type { get; init; }
 
     /// <summary>The model's input.</summary>
@@ -41,4 +41,17 @@ public sealed record DeclaredInput
     )]
     [Range(-16_777_215, 16_777_215)]
     public double? PadValue { get; init; }
+
+    [Key("The lowest value. Lower values count as this one.", For = "number", Unset = "required")]
+    [Range(-1e15, 1e15)]
+    public double? Min { get; init; }
+
+    [Key("The highest value. Higher values count as this one.", For = "number", Unset = "required")]
+    [Range(-1e15, 1e15)]
+    public double? Max { get; init; }
+
+    [Key("The category's values. All others count as one.", For = "category", Unset = "required")]
+    [Count(1, 10_000)]
+    [Text("a category's value", 200)]
+    public IReadOnlyList<string>? Values { get; init; }
 }

@@ -6,24 +6,18 @@ namespace OrleansMl.Core.Federated.Packaging;
 /// <summary>Derives the files that devices train with from a model version.</summary>
 public interface IDevicePackages
 {
-    /// <summary>Checks a version and the result of <see cref="ModelTuning.ToJson"/> without a worker process.</summary>
+    /// <summary>Checks a request with a start version without a worker process.</summary>
     /// <param name="batch">The devices' batch size.</param>
     /// <exception cref="InvalidInputException">Devices cannot train the version. The message names the key or the operator.</exception>
     Task CheckAsync(
-        ModelVersionId start,
-        string? tuning,
-        int batch,
+        PackageRequest request, int batch,
         CancellationToken cancellationToken
     );
 
     /// <summary>Builds and verifies the files on a compute slot. A repeated call finds the same task, and retries it if it has failed.</summary>
     /// <exception cref="InvalidInputException">The task failed.</exception>
     Task<DevicePackage> BuildAsync(
-        string job,
-        ModelVersionId start,
-        string? tuning,
-        long seed,
-        CancellationToken cancellationToken
+        string job, PackageRequest request, CancellationToken cancellationToken
     );
 
     /// <summary>Builds the files of an unchanged version, outside any job.</summary>
@@ -31,5 +25,5 @@ public interface IDevicePackages
     Task<DevicePackage> BuildAsync(ModelVersionId version, CancellationToken cancellationToken);
 
     /// <summary>Cancels the task, if it exists.</summary>
-    Task CancelAsync(string job, ModelVersionId start, string? tuning, long seed);
+    Task CancelAsync(string job, PackageRequest request);
 }

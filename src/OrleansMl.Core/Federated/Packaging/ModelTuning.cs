@@ -12,7 +12,7 @@ public record ModelTuning
 {
     /// <summary>The targets of an imported model; none: those that the start version was trained on.</summary>
     [Key(
-        "For an imported model: what it is trained to predict. It gets a new head if none of its outputs fits.",
+        "What the model predicts, if the job starts from its features or from an imported model. The latter gets a new head if none of its outputs fits.",
         Name = "output_features",
         Unset = "the outputs that the start version was trained on"
     )]
@@ -21,7 +21,7 @@ public record ModelTuning
 
     /// <summary>The inputs of an imported model whose signature says too little.</summary>
     [Key(
-        "For an imported model: the columns and shapes of its inputs. List only the inputs that need them.",
+        "Without 'start' and 'config', the features that the job starts from. For an imported model, the columns and shapes of the inputs that need them.",
         Name = "input_features",
         Unset = "each input reads the column of its own name"
     )]

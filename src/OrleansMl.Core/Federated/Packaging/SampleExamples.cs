@@ -260,12 +260,15 @@ public sealed class SampleExamples(PackagePlan plan, int rows, int tokens)
         var values = Each(_ => Round(Around(number.Shift, number.Scale, random), input.Datatype));
         return new(
             [Tensor(input.Tensor!, input.Datatype, [1], values)],
-            [
-                .. values.SelectMany(value =>
-                    (float[])[number.Apply(value), .. new float[number.Width - 1]]
-                ),
-            ]
+            [.. values.SelectMany(FeaturesOf)]
         );
+
+        float[] FeaturesOf(double value)
+        {
+            var features = new float[number.Width];
+            number.Write(number.Apply(value), isMissing: false, features);
+            return features;
+        }
     }
 
     private SampleColumn Categories(DeviceInput input, CategoryTransform category, Random random)

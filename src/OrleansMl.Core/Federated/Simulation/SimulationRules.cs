@@ -10,10 +10,6 @@ public static class SimulationRules
     /// <exception cref="InvalidInputException">The job would wait for the simulated devices forever.</exception>
     public static void Check(SimulationSpec spec, FederatedJobSnapshot job)
     {
-        if (job is { Spec.Statistics: not null, Statistics: null })
-            throw new InvalidInputException(
-                $"job '{job.Spec.Name}' collects statistics, which simulated devices do not send. Configure its model on the simulation's dataset, and remove 'statistics'."
-            );
         if (job.Spec.Evaluation is { OnDevices: true } && spec.HeldOut == 0)
             throw new InvalidInputException(
                 $"held_out: job '{job.Spec.Name}' evaluates on devices, so expected the fraction of examples that they hold out, such as 0.2, got 0."

@@ -91,6 +91,10 @@ public sealed record HeadPlan
     /// </summary>
     public double? TargetOffset { get; init; }
 
+    /// <summary>Number: the lowest and the highest scaled target, if a federated job declared its range; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<float>? ScaledRange { get; init; }
+
     /// <summary>The head's weight in the total loss.</summary>
     public float Weight { get; init; } = 1;
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using OrleansMl.Core.Training.Architectures.Numbers;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -20,13 +21,28 @@ public sealed record NumberTransform(
     /// <summary>Whether callers send FP32. Training then rounds values to FP32 too.</summary>
     public bool IsSingle => Datatype == "FP32";
 
-    /// <summary>Whether a second feature is 1 for a missing value. A linear model could not otherwise distinguish it from the mean.</summary>
+    /// <summary>Whether a last feature is 1 for a missing value. A linear model could not otherwise distinguish it from the mean.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool FlagsMissing { get; init; }
 
+    /// <summary>The features that take the place of the scaled value; null to use that itself.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Ramps? Ramps { get; init; }
+
     /// <summary>The number of features.</summary>
     [JsonIgnore]
-    public int Width => FlagsMissing ? 2 : 1;
+    public int Width => (Ramps?.Count ?? 1) + (FlagsMissing ? 1 : 0);
+
+    /// <summary>Writes the <see cref="Width"/> features of a scaled value.</summary>
+    public void Write(float scaled, bool isMissing, Span<float> features)
+    {
+        if (Ramps is null)
+            features[0] = scaled;
+        else
+            Ramps.Write(scaled, features);
+        if (FlagsMissing)
+            features[Width - 1] = isMissing ? 1 : 0;
+    }
 
     /// <summary>Imputes and scales a raw number.</summary>
     /// <param name="value">NaN: missing.</param>

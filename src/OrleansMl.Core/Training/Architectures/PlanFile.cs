@@ -19,6 +19,9 @@ public static class PlanFile
     public static string Write(ModelPlan plan) =>
         JsonSerializer.Serialize(plan, PlanJsonContext.Default.ModelPlan);
 
+    public static ModelPlan Read(string json) =>
+        JsonSerializer.Deserialize(json, PlanJsonContext.Default.ModelPlan)!;
+
     /// <summary>Reads the plan from an ONNX file; null if it is absent or was written by a later release.</summary>
     /// <exception cref="InvalidDataException">The stream is not an ONNX file.</exception>
     public static ModelPlan? Find(Stream onnx) =>

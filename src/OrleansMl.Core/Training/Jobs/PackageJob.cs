@@ -1,3 +1,5 @@
+using OrleansMl.Core.Federated.Rounds.SecondOrder;
+using OrleansMl.Core.Federated.Tables;
 using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Training.Jobs;
@@ -5,8 +7,17 @@ namespace OrleansMl.Core.Training.Jobs;
 /// <summary>Derives the files that a federated job's devices train with. They go into the scratch directory, each named by its hash.</summary>
 public sealed record PackageJob : WorkerJob, IProduces<PackageOutcome>
 {
-    /// <summary>The version that the federated job starts from.</summary>
-    public required StartInput Start { get; init; }
+    /// <summary>The version that the federated job starts from, or null with <see cref="Declared"/>.</summary>
+    public StartInput? Start { get; init; }
+
+    /// <summary>The first model of a federated job that starts from its features; otherwise null.</summary>
+    public DeclaredStart? Declared { get; init; }
+
+    /// <summary>What the training graph computes for the strategy <c>newton</c>; null for gradients.</summary>
+    public NewtonVariant? Newton { get; init; }
+
+    /// <summary>Whether the start version's weights are still random.</summary>
+    public bool IsUntrained { get; init; }
 
     /// <summary>The pretrained encoders of the model's inputs.</summary>
     public IReadOnlyList<EncoderFile> Encoders { get; init; } = [];

@@ -15,6 +15,7 @@ internal static class WarmStartTransforms
             {
                 Fill = b.Fill,
                 FlagsMissing = b.FlagsMissing,
+                Ramps = b.Ramps,
                 Shift = a.Datatype == "INT64" ? Math.Round(b.Shift) : b.Shift,
                 Scale = b.Scale,
                 AllowsMissing = a.AllowsMissing || b.AllowsMissing,

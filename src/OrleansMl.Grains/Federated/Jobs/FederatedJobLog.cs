@@ -19,12 +19,12 @@ internal static partial class FederatedJobLog
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "Federated job {Job} starts from the {Elements} shared parameters of {Start}."
+        Message = "Federated job {Job} starts with {Elements} shared parameters; initial version: {Start}."
     )]
     public static partial void LogPrepared(
         this ILogger logger,
         string job,
-        ModelVersionId start,
+        ModelVersionId? start,
         long elements
     );
 

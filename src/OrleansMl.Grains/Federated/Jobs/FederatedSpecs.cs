@@ -59,6 +59,10 @@ internal static class FederatedSpecs
         var now = RoundDecisions.GetNextRoundSpec(state);
         RequireUnchanged("model.start", now.Model.Start, next.Model.Start);
         RequireUnchanged("model.config", now.Model.Config, next.Model.Config);
+        if (now.Model.Features != next.Model.Features)
+            throw new InvalidInputException(
+                $"federated job '{now.Name}', model: the features cannot be changed after submission. Submit a new job."
+            );
         RequireUnchanged("model.register_as", now.Model.RegisterAs, next.Model.RegisterAs);
         RequireUnchanged(
             "model.personal",

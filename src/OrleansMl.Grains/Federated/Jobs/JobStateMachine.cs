@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Core.Federated.Rounds.Strategies;
 using OrleansMl.Core.Operations;
@@ -24,6 +25,10 @@ internal static class JobStateMachine
 
     public static bool IsBuffered(this FederatedJobState state) =>
         state.Spec!.Strategy.Type == FedBuff.Type;
+
+    /// <summary>Returns the spec with the noise of the current or next round.</summary>
+    public static FederatedSpec GetAccountedSpec(this FederatedJobState state) =>
+        state.NeedsStatistics() ? FederatedPlanner.ForStatistics(state.Spec!) : state.Spec!;
 
     public static bool NeedsStatistics(this FederatedJobState state) =>
         state is { Spec.Statistics: not null, Counted: null };

@@ -125,7 +125,7 @@ internal static class RoundAccounting
 
     private static PrivacySpent SpendOnMeasurement(FederatedJobState state, long population) =>
         FederatedPlanner.ComputePrivacySpent(
-            state.Spec!,
+            state.GetAccountedSpec(),
             state.Privacy,
             0,
             population,

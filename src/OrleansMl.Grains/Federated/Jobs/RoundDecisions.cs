@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Federated.Configuration;
+using OrleansMl.Core.Federated.Rounds.SecondOrder;
 using OrleansMl.Core.Models;
 
 namespace OrleansMl.Grains.Federated.Jobs;
@@ -128,8 +129,8 @@ internal static class RoundDecisions
         if (state.IsMeasuring())
             return SucceedMeasurement(state, record, result);
 
-        // Anybody who may read a round could download the state by its hash, and subtract the noise of DP-FTRL.
-        if (state.Spec!.Privacy?.Correlation is not null)
+        // Anybody who may read a round could download the state by its hash, and subtract the noise of DP-FTRL or read the curvature.
+        if (state.Spec!.Privacy?.Correlation is not null || state.Spec.Strategy.Type == Newton.Type)
             record = record with { Result = result with { ServerState = null } };
 
         ArtifactId[] bases = [.. state.Bases.Append(result.Base).TakeLast(keepBases)];
@@ -273,7 +274,7 @@ internal static class RoundDecisions
             // The server also sees late and rejected updates, and the ledger does not record their devices.
             { Type: PrivacyKind.Local } when state.IsReserved => new(0, KeepsReservations: true),
             _ => new(
-                isRevealed ? FederatedPlanner.DeviceRho(state.Spec) : 0,
+                isRevealed ? FederatedPlanner.DeviceRho(state.GetAccountedSpec()) : 0,
                 KeepsReservations: false
             ),
         };

@@ -9,11 +9,11 @@ internal static class RoundRequests
         new()
         {
             Round = state.Round!,
-            Spec = state.Spec!,
+            Spec = state.GetAccountedSpec(),
+            Step = state.Succeeded + 1,
             Leaves = state.Leaves,
             ServerState = state.ServerState,
-            // A statistics round precedes the model.
-            Start = state.Start?.Start ?? default,
+            Start = state.Start?.Start,
             Template = state.Start?.Template(),
             Statistics = state.Start?.Statistics,
             Register =

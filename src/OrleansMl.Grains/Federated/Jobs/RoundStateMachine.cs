@@ -179,7 +179,7 @@ internal sealed partial class RoundStateMachine
         }
 
         state = _host.State;
-        if (state.Spec!.Model.Start is null)
+        if (state.Spec!.Model is { Start: null, Features: null })
             await EndAsync(state, FederatedJobPhase.Succeeded, null);
         else
             _services.Work.Prepare(
@@ -188,6 +188,7 @@ internal sealed partial class RoundStateMachine
                     Job = _host.Job,
                     Spec = state.Spec,
                     Previous = state.Start,
+                    Statistics = state.Counted?.Statistics,
                 }
             );
     }

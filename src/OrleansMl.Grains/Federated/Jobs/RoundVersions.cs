@@ -22,13 +22,10 @@ internal static class RoundVersions
         var spec = state.Spec!;
         var result = state.Result!;
         var start = state.Start!.Start;
-        var parent =
-            await grains
-                .GetGrain<IModelGrain>(start.Name)
-                .GetVersionAsync(start.Version, cancellationToken)
-            ?? throw new InvalidInputException(
-                $"The job's initial model version {start} no longer exists."
-            );
+        var parent = start is { } id
+            ? await grains.GetGrain<IModelGrain>(id.Name).GetVersionAsync(id.Version, cancellationToken)
+                ?? throw new InvalidInputException($"The job's initial model version {id} no longer exists.")
+            : null;
 
         // The final weights need their own command ID: a failed round may have registered one model before another was
         // rejected.
@@ -48,13 +45,9 @@ internal static class RoundVersions
                 ];
 
         var template = state.Start.Template();
-        var origin = template is { HasNewOutputs: true }
-            ? parent.Lineage with
-            {
-                Config = null,
-                Data = null,
-            }
-            : parent.Lineage;
+        var origin = parent?.Lineage ?? new();
+        if (template is { HasNewOutputs: true })
+            origin = origin with { Config = null, Data = null };
         Initiators.Set(state.Initiators, spec.SubmittedBy);
         var versions = new List<ModelVersionId>();
         foreach (var (name, model) in ClusterNames.Of(spec.Model).Zip(models))
@@ -75,7 +68,7 @@ internal static class RoundVersions
                         CommandId = command,
                         Onnx = model.Onnx!.Value,
                         Weights = model.Weights,
-                        Signature = template?.Signature ?? parent.Signature,
+                        Signature = template?.Signature ?? parent!.Signature,
                         // Copy the architecture and data description from the initial version, because later jobs and
                         // runs read them here.
                         Lineage = new ModelLineage

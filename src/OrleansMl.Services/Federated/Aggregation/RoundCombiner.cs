@@ -41,13 +41,16 @@ public static class RoundCombiner
         var step = new Step(input, strategy, files);
         if (rule is not null)
             rule.Combine(input.Updates!, step, workers, cancellationToken);
+        else if (strategy.NeedsAllWeights)
+            AddUp(input, strategy, noise, files, step, (0, (int)input.Layout.Elements));
         else
             workers.ForEach(
                 RoundWindow.Count(input.Layout.Elements),
                 window =>
                 {
                     cancellationToken.ThrowIfCancellationRequested();
-                    AddUp(input, strategy, noise, files, step, window);
+                    var place = RoundWindow.At(window, input.Layout.Elements);
+                    AddUp(input, strategy, noise, files, step, place);
                 }
             );
         return new CombinedWeights(files.Base, files.State, step.Norm());
@@ -96,10 +99,10 @@ public static class RoundCombiner
         ISumNoise? noise,
         StepFiles files,
         Step step,
-        long window
+        (long Offset, int Count) window
     )
     {
-        var (offset, count) = RoundWindow.At(window, input.Layout.Elements);
+        var (offset, count) = window;
         var totals = ArrayPool<long>.Shared.Rent(count);
         var leaf = ArrayPool<long>.Shared.Rent(count);
         var deltas = ArrayPool<double>.Shared.Rent(count * strategy.Sums);

@@ -24,15 +24,12 @@ internal sealed class DevicePackages(
     private static readonly TimeSpan Retention = TimeSpan.FromDays(1);
 
     public async Task CheckAsync(
-        ModelVersionId start,
-        string? tuning,
-        int batch,
+        PackageRequest request, int batch,
         CancellationToken cancellationToken
     )
     {
         var (_, _, plan) = await starts.PlanAsync(
-            new PackageRequest(start, tuning),
-            cancellationToken
+            request, cancellationToken
         );
 
         // The loss would always be 0, and the job would succeed without changing a weight.
@@ -43,14 +40,10 @@ internal sealed class DevicePackages(
     }
 
     public Task<DevicePackage> BuildAsync(
-        string job,
-        ModelVersionId start,
-        string? tuning,
-        long seed,
-        CancellationToken cancellationToken
+        string job, PackageRequest request, CancellationToken cancellationToken
     )
     {
-        var (task, spec) = TaskOf(job, new PackageRequest(start, tuning, seed));
+        var (task, spec) = TaskOf(job, request);
         return RunAsync(task, spec, cancellationToken);
     }
 
@@ -92,8 +85,7 @@ internal sealed class DevicePackages(
         )!;
     }
 
-    public Task CancelAsync(string job, ModelVersionId start, string? tuning, long seed) =>
-        AwaitedWork.CancelAsync(TaskOf(job, new PackageRequest(start, tuning, seed)).Task, time);
+    public Task CancelAsync(string job, PackageRequest request) => AwaitedWork.CancelAsync(TaskOf(job, request).Task, time);
 
     private (IWorkGrain Task, WorkSpec Spec) TaskOf(string job, PackageRequest request)
     {

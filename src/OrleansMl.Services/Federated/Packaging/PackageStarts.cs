@@ -2,7 +2,11 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Federated.Rounds.SecondOrder;
+using OrleansMl.Core.Federated.Tables;
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Training;
 
 namespace OrleansMl.Services.Federated.Packaging;
@@ -22,7 +26,7 @@ internal sealed class PackageStarts(
         PackagePlan Plan
     )> PlanAsync(PackageRequest request, CancellationToken cancellationToken)
     {
-        var version = await FindAsync(request.Start, cancellationToken);
+        var version = await FindAsync(request.Start!.Value, cancellationToken);
         if (version.Lineage.QuantizedFrom is { } original)
             throw new InvalidInputException(
                 $"{version.Id} is quantized and cannot be trained. Start from its original, {original}."
@@ -46,8 +50,18 @@ internal sealed class PackageStarts(
             cancellationToken
         );
 
+        if (request.Newton is { } variant && FindNewtonObstacle(plan.Model, variant) is { } obstacle)
+            throw new InvalidInputException(
+                $"strategy.type: {Newton.Type} cannot train {version.Id}, because {obstacle}. Start the job from its features, or choose another strategy."
+            );
         return (start, pinned, plan);
     }
+
+    /// <summary>Returns whether a version was trained for a single step, only to define a model.</summary>
+    public static bool IsUntrained(ModelVersionSnapshot version) =>
+        version.Lineage is { Run: not null, Parent: null, Config: { } yaml }
+        && TrainingConfigParser.TryParse(yaml, out var config, out _)
+        && config.Trainer.MaxSteps == 1;
 
     /// <summary>Returns a version's record.</summary>
     public async Task<ModelVersionSnapshot> FindAsync(
@@ -56,4 +70,7 @@ internal sealed class PackageStarts(
     ) =>
         await grains.GetGrain<IModelGrain>(id.Name).GetVersionAsync(id.Version, cancellationToken)
         ?? throw new NotFoundException($"Model version {id} was not found.");
+
+    private static string? FindNewtonObstacle(ModelPlan plan, NewtonVariant variant) =>
+        AdditiveModels.FindObstacle(plan) ?? new NewtonLayout(AdditiveModels.Plan(plan), variant).FindExcess();
 }

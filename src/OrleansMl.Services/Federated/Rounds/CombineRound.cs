@@ -21,8 +21,11 @@ internal sealed record CombineRound
     /// <summary>The strategy's state from the previous round, or null.</summary>
     public ArtifactId? ServerState { get; init; }
 
-    /// <summary>The version whose model file gets the weights.</summary>
-    public required ModelVersionId Start { get; init; }
+    /// <summary>The version whose model file gets the weights; null if there is only a <see cref="Template"/>, or no model yet.</summary>
+    public required ModelVersionId? Start { get; init; }
+
+    /// <summary>The number of successful training rounds, if this is one.</summary>
+    public int Step { get; init; } = 1;
 
     /// <summary>Whether a version is due, in which case the result includes <see cref="CombinedRound.Onnx"/>.</summary>
     public bool Register { get; init; }

@@ -3,7 +3,10 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Core.Federated.Rounds.Robust;
+using OrleansMl.Core.Federated.Rounds.SecondOrder;
+using OrleansMl.Core.Federated.Rounds.Strategies;
 using OrleansMl.Core.Numerics;
+using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Federated.Updates;
 using OrleansMl.Services.Operations;
@@ -148,7 +151,8 @@ internal sealed class RoundFinalizer(
             foreach (var leaf in request.Leaves)
                 if (leaf.Sum is { } sum)
                     sums.Add(Hold(PartialSum.Open(await PathAsync(sum))));
-            var totals = LeafTotals.Totals(round.Round, request.Population, request.Leaves);
+            var totals = LeafTotals.Totals(round.Round, request.Population, request.Leaves) with { Step = request.Step };
+            var template = form.Strategy is Newton ? await PathAsync(request.Template!.Onnx) : null;
             var input = new RoundInput
             {
                 Base = await PathAsync(round.Base),
@@ -167,7 +171,7 @@ internal sealed class RoundFinalizer(
                 Correlated = privacy?.Correlated(form.Layout.Elements),
             };
             return await DedicatedThread.RunAsync(
-                () => Combine(input, form, privacy?.Noise(form.Layout.Elements), cancellationToken),
+                () => Combine(input, form, StrategyOf(form, template), privacy?.Noise(form.Layout.Elements), cancellationToken),
                 cancellationToken
             );
         }
@@ -188,9 +192,20 @@ internal sealed class RoundFinalizer(
             Hold(await files.AcquireAsync(id, cancellationToken)).Path;
     }
 
-    private CombinedWeights Combine(
+    /// <param name="template">The path of the model file, if the strategy needs the model's plan.</param>
+    private IServerStrategy StrategyOf(RoundForm form, string? template)
+    {
+        if (template is null)
+            return custom.Create(form.Brief.Spec, form.Layout) ?? form.Strategy;
+
+        using var onnx = File.OpenRead(template);
+        return Newton.For(form.Brief.Spec, PlanFile.Find(onnx)!, form.Layout);
+    }
+
+    private static CombinedWeights Combine(
         RoundInput input,
         RoundForm form,
+        IServerStrategy strategy,
         ISumNoise? noise,
         CancellationToken cancellationToken
     )
@@ -201,7 +216,7 @@ internal sealed class RoundFinalizer(
                 : new RoundWorkers(Environment.ProcessorCount, "round");
         return RoundCombiner.Combine(
             input,
-            custom.Create(form.Brief.Spec, form.Layout) ?? form.Strategy,
+            strategy,
             RobustRules.Create(form.Brief.Spec.Aggregation),
             noise,
             (IWorkers?)workers ?? InlineWorkers.Instance,

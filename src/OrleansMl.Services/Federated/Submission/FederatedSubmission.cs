@@ -6,6 +6,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Configuration;
@@ -28,7 +29,8 @@ public sealed class FederatedSubmission(
     IProjects projects,
     ProjectStorage storage,
     IStartCheck? startCheck = null,
-    CustomStrategies? strategies = null
+    CustomStrategies? strategies = null,
+    IClusterUpgrade? upgrade = null
 )
 {
     /// <summary>Submits a job. Idempotent for the same name and definition, even if its aliases have moved.</summary>
@@ -122,6 +124,8 @@ public sealed class FederatedSubmission(
                 : await DatasetAsync(document.Dataset, cancellationToken);
         var spec = document.Resolve(start, dataset, by, compared);
 
+        var isUpgrading = upgrade is not null && await upgrade.IsOpenAsync(cancellationToken);
+        spec = DefaultStrategies.Apply(document, spec, known, isUpgrading);
         if (strategies is not null)
             spec = spec with { Strategy = strategies.Resolve(spec.Strategy) };
         foreach (var model in ClusterNames.Of(spec.Model))

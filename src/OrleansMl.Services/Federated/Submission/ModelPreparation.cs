@@ -49,15 +49,14 @@ internal sealed class ModelPreparation(
         var spec = request.Spec;
         RoundPrivacy.Check(spec);
         projects.Require(spec.Name, ResourceUses.Of(spec));
-        var id =
-            spec.Model.Start
-            ?? throw new InvalidInputException(
-                $"Job '{request.Job}' has no initial model version."
-            );
-        var version = await models.FindAsync(id, template: null, cancellationToken);
-        var (plan, requiresGraph) = await check.InspectAsync(spec, version, cancellationToken);
+        if (spec.Model is { Start: null, Features: null })
+            throw new InvalidInputException($"Job '{request.Job}' has no initial model version.");
+
+        var id = spec.Model.Start;
+        var version = id is null ? null : await models.FindAsync(id, template: null, cancellationToken);
+        var (plan, requiresGraph) = version is null ? (null, true) : await check.InspectAsync(spec, version, cancellationToken);
         if (!requiresGraph && spec.Evaluation is { Dataset: not null } central)
-            await evaluation.CheckAsync(version, central, cancellationToken);
+            await evaluation.CheckAsync(version!, central, cancellationToken);
 
         // A resumed job keeps its graph, which devices have cached. Only its layout was released when it ended.
         if (request.Previous is { Package: not null } previous)
@@ -66,13 +65,14 @@ internal sealed class ModelPreparation(
                 Layout = await StoreLayoutAsync(previous.Model, cancellationToken),
             };
 
-        var (package, notes) = await graphs.BuildAsync(spec, requiresGraph, cancellationToken);
+        var (package, notes) = await graphs.BuildAsync(spec, requiresGraph, cancellationToken, request.Statistics);
+        notes = [.. notes, .. NewtonRules.Suggest(spec, plan)];
 
         // A job that gets its graph only when it is resumed has been training the version's own weights file.
         var initial =
             package is not null && request.Previous is null
                 ? package.Weights
-                : version.Weights!.Value;
+                : version!.Weights!.Value;
         using var weights = await files.AcquireAsync(initial, cancellationToken);
         var unmatched = FindUnmatchedPattern(weights.Path, spec.Model.Personal);
         if (unmatched is not null && requiresGraph)
@@ -80,7 +80,7 @@ internal sealed class ModelPreparation(
 
         var model = new DevicePlanModel
         {
-            Tensors = ReadTensors(id, weights.Path, spec.Model.Personal),
+            Tensors = ReadTensors(weights.Path, spec.Model.Personal),
             Network = plan is null || requiresGraph ? null : DenseNetworks.TryOf(plan),
         };
         var one = RoundForm.LayoutOf(model);
@@ -90,7 +90,7 @@ internal sealed class ModelPreparation(
         if (requiresGraph)
             await CheckInitialModelAsync(spec, package!, weights.Path, one, cancellationToken);
         else
-            await models.CheckAsync(version, weights.Path, one, cancellationToken);
+            await models.CheckAsync(version!, weights.Path, one, cancellationToken);
 
         var areFrozen = package is not null && StatisticsRules.Apply(spec).FreezeStatistics is true;
         var statistics = BatchNormStatistics.Find(one, spec.Model.Clusters, package, areFrozen);
@@ -122,7 +122,7 @@ internal sealed class ModelPreparation(
     {
         using var folder = new RoundFolder();
         var model = folder.File("model.onnx");
-        var version = await models.FindAsync(spec.Model.Start!.Value, template, cancellationToken);
+        var version = await models.FindAsync(spec.Model.Start, template, cancellationToken);
         await models.WriteAsync(version, template, weights, layout, model, cancellationToken);
         if (spec.Evaluation is { Dataset: not null } central)
             await evaluation.ScoreAsync(version, model, central, cancellationToken);
@@ -219,7 +219,6 @@ internal sealed class ModelPreparation(
     }
 
     private static List<DeviceTensor> ReadTensors(
-        ModelVersionId id,
         string weights,
         IReadOnlyList<string> personal
     )
@@ -236,7 +235,7 @@ internal sealed class ModelPreparation(
         return shared.Count > 0
             ? shared
             : throw new InvalidInputException(
-                $"All {source.Header.Entries.Count} tensors of {id} are marked as personal (kept on each device), so devices would have nothing to share. Remove some of these entries from 'personal': {string.Join(", ", personal)}."
+                $"All {source.Header.Entries.Count} tensors of the model are marked as personal (kept on each device), so devices would have nothing to share. Remove some of these entries from 'personal': {string.Join(", ", personal)}."
             );
     }
 

@@ -14,9 +14,9 @@ internal sealed record PreparedModel
     // The SDKs run a full batch in parts of at most this many examples.
     private const int FullBatchPart = 33;
 
-    /// <summary>The source version.</summary>
+    /// <summary>The source version, or null if the job starts from its features.</summary>
     [Id(0)]
-    public required ModelVersionId Start { get; init; }
+    public ModelVersionId? Start { get; init; }
 
     /// <summary>The shared weights that the first round begins with, safetensors of 32-bit floats. Each later round's file has the same size.</summary>
     [Id(1)]

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Federated.Rounds.SecondOrder;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Services.Federated.Rounds;
@@ -19,7 +20,7 @@ internal sealed class StartCheck(
 {
     public async Task CheckAsync(FederatedSpec spec, CancellationToken cancellationToken)
     {
-        var requiresGraph = spec.Model.Tuning is not null;
+        var requiresGraph = spec.Model.Tuning is not null || Newton.VariantOf(spec) is not null;
         if (spec.Model.Start is { } start)
             (_, requiresGraph) = await InspectAsync(
                 spec,
@@ -61,6 +62,7 @@ internal sealed class StartCheck(
 
         var requiresGraph =
             spec.Model.Tuning is not null
+            || Newton.VariantOf(spec) is not null
             || plan?.Graph is not null
             || version.Signature.Inputs.Any(static input => input.Preprocessed);
         return (plan, requiresGraph);

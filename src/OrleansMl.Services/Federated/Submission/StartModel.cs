@@ -14,15 +14,28 @@ namespace OrleansMl.Services.Federated.Submission;
 /// <summary>A job's initial version. Later weights are written into an otherwise unchanged copy of its model file.</summary>
 internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInferenceEngine engine)
 {
+    /// <summary>The name in messages of an initial model that is not a version.</summary>
+    private static readonly ModelVersionId Declared = new("declared-model", 1);
+
     /// <summary>Returns the version's record, with the files and signature of the template if there is one.</summary>
+    /// <param name="start">Null if the job starts from its features. The record then describes only the template.</param>
     /// <exception cref="NotFoundException">No such version.</exception>
     /// <exception cref="InvalidInputException">It is a pipeline.</exception>
     public async Task<ModelVersionSnapshot> FindAsync(
-        ModelVersionId id,
+        ModelVersionId? start,
         DevicePackage? template,
         CancellationToken cancellationToken
     )
     {
+        if (start is not { } id)
+            return new()
+            {
+                Id = Declared,
+                Onnx = template!.Onnx,
+                Weights = template.AllWeights,
+                Signature = template.Signature,
+                Lineage = new(),
+            };
         var version =
             await grains
                 .GetGrain<IModelGrain>(id.Name)

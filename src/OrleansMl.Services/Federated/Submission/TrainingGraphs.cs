@@ -1,10 +1,11 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Federated.Rounds.SecondOrder;
+using OrleansMl.Core.Federated.Tables;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Training;
 
@@ -33,21 +34,23 @@ internal sealed class TrainingGraphs(
                 "model.graph: expected true, got false. Imported models, pretrained encoders, image files and the keys that select what is trained all need a training graph."
             );
 
-        if (spec.Model.Start is { } start)
-            await Packages.CheckAsync(start, TuningOf(spec), spec.Work.Batch, cancellationToken);
+        if (spec.Model.Start is not null)
+            await Packages.CheckAsync(RequestOf(spec), spec.Work.Batch, cancellationToken);
     }
 
     /// <summary>Builds the graph. If the job can do without it, a failure becomes a note.</summary>
+    /// <param name="statistics">For a job that starts from its features, their statistics.</param>
     public async Task<(DevicePackage? Package, IReadOnlyList<string> Notes)> BuildAsync(
         FederatedSpec spec,
         bool isRequired,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        FederatedStatistics? statistics = null
     )
     {
         if (isRequired || spec.Model.Graph is true || spec.Evaluation is { OnDevices: true })
         {
             await CheckAsync(spec, cancellationToken);
-            return await RunAsync(spec, cancellationToken);
+            return await RunAsync(spec, RequestOf(spec, statistics), cancellationToken);
         }
 
         if (spec.Model.Graph is false)
@@ -63,7 +66,7 @@ internal sealed class TrainingGraphs(
         {
             await CheckAsync(spec, linked.Token);
             return (await trainingSlots.GetPoolAsync(linked.Token)).Slots.Count > 0
-                ? await RunAsync(spec, linked.Token)
+                ? await RunAsync(spec, RequestOf(spec), linked.Token)
                 : Without(NoSlot);
         }
         catch (Exception error)
@@ -87,11 +90,12 @@ internal sealed class TrainingGraphs(
 
     /// <summary>Cancels the task that builds the graph, if it exists.</summary>
     public Task CancelAsync(FederatedSpec spec) =>
-        packages?.CancelAsync(spec.Name, StartOf(spec), TuningOf(spec), spec.Seed)
+        packages?.CancelAsync(spec.Name, RequestOf(spec))
         ?? Task.CompletedTask;
 
     private async Task<(DevicePackage?, IReadOnlyList<string>)> RunAsync(
         FederatedSpec spec,
+        PackageRequest request,
         CancellationToken cancellationToken
     )
     {
@@ -105,11 +109,7 @@ internal sealed class TrainingGraphs(
                 );
 
         var package = await Packages.BuildAsync(
-            spec.Name,
-            StartOf(spec),
-            TuningOf(spec),
-            spec.Seed,
-            cancellationToken
+            spec.Name, request, cancellationToken
         );
         return (package, package.Notes);
     }
@@ -131,7 +131,12 @@ internal sealed class TrainingGraphs(
             ]
         );
 
-    private static ModelVersionId StartOf(FederatedSpec spec) => spec.Model.Start!.Value;
-
-    private static string? TuningOf(FederatedSpec spec) => StatisticsRules.Apply(spec).ToJson();
+    private static PackageRequest RequestOf(FederatedSpec spec, FederatedStatistics? statistics = null) =>
+        new(spec.Model.Start, StatisticsRules.Apply(spec).ToJson(), spec.Seed)
+        {
+            Newton = Newton.VariantOf(spec),
+            Declared = spec.Model.Start is null && statistics is not null
+                ? DeclaredModels.Create(TableFeatures.Of(spec.Model)!, statistics, spec.Cohort.Quorum)
+                : null,
+        };
 }

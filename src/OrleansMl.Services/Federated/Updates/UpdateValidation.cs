@@ -77,7 +77,7 @@ internal sealed class UpdateValidation(
     {
         var spec = form.Brief.Spec;
         var start = await models.FindAsync(
-            spec.Model.Start!.Value,
+            spec.Model.Start,
             form.Brief.Template,
             cancellationToken
         );

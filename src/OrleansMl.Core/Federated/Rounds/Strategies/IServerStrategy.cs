@@ -19,6 +19,9 @@ public interface IServerStrategy
     /// <summary>The upper bound on update coefficients, which determines a round's fixed-point scale.</summary>
     double MaxCoefficient { get; }
 
+    /// <summary>Whether <see cref="Apply"/> must get the whole model as one window.</summary>
+    bool NeedsAllWeights => false;
+
     /// <summary>Computes an update's weights. Called once on arrival; the result is stored with the update.</summary>
     /// <param name="metadata">Supplies the example count, steps, loss and norm.</param>
     /// <param name="staleness">Versions since the device's base version. 0 except in buffered rounds.</param>

@@ -17,6 +17,9 @@ public abstract class MeanStrategy(int maxExamples) : IServerStrategy
     public double MaxCoefficient => maxExamples;
 
     /// <inheritdoc/>
+    public virtual bool NeedsAllWeights => false;
+
+    /// <inheritdoc/>
     public virtual Contribution Weigh(UpdateMetadata metadata, int staleness)
     {
         var weight = Weight(metadata);

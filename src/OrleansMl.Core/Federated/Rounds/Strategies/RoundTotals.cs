@@ -6,4 +6,8 @@ namespace OrleansMl.Core.Federated.Rounds.Strategies;
 /// <param name="Population">The number of eligible devices; SCAFFOLD's N.</param>
 /// <param name="A">The sum of <see cref="Contribution.A"/>.</param>
 /// <param name="B">The sum of <see cref="Contribution.B"/>.</param>
-public sealed record RoundTotals(int Round, int Updates, long Population, double A, double B);
+public sealed record RoundTotals(int Round, int Updates, long Population, double A, double B)
+{
+    /// <summary>The number of successful training rounds, including this one.</summary>
+    public int Step { get; init; } = 1;
+}

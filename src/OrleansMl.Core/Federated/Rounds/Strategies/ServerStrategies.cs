@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Federated.Rounds.SecondOrder;
 
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
@@ -30,6 +31,8 @@ public static class ServerStrategies
         var max = work.MaxExamples;
         return spec.Type switch
         {
+            Newton.Type => new Newton(max),
+            AveragedAdaptive.Type => new AveragedAdaptive(max),
             FedAvg.Type or FedAvg.ProximalType => new FedAvg(Get(LearningRate), max, spec.Type),
             FedAvgMomentum.Type => new FedAvgMomentum(Get(LearningRate), Get(Momentum), max),
             FedAdagrad.Type => new FedAdagrad(Get(LearningRate), Get(Tau), max),

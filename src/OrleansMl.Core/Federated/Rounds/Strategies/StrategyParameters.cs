@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Federated.Rounds.SecondOrder;
 
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
@@ -11,8 +12,12 @@ internal sealed record StrategyParameters
     private const string Rate = "learning_rate";
     private const string Adaptive = $"{FedAdam.Type} {FedYogi.Type}";
 
-    [Key("The server optimizer that applies the mean update.")]
+    [Key(
+        "The server optimizer. Without this key, a job that starts from its features uses newton, and most other jobs without a learning rate use adaptive."
+    )]
     [Words(
+        Newton.Type,
+        AveragedAdaptive.Type,
         FedAvg.Type,
         FedAvgMomentum.Type,
         FedAvg.ProximalType,

@@ -1,0 +1,47 @@
+using System.Diagnostics;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Rounds.Strategies;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Updates.Codecs;
+
+namespace OrleansMl.Core.Federated.Rounds.SecondOrder;
+
+/// <summary>The strategy that trains an additive model from summed statistics (ADR 0053). It weighs updates without knowing the model, but needs it for a step.</summary>
+public class Newton(int maxExamples) : MeanStrategy(maxExamples)
+{
+    /// <summary>The strategy's name in a configuration.</summary>
+    public const string Type = "newton";
+
+    /// <summary>No value of an update is larger, which is the range of a masked value.</summary>
+    public const int ValueRange = 1_024;
+
+    /// <inheritdoc/>
+    public override string Name => Type;
+
+    /// <inheritdoc/>
+    public override bool NeedsAllWeights => true;
+
+    /// <summary>Returns what a job's devices send, or null if it has another strategy.</summary>
+    public static NewtonVariant? VariantOf(FederatedSpec spec) =>
+        spec switch
+        {
+            { Strategy.Type: not Type } => null,
+            { Privacy: null } => NewtonVariant.Plain,
+            _ => NewtonVariant.Private,
+        };
+
+    /// <summary>Creates the strategy that takes a job's steps.</summary>
+    /// <param name="updates">The order of the tensors in the job's updates.</param>
+    public static Newton For(FederatedSpec spec, ModelPlan plan, UpdateLayout updates)
+    {
+        var layout = new NewtonLayout(plan, VariantOf(spec)!.Value);
+        var places = new TensorPlaces(updates);
+        return layout.Variant is NewtonVariant.Plain
+            ? new NewtonStep(spec, layout, places)
+            : new PrivateStep(spec, layout, places);
+    }
+
+    /// <inheritdoc/>
+    public override void Apply(in StrategyWindow window) =>
+        throw new UnreachableException("A step needs the job's model.");
+}

@@ -1,0 +1,1 @@
+"""Measures federated jobs on real tables."""

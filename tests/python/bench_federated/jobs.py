@@ -1,0 +1,112 @@
+"""Runs pooled training and simulated jobs on one table."""
+
+import itertools
+import json
+import tempfile
+from dataclasses import dataclass
+from pathlib import Path
+
+import numpy as np
+from silos import Silo
+
+import orleansml
+
+from .tables import TARGET, USER, Table
+
+COHORT = 100
+NAMES = (f"job-{number}" for number in itertools.count())
+
+
+def declare(table: Table) -> dict:
+    """Lists the features with the ranges and values that an app's developer would know."""
+    rows = table.rows
+
+    def number(name):
+        return {"name": name, "type": "number", "min": float(rows[name].min()), "max": float(rows[name].max())}
+
+    return {
+        "input_features": [
+            *map(number, table.numbers),
+            *({"name": name, "type": "category", "values": sorted(rows[name].unique())} for name in table.categories),
+            *({"name": name, "type": "text"} for name in table.texts),
+        ],
+        "output_features": [
+            {"name": TARGET, "type": "category", "classes": table.classes} if table.classes else number(TARGET)
+        ],
+    }
+
+
+@dataclass
+class Subject:
+    """A table whose training users are in a dataset."""
+
+    silo: Silo
+    table: Table
+    job: str | None = None
+    """The name of the latest job."""
+
+    def __post_init__(self):
+        self.client = orleansml.Client(self.silo.url, self.silo.key)
+        self.devices = self.table.train[USER].nunique()
+        self.client.import_dataset(self.table.name, self.table.train, validation=0, test=0)
+
+    def skill(self, model: str) -> float:
+        predicted = self.client.predict(model, self.table.test[self.table.inputs])
+        if self.table.classes is None:
+            return self.table.skill(predicted.prediction.to_numpy(float))
+        columns = [f"probability_{label}" for label in self.table.classes]
+        return self.table.skill(predicted.reindex(columns=columns, fill_value=0).to_numpy())
+
+    def pooled(self) -> float:
+        """Trains the default model on all training users' rows."""
+        name, table = f"{self.table.name}-pooled", self.table
+        self.client.import_dataset(name, table.train.drop(columns=USER), test=0)
+        declared = declare(table)
+        config = {key: [{"name": each["name"], "type": each["type"]} for each in declared[key]] for key in declared}
+        return self.skill(self.client.train({"model": name, "dataset": name} | config, progress=False).model)
+
+    def federated(
+        self,
+        rounds: int,
+        seed: int,
+        size: int | None = COHORT,
+        start: str | None = None,
+        drop_out: float = 0,
+        **sections,
+    ) -> float:
+        """Runs a job that starts from a version or from its features. Each job has its own devices, which a label selects."""
+        name = self.job = next(NAMES)
+        cohort = {"labels": {"fleet": [name]}} | ({"size": size, "overprovision": 1, "quorum": size} if size else {})
+        model = {"start": start, "register_as": name} if start else declare(self.table)
+        job = {"name": name, "model": model, "stop": {"rounds": rounds}} | sections
+        job["cohort"] = cohort | sections.get("cohort", {})
+        data = {"type": "dataset", "name": self.table.name, "split": "train", "inputs": self.table.inputs}
+        simulation = {
+            "job": "job.json",
+            "data": data | {"target": TARGET},
+            "devices": self.devices,
+            "partition": {"type": "column", "column": USER},
+            "labels": {"fleet": name},
+            "pacing": "skip",
+            "drop_out": drop_out,
+            "seed": seed,
+        }
+        with tempfile.TemporaryDirectory() as folder:
+            for file, content in (("job.json", job), ("simulation.json", simulation)):
+                Path(folder, file).write_text(json.dumps(content))
+            self.silo.oml("federated-job", "simulate", Path(folder, "simulation.json"))
+        return self.skill(name)
+
+    def private(self, rounds: int, seed: int) -> float:
+        """Runs a job with ε = 8, in which half of the devices sit out."""
+        return self.federated(
+            rounds,
+            seed,
+            cohort={"sit_out_rounds": max(1, self.devices // (2 * COHORT))},
+            privacy={"type": "central", "mechanism": "ftrl", "epsilon": 8},
+        )
+
+    def tuned_fedavg(self, rounds: int, seed: int, rates: tuple[float, ...]) -> float:
+        """Returns the best skill among the learning rates, chosen with hindsight."""
+        fedavg = {"type": "fedavg"}
+        return float(np.max([self.federated(rounds, seed, strategy=fedavg, work={"learning_rate": r}) for r in rates]))

@@ -1,0 +1,237 @@
+"""Jobs that start from their features, and the strategy newton."""
+
+import json
+import math
+import os
+import signal
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import numpy as np
+import onnxruntime
+import pandas as pd
+import pytest
+import safetensors.numpy
+from bench_federated.jobs import Subject, declare
+from bench_federated.tables import pick
+from conformance.drivers import Driver, command_of
+from federated_jobs import enrolment_token, snapshot
+from scipy import linalg, optimize, stats
+from script_tasks import until
+
+from orleansml.device import Device
+
+KINDS = ["news", "offer", "video"]
+MODEL = {
+    "input_features": [
+        {"name": "x", "type": "number", "min": -4, "max": 4},
+        {"name": "z", "type": "number", "min": -4, "max": 4},
+        {"name": "claims", "type": "number", "min": 0, "max": 9},
+        {"name": "kind", "type": "category", "values": KINDS},
+        {"name": "push", "type": "binary"},
+    ],
+    "output_features": [{"name": "opened", "type": "binary"}],
+}
+
+
+def habits(seed, count=100, slope=3):
+    random = np.random.default_rng(seed)
+    rows = pd.DataFrame({"x": random.normal(size=count), "z": random.normal(size=count), "claims": 0})
+    rows = rows.assign(kind=random.choice(KINDS[:2], count), push=random.random(count) < 0.5)
+    return rows.assign(opened=random.logistic(slope * rows.x + (rows.kind == "news")) > 0)
+
+
+def rides(name, copies=1, users=150):
+    """A fare that is not linear in the hour, with a gap, and a zone that may be repeated in other columns."""
+    random = np.random.default_rng(0)
+    count = 12 * users
+    rows = pd.DataFrame({"hour": random.uniform(0, 24, count), "km": random.gamma(2, 3, count)})
+    zone = random.integers(6, size=count)
+    fare = 8 * np.sin(rows.hour / 4) + 2 * rows.km + 3 * zone + random.normal(size=count)
+    rows.loc[::20, "km"] = np.nan
+    zones = {f"zone{copy}": zone for copy in range(copies)}
+    return pick(name, rows.assign(**zones), pd.Series(np.arange(count) % users), fare, "hour km", " ".join(zones))
+
+
+@pytest.fixture(scope="module")
+def fares(silo):
+    return Subject(silo, rides("rides"))
+
+
+def test_five_rounds_beat_the_pooled_linear_model_and_give_an_ordinary_version(silo, fares):
+    skill = fares.federated(5, seed=1, size=30, evaluation={"dataset": "rides", "split": "train"})
+    job = snapshot(silo, fares.job)
+
+    assert skill > max(0.9, fares.pooled() + 0.1)
+    assert "serverState" not in job["lastRound"]["result"]
+    declared = {
+        key: [{"name": each["name"], "type": each["type"]} for each in features]
+        for key, features in declare(fares.table).items()
+    }
+    fares.client.train(
+        {"model": "tuned", "dataset": "rides-pooled", "start_from": job["version"]} | declared, progress=False
+    )
+    assert fares.skill("tuned") > 0.9
+
+
+def test_inputs_that_repeat_each_other_do_not_diverge(silo):
+    assert Subject(silo, rides("copies", copies=12)).federated(10, seed=1, size=20) > 0.8
+
+
+@pytest.mark.parametrize("trainer", [{"epochs": 1, "max_steps": 1}, {}], ids=["untrained", "trained"])
+def test_a_linear_version_opts_in_with_one_key(silo, fares, trainer):
+    name = f"linear-{len(trainer)}"
+    features = [{"name": column, "type": "number"} for column in ("hour", "km")] + [
+        {"name": "zone0", "type": "category"}
+    ]
+    config = {"input_features": features, "output_features": [{"name": "y", "type": "number"}], "trainer": trainer}
+    fares.client.import_dataset(name, fares.table.train)
+    fares.client.train({"model": name, "dataset": name} | config, progress=False)
+
+    fares.federated(1, seed=1, size=30, start=name)
+    assert any("strategy: { type: newton }" in note for note in snapshot(silo, fares.job)["notes"])
+    assert fares.federated(6, seed=1, size=30, start=name, strategy={"type": "newton"}) > 0.88
+
+
+def test_a_private_job_learns_and_an_independent_accountant_confirms_its_epsilon(silo):
+    rounds, pause = 8, 2
+    subject = Subject(silo, rides("private", users=400))
+    privacy = {"type": "central", "mechanism": "ftrl", "epsilon": 8}
+    skill = subject.federated(rounds, seed=1, cohort={"sit_out_rounds": pause}, privacy=privacy)
+
+    job = snapshot(silo, subject.job)
+    spec = job["spec"]["privacy"]
+    scales, decays = (np.array(spec["correlation"][key]) for key in ("scales", "decays"))
+    column = [1] + [scales @ decays**lag for lag in range(rounds - 1)]
+    influence = linalg.toeplitz(column, np.zeros(rounds)) @ (np.arange(rounds) % (pause + 1) == 0)
+    (statistics,) = [charge for charge in job["privacy"]["charges"] if "sensitivity" not in charge]
+    mu = math.hypot(np.linalg.norm(influence) / spec["noise"], 1 / statistics["noise"])
+
+    def delta(epsilon):  # Balle and Wang 2018, theorem 8
+        return stats.norm.cdf(mu / 2 - epsilon / mu) - math.exp(epsilon) * stats.norm.cdf(-mu / 2 - epsilon / mu)
+
+    assert skill > 0.4
+    assert job["privacy"]["epsilon"] == pytest.approx(optimize.brentq(lambda e: delta(e) - 1e-6, 0, 50), rel=0.01)
+    assert job["privacy"]["epsilon"] <= 8
+    deviation = job["statistics"]["countMargin"] / stats.norm.ppf(0.975)
+    assert deviation == pytest.approx(statistics["noise"] * math.sqrt(4 * (1 + 1 / 16 + 4 * 3) + 1), rel=0.01)
+
+
+class Phones:
+    """Python devices that all take part in every round of a job."""
+
+    def __init__(self, silo, folder, name, parts, rounds, **sections):
+        self.silo, self.name, self.folder = silo, f"feeds.{name}", folder
+        create(silo, folder, self.name, len(parts), rounds, **sections)
+        token = enrolment_token(silo, "feeds")
+        self.devices = [Device(silo.url, self.name, folder / f"{name}{i}", enrolment_token=token) for i in range(4)]
+        self.give(parts)
+
+    def give(self, parts):
+        for device, part in zip(self.devices, parts, strict=True):
+            device.examples = part.to_dict("records")
+
+    def run(self, rounds):
+        def take_part(device):
+            while snapshot(self.silo, self.name)["succeededRounds"] < rounds:
+                device.take_part()
+                time.sleep(0.05)
+
+        with ThreadPoolExecutor(len(self.devices)) as pool:
+            list(pool.map(take_part, self.devices))
+        return self
+
+    def probabilities(self, rows):
+        predicted = self.devices[0].predict(rows.drop(columns="opened").to_dict("records"))
+        return np.array([row["opened_probability"] for row in predicted])
+
+    def accuracy(self, rows):
+        return np.mean((self.probabilities(rows) > 0.5) == rows.opened)
+
+    def download(self, file):
+        return self.silo.http("GET", f"/api/v1/artifacts/{file['sha256']}")[1]
+
+
+def create(silo, folder, name, devices, rounds, **sections):
+    cohort = {"size": devices, "quorum": devices, "overprovision": 1}
+    job = {"name": name, "model": MODEL, "cohort": cohort, "stop": {"rounds": rounds}} | sections
+    (folder / "job.json").write_text(json.dumps(job))
+    silo.oml("federated-job", "create", folder / "job.json", key=silo.project_key("feeds", "operator"))
+
+
+def test_a_masked_job_has_the_plain_jobs_model_and_survives_one_absurd_value(silo, tmp_path):
+    parts, test = [habits(seed) for seed in range(4)], habits(9, 1000)
+    parts[0].loc[0, ["x", "opened"]] = 86_400_000, False
+
+    plain = Phones(silo, tmp_path, "plain", parts, 4).run(4)
+    masked = Phones(silo, tmp_path, "masked", parts, 4, secure={"enabled": True}).run(4)
+
+    assert plain.accuracy(test) > 0.8
+    np.testing.assert_allclose(masked.probabilities(test), plain.probabilities(test), atol=0.002)
+    assert any("1 values of 'x' are outside" in note for note in snapshot(silo, masked.name)["notes"])
+
+
+def test_a_long_job_follows_a_reversed_habit(silo, tmp_path):
+    phones = Phones(silo, tmp_path, "drift", [habits(seed) for seed in range(4)], 24).run(16)
+
+    phones.give([habits(seed, slope=-3) for seed in range(4)])
+
+    assert phones.run(24).accuracy(habits(9, 1000, slope=-3)) > 0.78
+
+
+def test_a_cohorts_sum_does_not_give_away_the_only_row_of_a_category(silo, tmp_path):
+    phones = Phones(silo, tmp_path, "secret", [habits(seed) for seed in range(4)], 2).run(2)
+    job = snapshot(silo, phones.name)
+    manifest = json.loads(phones.download(job["graph"]["manifest"]))
+    session = onnxruntime.InferenceSession(phones.download(manifest["training"]))
+    trained = safetensors.numpy.load(phones.download({"sha256": job["base"]}))
+    rows = habits(5).assign(opened=True)
+
+    def sums(weights, column, value, row):
+        changed = rows.assign(**{column: np.where(rows.index == row, value, rows[column])})
+        types = {"FP32": np.float32, "BYTES": object}
+        feed = {i["tensor"]: changed[[i["name"]]].to_numpy(types[i["datatype"]]) for i in manifest["inputs"]}
+        feed |= weights | {manifest["targets"][0]["tensor"]: changed.opened.to_numpy(np.int64)}
+        names = [f"gradient/{name}" for name in manifest["parameters"]]
+        values = session.run(names, {each.name: feed[each.name] for each in session.get_inputs()})
+        return np.concatenate([value.ravel() for value in values])
+
+    # With equal scores, nothing may show which of two rows it is, although all their other inputs differ.
+    flat = {name: np.zeros_like(values) for name, values in trained.items()}
+    for column, value in [("kind", "video"), ("claims", 3)]:
+        np.testing.assert_allclose(sums(flat, column, value, 0), sums(flat, column, value, 1), atol=1e-6)
+        assert np.abs(sums(flat, column, value, 0) - sums(flat, column, value, None)).max() > 1e-3
+    assert {name for name, values in trained.items() if not values.any()} == {
+        f"newton.{name}" for name in ("total", "sums", "squares", "pairs")
+    }
+
+
+@pytest.mark.parametrize("three_silos", [{}], indirect=True)
+def test_four_sdks_finish_a_masked_job_together_through_a_killed_silo(three_silos, tmp_path, request):
+    victim, silo, _ = three_silos
+    parts, test = [habits(seed) for seed in range(4)], habits(9, 200)
+    secure = {"enabled": True}
+    reference = Phones(silo, tmp_path, "reference", parts, 3, secure=secure).run(3)
+
+    create(victim, tmp_path, "feeds.mixed", 4, 3, secure=secure)
+    drivers = [Driver(command_of(sdk)) for sdk in ("dotnet", "kotlin", "python", "typescript")]
+    options = {"urls": [each.url for each in three_silos], "enrolmentToken": enrolment_token(silo, "feeds")}
+    for index, (driver, part) in enumerate(zip(drivers, reversed(parts), strict=True)):
+        request.addfinalizer(driver.kill)
+        examples = part.to_dict("records")
+        driver.call("open", device="a", name="feeds.mixed", examples=examples, folder=tmp_path / f"{index}", **options)
+
+    def take_part(driver):
+        while not driver.call("takePart", device="a")["ended"]:
+            time.sleep(0.3)
+
+    with ThreadPoolExecutor(len(drivers)) as pool:
+        running = pool.map(take_part, drivers)
+        until(lambda: snapshot(silo, "feeds.mixed")["succeededRounds"] >= 1, "the first round")
+        os.kill(victim.process_id, signal.SIGKILL)
+        list(running)
+
+    for driver in drivers:
+        predicted = driver.call("predict", device="a", examples=test.to_dict("records"))
+        probabilities = [row["opened_probability"] for row in predicted]
+        np.testing.assert_allclose(probabilities, reference.probabilities(test), atol=1e-3)
