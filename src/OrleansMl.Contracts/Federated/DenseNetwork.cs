@@ -27,4 +27,12 @@ public sealed record DenseNetwork
     /// <summary>The loss function.</summary>
     [Id(4)]
     public DenseLoss Loss { get; init; }
+
+    /// <summary>
+    /// The largest plausible magnitude of the inputs after scaling and shifting; 0 means no limit. An example that exceeds a limit by the
+    /// factor d has the weight 1 / d², or 0 if d is above 10. The list holds either one limit for all inputs or one limit per input. It is
+    /// null if no input has a limit.
+    /// </summary>
+    [Id(80)]
+    public IReadOnlyList<double>? Limit { get; init; }
 }

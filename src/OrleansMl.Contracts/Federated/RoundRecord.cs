@@ -90,4 +90,11 @@ public sealed record RoundRecord
     /// </summary>
     [Id(32)]
     public IReadOnlyDictionary<string, long>? SkippedExamples { get; init; }
+
+    /// <summary>
+    /// The number of examples that the devices used despite a value out of range (<c>bounded.COLUMN</c>) or an unknown category
+    /// (<c>unknown.COLUMN</c>). Null if there were none, and with differential privacy or secure aggregation.
+    /// </summary>
+    [Id(80)]
+    public IReadOnlyDictionary<string, long>? FlaggedExamples { get; init; }
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
@@ -21,6 +22,16 @@ public static class DenseNetworks
         var scaling = plan.Inputs.Select(static i => ScalingOf(i.Transform)).ToList();
         if (scaling.Any(static s => s is null))
             return null;
+        double[] limits =
+        [
+            .. plan
+                .Inputs.Zip(
+                    scaling,
+                    static (input, s) =>
+                        Repeat(PlausibleRanges.LimitOf(input.Transform) ?? 0, s!.Value.Scale.Length)
+                )
+                .SelectMany(static limit => limit),
+        ];
         var layers = new List<DenseLayer>();
         var sound =
             (
@@ -37,6 +48,7 @@ public static class DenseNetworks
                 Inputs = layers[0].Inputs,
                 Scale = Shorten([.. scaling.SelectMany(static s => s!.Value.Scale)]),
                 Shift = Shorten([.. scaling.SelectMany(static s => s!.Value.Shift)]),
+                Limit = Array.Exists(limits, static limit => limit > 0) ? Shorten(limits) : null,
                 Layers = layers,
                 Loss = loss,
             }

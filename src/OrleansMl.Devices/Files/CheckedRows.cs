@@ -12,6 +12,9 @@ internal sealed class CheckedRows
     /// <summary>The skipped examples for each key of the update's metadata.</summary>
     public Dictionary<string, int> Faults { get; set; } = [];
 
+    /// <summary>The usable examples with a doubtful value, for each key of the update's metadata.</summary>
+    public Dictionary<string, int> Flags { get; set; } = [];
+
     public string? FirstError { get; set; }
 
     /// <summary>The optional columns that no usable example has had so far.</summary>

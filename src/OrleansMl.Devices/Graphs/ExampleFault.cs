@@ -10,17 +10,20 @@ namespace OrleansMl.Devices.Graphs;
 /// <param name="IsMissing">Whether it lacks the column or its value.</param>
 internal sealed record ExampleFault(string Message, string Column, bool IsAbsent, bool IsMissing)
 {
+    /// <summary>Encodes an example until a column fails, and adds the encoded values to <paramref name="cells"/>.</summary>
     public static ExampleFault? Find(
         GraphModel model,
         IReadOnlyDictionary<string, object?>? example,
-        int index
+        int index,
+        List<Cell>? cells = null
     )
     {
         foreach (var column in model.Columns)
         {
             try
             {
-                column.Encode(example, index);
+                var cell = column.Encode(example, index);
+                cells?.Add(cell);
             }
             catch (InvalidInputException error)
             {

@@ -3,6 +3,7 @@ using OrleansMl.Client.Federated;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Devices.Files;
+using OrleansMl.Devices.Inputs;
 
 namespace OrleansMl.Devices.Graphs;
 
@@ -11,6 +12,7 @@ internal sealed class UsableExamples : IReadOnlyList<IReadOnlyDictionary<string,
 {
     private const int RowsPerCheck = 32;
     private const int MaxReportedColumns = 15;
+    private const int MaxFlags = 32;
 
     private readonly IReadOnlyList<IReadOnlyDictionary<string, object?>> _examples;
     private readonly CheckedRows _rows;
@@ -71,7 +73,8 @@ internal sealed class UsableExamples : IReadOnlyList<IReadOnlyDictionary<string,
                     )
                     .Prepend(_rows.FirstError)
                     .OfType<string>(),
-            ]
+            ],
+            _rows.Flags
         );
 
     public IReadOnlyDictionary<string, object?> this[int index] => _examples[_indices[index]];
@@ -111,9 +114,11 @@ internal sealed class UsableExamples : IReadOnlyList<IReadOnlyDictionary<string,
     private void Check(GraphModel model, int index)
     {
         var example = _examples[index];
-        if (ExampleFault.Find(model, example, index) is not { } fault)
+        List<Cell> cells = [];
+        if (ExampleFault.Find(model, example, index, cells) is not { } fault)
         {
             _rows.Absent.RemoveAll(example.ContainsKey);
+            CountFlags(ExampleFlags.Find(model.Manifest, cells));
             return;
         }
 
@@ -124,5 +129,14 @@ internal sealed class UsableExamples : IReadOnlyList<IReadOnlyDictionary<string,
         _rows.Faults[key] = _rows.Faults.GetValueOrDefault(key) + 1;
         _rows.Skipped.Add(index);
         _rows.FirstError ??= fault.Message;
+    }
+
+    private void CountFlags(IEnumerable<string> keys)
+    {
+        foreach (var key in keys.Distinct(StringComparer.Ordinal))
+        {
+            if (_rows.Flags.Count < MaxFlags || _rows.Flags.ContainsKey(key))
+                _rows.Flags[key] = _rows.Flags.GetValueOrDefault(key) + 1;
+        }
     }
 }

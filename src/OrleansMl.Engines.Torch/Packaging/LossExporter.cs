@@ -5,6 +5,7 @@ using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Export;
 using OrleansMl.Engines.Torch.Models;
 using static OrleansMl.Core.Graphs.GraphWriter;
@@ -13,10 +14,16 @@ using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;
 namespace OrleansMl.Engines.Torch.Packaging;
 
 /// <summary>Adds the targets, the loss and the accuracy to a served model. It is the counterpart of <see cref="HeadLoss"/>.</summary>
-internal sealed class LossExporter(OnnxModel model)
+/// <param name="model">The served model.</param>
+/// <param name="exampleWeights">The tensor [N, 1] that multiplies each example's loss, or null.</param>
+internal sealed class LossExporter(OnnxModel model, string? exampleWeights)
 {
     private readonly GraphWriter _graph = new(model.Graph);
     private readonly GraphIndex _index = new(model.Graph);
+
+    /// <summary>Returns the targets of a model's manifest.</summary>
+    public static IReadOnlyList<DeviceTarget> TargetsOf(ModelPlan plan) =>
+        [.. plan.Predicting().Select(TargetOf).DistinctBy(target => target.Tensor)];
 
     /// <summary>Returns a head's target. The tags or quantiles of one column share theirs.</summary>
     public static DeviceTarget TargetOf(HeadPlan head)
@@ -41,6 +48,7 @@ internal sealed class LossExporter(OnnxModel model)
             Tensor = $"target/{datatype ?? "FP32"}/{head.Column}",
             Datatype = datatype,
             Shape = head.Shape.Count == 0 ? null : [.. head.Shape.Select(length => (long)length)],
+            Range = PlausibleRanges.Of(head),
         };
     }
 
@@ -93,26 +101,29 @@ internal sealed class LossExporter(OnnxModel model)
 
         var values = Flat(scores);
         if (head.Loss is LossKind.BinaryCrossEntropy)
-            return Mean(BinaryCrossEntropy(head, values));
+            return Mean(Weighted(BinaryCrossEntropy(head, values), width: 1));
 
         var error = Apply("Sub", values, ScaledTarget(head));
-        return Mean(
-            head.Loss switch
-            {
-                LossKind.MeanSquared => Apply("Mul", error, error),
-                LossKind.MeanAbsolute => Apply("Abs", error),
-                LossKind.Huber => Huber(Apply("Abs", error), head.HuberDelta),
-                LossKind.Quantile => Apply(
-                    "Sub",
-                    Apply("Relu", error),
-                    Apply("Mul", error, head.Share!.Value)
-                ),
-                _ => throw new NotSupportedException(
-                    $"Devices do not support the loss {head.Loss}."
-                ),
-            }
-        );
+        var losses = head.Loss switch
+        {
+            LossKind.MeanSquared => Apply("Mul", error, error),
+            LossKind.MeanAbsolute => Apply("Abs", error),
+            LossKind.Huber => Huber(Apply("Abs", error), head.HuberDelta),
+            LossKind.Quantile => Apply(
+                "Sub",
+                Apply("Relu", error),
+                Apply("Mul", error, head.Share!.Value)
+            ),
+            _ => throw new NotSupportedException($"Devices do not support the loss {head.Loss}."),
+        };
+        return Mean(Weighted(losses, head.TargetWidth()));
     }
+
+    /// <summary>Multiplies the <paramref name="width"/> values of each example by its weight.</summary>
+    private string Weighted(string values, int width) =>
+        exampleWeights is null
+            ? values
+            : Apply("Mul", Apply("Reshape", values, _graph.Integers(-1, width)), exampleWeights);
 
     private string CrossEntropy(HeadPlan head, string logits)
     {
@@ -141,7 +152,11 @@ internal sealed class LossExporter(OnnxModel model)
         );
         var coefficients = Apply("Mul", Smooth(oneHot, head, count), Apply("Mul", weights, factor));
         return Sum(
-            Apply("Mul", _graph.Node("LogSoftmax", [logits], [Integer("axis", 1)]), coefficients)
+            Apply(
+                "Mul",
+                _graph.Node("LogSoftmax", [logits], [Integer("axis", 1)]),
+                Weighted(coefficients, count)
+            )
         );
     }
 

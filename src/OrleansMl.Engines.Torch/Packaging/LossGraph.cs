@@ -20,6 +20,7 @@ internal sealed class LossGraph
 
     private readonly PackagePlan _plan;
     private readonly string? _accuracy;
+    private readonly ExampleWeights? _exampleWeights;
 
     /// <summary>Edits a served model whose adapters are not merged.</summary>
     /// <param name="plan">The job's model.</param>
@@ -36,7 +37,15 @@ internal sealed class LossGraph
         Model.Graph.PinResizeLayouts();
 
         Columns = ExampleInputs.Bind(Model, plan.Model);
-        (Loss, _accuracy) = new LossExporter(Model).Write(plan.Model.Heads, served.Scores);
+        _exampleWeights = ExampleWeights.Write(
+            Model.Graph,
+            Columns.Select(column => column.Input),
+            LossExporter.TargetsOf(plan.Model)
+        );
+        (Loss, _accuracy) = new LossExporter(Model, _exampleWeights?.Tensor).Write(
+            plan.Model.Heads,
+            served.Scores
+        );
         BindWeights(values);
         Model.Graph.KeepOnly([
             .. Predictions.Select(output => output.Name),
@@ -144,13 +153,17 @@ internal sealed class LossGraph
         ];
         if (_accuracy is not null)
             outputs.Add((_accuracy, GraphValues.Fixed(DeviceManifest.Accuracy, [])));
-        return WithValidVariances(WithOutputs(outputs));
+
+        var model = WithOutputs(outputs);
+        _exampleWeights?.ReplaceIgnored(model.Graph);
+        return WithValidVariances(model);
     }
 
     /// <summary>Returns the graph of the loss, the gradients and the new statistics.</summary>
     public OnnxModel Training(GraphProbe probe, bool dropout)
     {
         var model = WithOutputs([(Loss, GraphValues.Fixed(DeviceManifest.Loss, []))]);
+        _exampleWeights?.ReplaceIgnored(model.Graph);
         GraphGradients.Add(
             model,
             DeviceManifest.Loss,

@@ -11,7 +11,6 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Objectives;
-using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Export;
 using OrleansMl.Engines.Torch.WarmStart;
 using TorchSharp;
@@ -201,13 +200,7 @@ internal sealed class PackageBuilder
             Parameters = _plan.Parameters,
             Statistics = _plan.Statistics,
             Inputs = [.. _forward.Columns.Select(WithTokenizer)],
-            Targets =
-            [
-                .. _plan
-                    .Model.Predicting()
-                    .Select(LossExporter.TargetOf)
-                    .DistinctBy(target => target.Tensor),
-            ],
+            Targets = LossExporter.TargetsOf(_plan.Model),
         };
     }
 

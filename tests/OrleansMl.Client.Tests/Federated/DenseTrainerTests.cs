@@ -34,6 +34,45 @@ public sealed class DenseTrainerTests
             Assert.Equal(slope[i], weights[i] - changed[i], 2e-6);
     }
 
+    [Theory]
+    [InlineData(10, 1)]
+    [InlineData(-20, 0.25)]
+    [InlineData(float.MaxValue, 0)]
+    public void An_input_beyond_its_limit_lowers_the_weight_of_its_example(
+        float value,
+        double weight
+    )
+    {
+        var network = SmallModel.Network(DenseActivation.Relu, DenseLoss.Softmax, 2, 5, 4, 3) with
+        {
+            Scale = [1],
+            Shift = [0],
+        };
+        float[] inputs = [value, 11];
+        int[] classes = [1];
+        var examples = new ExampleSet(inputs, 2, classes);
+        var weights = Weights(network);
+
+        var free = Step(network, examples, weights, SmallModel.OneStep(0.1));
+        var bounded = Step(
+            network with
+            {
+                Limit = [10, 0],
+            },
+            examples,
+            weights,
+            SmallModel.OneStep(0.1)
+        );
+
+        Assert.NotEqual(weights, free);
+        for (var i = 0; i < weights.Length; i++)
+            Assert.Equal(
+                weight == 0 ? 0 : weight * (free[i] - weights[i]),
+                bounded[i] - weights[i],
+                1e-5
+            );
+    }
+
     [Fact]
     public void Fedprox_pulls_towards_the_base()
     {

@@ -80,6 +80,7 @@ public sealed class DenseNetworksTests
         Assert.Equal((6, DenseLoss.Sigmoid), (network.Inputs, network.Loss));
         Assert.Equal([0.1, 1, 0.25, 0.25, 0.25, 0.25], network.Scale.Select(s => Math.Round(s, 9)));
         Assert.Equal([-4, 0, -0.5, -0.5, -0.5, -0.5], network.Shift);
+        Assert.Equal([10, 0, 20, 20, 20, 20], network.Limit);
         Assert.Equal(
             [(6, 8, DenseActivation.Tanh), (8, 1, DenseActivation.None)],
             network.Layers.Select(layer => (layer.Inputs, layer.Outputs, layer.Activation))

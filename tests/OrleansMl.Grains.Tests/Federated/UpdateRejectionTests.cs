@@ -104,4 +104,28 @@ public sealed class UpdateRejectionTests
         Assert.Equal((5, 55), (skipped["missing.age"], skipped.Values.Sum()));
         Assert.InRange(skipped.Count, 2, 33);
     }
+
+    [Fact]
+    public async Task Many_unknown_categories_get_a_note_and_a_few_rare_ones_do_not()
+    {
+        await using var world = await RoundsWorld.StartAsync(1, Start);
+        await world.OpenAsync();
+        (string, string)[] report =
+        [
+            ("examples", "200"),
+            ("flagged.unknown.kind", "100"),
+            ("flagged.unknown.city", "9"),
+        ];
+        await world.SendAsync(7, RoundsWorld.Write(Start, _ => 1, report));
+        await world.SendAsync(8, RoundsWorld.Write(Start, _ => 1, report));
+
+        var leaves = await world.SealAsync();
+
+        Assert.StartsWith(
+            "50% of the training examples (200 of 400) have a category in 'kind'",
+            Assert.Single(LeafTotals.FindNotes(world.Spec, leaves)),
+            StringComparison.Ordinal
+        );
+        Assert.Equal(18, FlaggedExamples.Of(leaves)!["unknown.city"]);
+    }
 }

@@ -6,7 +6,7 @@ import pytest
 from .drivers import SdkError
 from .neighbors import SECURE, Neighbors
 from .network import error_response
-from .scripted import example
+from .scripted import NUMBER_TARGET, example
 
 WIDE = 20_000
 
@@ -134,6 +134,33 @@ def test_bad_rows_are_skipped_as_if_they_were_absent(gateway, install):
     assert counts.items() <= gateway.metadata.items()
     with pytest.raises(SdkError, match="1.*age"):
         phone.predict([good[0], example(age="old")], "current_age")
+
+
+@pytest.mark.parametrize(
+    "protection", [{}, {"privacy": {"clip": 5, "noise": 0}}, {"secure": SECURE}], ids=["plain", "private", "secure"]
+)
+def test_extreme_values_and_unknown_categories_are_counted_unless_the_job_is_protected(gateway, install, protection):
+    limits = {"range": {"min": -1, "max": 1}}
+    columns = {
+        "w": {"datatype": "FP32"} | limits,
+        "price": {"datatype": "FP64"} | limits,
+        "serial": {"datatype": "INT64"} | limits,
+        "kind": {"datatype": "BYTES", "values": ["news"]},
+        "floor": {"datatype": "INT64", "values": ["1"]},
+    }
+    common = {"type": "tensor", "shape": [1], "optional": True}
+    inputs = [common | {"name": name, "tensor": f"column_{name}"} | fields for name, fields in columns.items()]
+    gateway.neighbors = Neighbors()
+    gateway.open_round(gateway.model({"w": [0]}, inputs=inputs, targets=[NUMBER_TARGET | limits]), **protection)
+    usual = example(w=1, price=-1, serial=1, kind=" news", floor=1)
+    extreme = {"w": 2, "price": -1.5, "serial": 2, "kind": "video", "floor": 2, "y": 3}
+
+    outcome = install([usual, example(), extreme, extreme, extreme | {"y": "bad"}]).take_part()
+
+    keys = ["bounded.w", "bounded.price", "bounded.serial", "bounded.y", "unknown.kind", "unknown.floor"]
+    flags = {key: count for key, count in gateway.metadata.items() if key.startswith("flagged.")}
+    assert flags == ({} if protection else {f"flagged.{key}": "2" for key in keys})
+    assert outcome["skipped"] == 1
 
 
 def test_an_absent_optional_column_is_missing_and_named(gateway, install):

@@ -9,6 +9,8 @@ internal sealed class DenseBatch
     private readonly DenseNetwork _network;
     private readonly float[] _scale;
     private readonly float[] _shift;
+    private readonly float[]? _limit;
+    private readonly float[] _exampleWeights;
 
     // Per-layer inputs, [examples, inputs]. The last entry holds the network's outputs.
     private readonly float[][] _values;
@@ -24,6 +26,8 @@ internal sealed class DenseBatch
         _network = network;
         _scale = Spread(network.Scale, network.Inputs);
         _shift = Spread(network.Shift, network.Inputs);
+        _limit = network.Limit is { } limit ? Spread(limit, network.Inputs) : null;
+        _exampleWeights = new float[max];
         var layers = network.Layers;
         _values =
         [
@@ -50,17 +54,19 @@ internal sealed class DenseBatch
     /// <summary>The gradient of an example's loss with respect to its outputs.</summary>
     public Span<float> LossGradientOf(int example) => Row(_gradients[^1], example);
 
+    /// <summary>The factor of an example's loss, which is below 1 if an input exceeds its limit.</summary>
+    public float WeightOf(int example) => _exampleWeights[example];
+
     /// <summary>Loads examples.</summary>
     public void Load(ExampleSet examples, ReadOnlySpan<int> which)
     {
         Count = which.Length;
         for (var i = 0; i < which.Length; i++)
-            TensorPrimitives.MultiplyAdd(
-                examples.InputsOf(which[i]),
-                _scale,
-                _shift,
-                _values[0].AsSpan(i * _network.Inputs, _network.Inputs)
-            );
+        {
+            var inputs = _values[0].AsSpan(i * _network.Inputs, _network.Inputs);
+            TensorPrimitives.MultiplyAdd(examples.InputsOf(which[i]), _scale, _shift, inputs);
+            _exampleWeights[i] = Weigh(inputs);
+        }
     }
 
     /// <summary>Computes a layer's outputs.</summary>
@@ -125,6 +131,26 @@ internal sealed class DenseBatch
         );
         for (var example = 0; example < Count && !bias.IsEmpty; example++)
             TensorPrimitives.Add(bias, gradients.Slice(example * outputs, outputs), bias);
+    }
+
+    /// <summary>Returns an example's weight as a training graph computes it. An ignored example is cleared, because it could overflow.</summary>
+    private float Weigh(Span<float> inputs)
+    {
+        if (_limit is null)
+            return 1;
+
+        var distance = 1f;
+        for (var i = 0; i < inputs.Length; i++)
+        {
+            if (_limit[i] > 0)
+                distance = Math.Max(distance, Math.Abs(inputs[i]) / _limit[i]);
+        }
+
+        if (distance <= DeviceRange.MaxDistance)
+            return 1 / (distance * distance);
+
+        inputs.Clear();
+        return 0;
     }
 
     private Span<float> Row(float[] values, int example)

@@ -1,3 +1,4 @@
+using System.Numerics.Tensors;
 using OrleansMl.Contracts.Federated;
 using static System.FormattableString;
 
@@ -75,13 +76,7 @@ internal sealed class DenseTrainer
                     )
                 )
                     right++;
-                loss += DenseLosses.Of(
-                    _network.Loss,
-                    _examples,
-                    which[i],
-                    _batch.OutputsOf(i),
-                    _batch.LossGradientOf(i)
-                );
+                loss += ComputeLoss(i, which[i]);
             }
         }
         return (
@@ -94,13 +89,7 @@ internal sealed class DenseTrainer
     {
         Forward(which);
         for (var i = 0; i < which.Length; i++)
-            DenseLosses.Of(
-                _network.Loss,
-                _examples,
-                which[i],
-                _batch.OutputsOf(i),
-                _batch.LossGradientOf(i)
-            );
+            ComputeLoss(i, which[i]);
         var rate = (float)work.LearningRate;
         for (var layer = _network.Layers.Count - 1; layer >= 0; layer--)
         {
@@ -116,6 +105,17 @@ internal sealed class DenseTrainer
                 Values(_biases[layer])
             );
         }
+    }
+
+    /// <summary>Returns the weighted loss of the batch's example at a position, and stores its gradient in the batch.</summary>
+    private double ComputeLoss(int position, int example)
+    {
+        var gradient = _batch.LossGradientOf(position);
+        var outputs = _batch.OutputsOf(position);
+        var loss = DenseLosses.Of(_network.Loss, _examples, example, outputs, gradient);
+        var weight = _batch.WeightOf(position);
+        TensorPrimitives.Multiply(gradient, weight, gradient);
+        return weight * loss;
     }
 
     private void Forward(ReadOnlySpan<int> which)

@@ -42,8 +42,11 @@ public sealed record DeviceInput
     /// <summary>For tensors: true if the column holds booleans, so that words such as <c>yes</c> are accepted whatever the datatype.</summary>
     public bool? Boolean { get; init; }
 
-    /// <summary>For strings: the known categories, to whose spelling a value is converted; null if they are not listed.</summary>
+    /// <summary>For strings and integers: the known categories, or null if they are not listed. A string is converted to their spelling.</summary>
     public IReadOnlyList<string>? Values { get; init; }
+
+    /// <summary>For numbers and dates: their plausible range, or null. The training graph enforces it; devices only count the examples outside it.</summary>
+    public DeviceRange? Range { get; init; }
 
     /// <summary>For strings: true to normalize a value that matches none of <see cref="Values"/>.</summary>
     public bool? Normalized { get; init; }

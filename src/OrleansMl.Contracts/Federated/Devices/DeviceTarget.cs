@@ -20,4 +20,7 @@ public sealed record DeviceTarget
 
     /// <summary>The shape of one example's numeric target, or null for a single value. The graph's input is then [N, …]. Requires format 3.</summary>
     public IReadOnlyList<long>? Shape { get; init; }
+
+    /// <summary>For numbers: their plausible range, or null. The training graph enforces it; devices only count the examples outside it.</summary>
+    public DeviceRange? Range { get; init; }
 }

@@ -70,7 +70,8 @@ public sealed class ExampleInputs
         {
             Input = column.Input with
             {
-                Values = served is { Datatype: "BYTES", Values.Count: > 0 } ? served.Values : null,
+                Values = served.Values.Count > 0 ? served.Values : null,
+                Range = PlausibleRanges.Of(feature.Transform),
                 Normalized = served.Normalized ? true : null,
             },
         };

@@ -53,4 +53,8 @@ public sealed record UpdateMetadata
     /// <summary>The number of examples that the device skipped, by reason; null if there are none.</summary>
     [Id(11)]
     public IReadOnlyDictionary<string, long>? Skipped { get; init; }
+
+    /// <summary>The number of examples that the device used despite a doubtful value, by reason; null if there are none.</summary>
+    [Id(80)]
+    public IReadOnlyDictionary<string, long>? Flagged { get; init; }
 }

@@ -150,6 +150,10 @@ internal sealed record FederatedJobState
     [Id(32)]
     public CombinedRound? Newest { get; init; }
 
+    /// <summary>Describes the latest round with values out of range. It outlasts that round, because few cohorts may include such a device.</summary>
+    [Id(80)]
+    public string? BoundedNote { get; init; }
+
     /// <summary>Persisted before cancellation starts, so that an interrupted cancellation is completed.</summary>
     [Id(33)]
     public bool CancelRequested { get; init; }

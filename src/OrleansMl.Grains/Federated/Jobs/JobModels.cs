@@ -74,6 +74,9 @@ internal static class JobModels
         )
             notes.Add(shortage);
 
+        if (state.BoundedNote is { } bounded)
+            notes.Add(bounded);
+
         if (state.Rollback is { } rollback)
             notes.Add(
                 $"{rollback.Description} The reported ε, also of each device, omits any rounds that were lost."

@@ -169,6 +169,7 @@ internal sealed class RoundCollector(
             Refused = progress.DeviceReports.Refused,
             Declined = progress.DeviceReports.Declined,
             SkippedExamples = SkippedExamples.Of(state.Leaves),
+            FlaggedExamples = FlaggedExamples.Of(state.Leaves),
             Steps = steps,
             BytesDown = progress.DeviceReports.BytesDown,
             BytesUp = progress.DeviceReports.BytesUp,

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Models;
+using OrleansMl.Services.Federated.Updates;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
@@ -155,6 +156,8 @@ internal static class RoundDecisions
                 ),
             FailedRounds = 0,
             Newest = result,
+            BoundedNote =
+                FlaggedExamples.DescribeBounded(record.Round, state.Leaves) ?? state.BoundedNote,
             Privacy = result.Privacy ?? state.Privacy,
             Version = record.Version ?? state.Version,
             Unversioned = record.Version is null,

@@ -17,6 +17,7 @@ internal static class LeafTotals
     private const string LargeValue = "large/";
     private const string Undefined = "undefined/";
     private const string Capped = "capped";
+    private const string Examples = "examples";
 
     /// <summary>Larger metrics, such as the squared error of prices, are summed in units of 2^<see cref="LargeBits"/>, so that the sum cannot overflow.</summary>
     private const double MaxSmallValue = 1 << 20;
@@ -47,6 +48,8 @@ internal static class LeafTotals
             var metadata = update.Facts;
             Add(First, metadata.A);
             Add(Second, metadata.B);
+            sums[Examples] =
+                sums.GetValueOrDefault(Examples) + Math.Min(metadata.Examples, int.MaxValue);
             if (clipNorm > 0)
                 Add(Whole, metadata.Norm <= clipNorm ? 1 : 0);
             if (metadata.Examples > maxExamples)
@@ -60,10 +63,17 @@ internal static class LeafTotals
                 Add(Undefined + name, 1);
         }
 
-        if (SkippedExamples.Of(updates) is { } skipped)
-            foreach (var (reason, count) in skipped)
-                sums[SkippedExamples.Prefix + reason] = count;
-
+        var facts = updates.Select(static update => update.Facts).ToList();
+        ExampleCounts.AddTo(
+            sums,
+            SkippedExamples.Prefix,
+            facts.Select(static each => each.Skipped)
+        );
+        ExampleCounts.AddTo(
+            sums,
+            FlaggedExamples.Prefix,
+            facts.Select(static each => each.Flagged)
+        );
         return sums;
 
         void AddMetric(string name, double value, UpdateMetadata metadata)
@@ -141,6 +151,8 @@ internal static class LeafTotals
             yield return $"{capped:N0} of {updates:N0} devices have more than {limit:N0} examples, and were weighted as if they had that many. {Advice}";
 
         foreach (var note in SkippedExamples.FindNotes(leaves, "training"))
+            yield return note;
+        foreach (var note in FlaggedExamples.FindUnknown(leaves, (long)Sum(leaves, Examples)))
             yield return note;
 
         // Masks hide the devices' counts, but not their total.

@@ -45,7 +45,11 @@ internal static class UpdateCheck
 
             // Exact counts would leak what the noise protects.
             if (form.Plan.Plan.Privacy is null)
-                info = info with { Skipped = ReadSkipped(file.Metadata) };
+                info = info with
+                {
+                    Skipped = ReadCounts(file.Metadata, SkippedExamples.Prefix),
+                    Flagged = ReadCounts(file.Metadata, FlaggedExamples.Prefix),
+                };
         }
         catch (InvalidDataException error)
         {
@@ -192,16 +196,15 @@ internal static class UpdateCheck
         };
     }
 
-    private static IReadOnlyDictionary<string, long>? ReadSkipped(
-        IReadOnlyDictionary<string, string> metadata
+    private static IReadOnlyDictionary<string, long>? ReadCounts(
+        IReadOnlyDictionary<string, string> metadata,
+        string prefix
     ) =>
-        SkippedExamples.Sum(
+        ExampleCounts.Sum(
             metadata
-                .Keys.Where(static key =>
-                    key.StartsWith(SkippedExamples.Prefix, StringComparison.Ordinal)
-                )
+                .Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal))
                 .Select(key =>
-                    (key[SkippedExamples.Prefix.Length..], ReadInteger(metadata, key)!.Value)
+                    KeyValuePair.Create(key[prefix.Length..], ReadInteger(metadata, key)!.Value)
                 )
         );
 

@@ -14,6 +14,7 @@ internal class ExampleEncoder(manifest: JSONObject) {
     private val inputs = manifest.objects("inputs").map(Column::ofInput)
     private val predictionColumns = inputs.filterNot { it.isLossOnly }
     private val padded = inputs.filterIsInstance<TensorColumn>().filter { it.padValue != null }
+    private val flags = (manifest.objects("inputs") + manifest.objects("targets")).map(::ColumnFlags)
 
     val targets = manifest.objects("targets").map(Column::ofTarget)
     val trainingColumns = inputs + targets
@@ -28,6 +29,9 @@ internal class ExampleEncoder(manifest: JSONObject) {
         if (padded.isNotEmpty()) checkDimensions(row, index)
         return row
     }
+
+    /** Returns the keys of the update's metadata under which a training example counts. */
+    fun flagsOf(row: EncodedRow): Set<String> = flags.mapNotNull { it.find(row) }.toSet()
 
     /** Extends the tensors that have a pad value to the batch's longest example. */
     fun pad(batch: List<EncodedRow>): List<EncodedRow> =

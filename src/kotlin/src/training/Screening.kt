@@ -27,6 +27,9 @@ internal class Screening(
     /** The first fault of each skipped example, such as `missing.age`. */
     private val faults = start.ints("skipped").zip(start.strings("faults")).toMap(LinkedHashMap())
 
+    /** The usable examples with a doubtful value, for each key of the update's metadata. */
+    private val flags = start.strings("flags").zip(start.ints("flagCounts")).toMap(LinkedHashMap())
+
     val skipped: Int
         get() = faults.size
 
@@ -61,7 +64,7 @@ internal class Screening(
     /** Returns the counts for an update's metadata. Faults beyond the protocol's limit lose their column. */
     fun counts(): Map<String, Int> {
         val named = faults.values.distinct().take(MAX_COUNTS - 1)
-        return faults.values.groupingBy { if (it in named) "skipped.$it" else "skipped.invalid" }.eachCount()
+        return faults.values.groupingBy { if (it in named) "skipped.$it" else "skipped.invalid" }.eachCount() + flags
     }
 
     fun toJson(): JSONObject = jsonOf(
@@ -71,6 +74,8 @@ internal class Screening(
         "present" to present,
         "skipped" to faults.keys,
         "faults" to faults.values,
+        "flags" to flags.keys,
+        "flagCounts" to flags.values,
     )
 
     private fun absentColumns(): List<Column> = encoder.trainingColumns.filter { it.name !in present }
@@ -80,7 +85,7 @@ internal class Screening(
         val example = examples[checked]
         present += absentColumns().map { it.name }.filter(example::containsKey)
         try {
-            encoder.forTraining(example, checked)
+            encoder.flagsOf(encoder.forTraining(example, checked)).forEach(::countFlag)
         } catch (error: InvalidExampleException) {
             faults[checked] = "${if (error.isMissing) "missing" else "invalid"}.${error.column}"
             firstError = firstError ?: error.message
@@ -88,7 +93,12 @@ internal class Screening(
         checked++
     }
 
+    private fun countFlag(key: String) {
+        if (key in flags || flags.size < MAX_FLAGS) flags[key] = (flags[key] ?: 0) + 1
+    }
+
     private companion object {
         const val MAX_COUNTS = 16
+        const val MAX_FLAGS = 32
     }
 }

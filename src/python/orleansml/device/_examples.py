@@ -13,6 +13,7 @@ import pandas as pd
 from .._transport import Json
 from .._warnings import warn
 from ..errors import DataWarning, InvalidInputError
+from ._flags import ExampleFlags
 from ._images import resize_image, resize_mask
 from ._tasks import IGNORED_LABEL, TASK_ENCODERS, InvalidColumnError, encode_prompt, for_prediction
 from ._text import TextTokenizer
@@ -63,6 +64,7 @@ class ExampleEncoder:
         self._classes = {target["tensor"]: Vocabulary(target.get("classes") or []) for target in self._targets}
         self._categories = {column["name"]: Vocabulary(column.get("values") or []) for column in self._inputs}
         self._warned: set[str] = set()
+        self.flags = ExampleFlags(self._inputs + self._targets)
         self.optional_columns: list[str] = [column["name"] for column in self._inputs if column.get("optional")]
 
         texts = [column for column in self._inputs if column["type"] == "text"]

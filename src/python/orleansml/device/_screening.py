@@ -10,6 +10,7 @@ from ._interruption import Declined, Interruption
 
 _ROWS_PER_CHECK = 32
 _MAX_REPORTED_COLUMNS = 15
+_MAX_FLAGS = 32
 
 
 def find_decline(encoder: ExampleEncoder, examples: Examples, interruption: Interruption) -> Declined | None:
@@ -41,6 +42,7 @@ class UsableExamples(Sequence[Mapping[str, Any]]):
             absent = encoder.optional_columns
             checkpoint.progress["rows"] = {"count": count, "checked": 0, "skipped": [], "faults": {}, "absent": absent}
         self._rows: Json = checkpoint.progress["rows"]
+        self._flags: dict[str, int] = self._rows.setdefault("flags", {})
         self._examples = examples
 
         for index in range(self._rows["checked"], count):
@@ -71,11 +73,14 @@ class UsableExamples(Sequence[Mapping[str, Any]]):
     def metadata(self, plan: Json) -> dict[str, str]:
         """Returns the counts for the job's operator. Neither noise nor masks would protect them."""
         is_private = plan.get("privacy") or plan.get("secure")
-        return {} if is_private else {key: str(count) for key, count in self._rows["faults"].items()}
+        counts = self._rows["faults"] | self._flags
+        return {} if is_private else {key: str(count) for key, count in counts.items()}
 
     def _check(self, encoder: ExampleEncoder, index: int) -> None:
         example = self._examples[index]
-        if error := _find_error(encoder, example, index):
+        try:
+            row = encoder.encode(example, index, with_targets=True)
+        except ExampleError as error:
             faults = self._rows["faults"]
             key = f"skipped.{'missing' if error.is_missing else 'invalid'}.{error.column}"
             if error.column is None or (key not in faults and len(faults) >= _MAX_REPORTED_COLUMNS):
@@ -85,6 +90,9 @@ class UsableExamples(Sequence[Mapping[str, Any]]):
             self._rows.setdefault("error", str(error))
         else:
             self._rows["absent"] = [name for name in self._rows["absent"] if name not in example]
+            for key in encoder.flags.find(row):
+                if key in self._flags or len(self._flags) < _MAX_FLAGS:
+                    self._flags[key] = self._flags.get(key, 0) + 1
         self._rows["checked"] = index + 1
 
 

@@ -4,11 +4,14 @@ import { DeclinedError, ExampleError } from "../errors.js";
 import type { Plan } from "../protocol/messages.js";
 import type { Checkpoint } from "../scheduling.js";
 import { countExamples, type Example, type Examples, isAbsent, type Value } from "./examples.js";
+import { findFlags } from "./flags.js";
 import type { Model } from "./model.js";
 import type { Progress } from "./progress.js";
+import type { Tensors } from "./tensors.js";
 
 const ROWS_PER_CHECK = 32;
 const MAX_REPORTED_COLUMNS = 15;
+const MAX_FLAGS = 32;
 
 /** The reason why a device cannot train. The message may quote a value, so only the app gets it. */
 export interface Decline {
@@ -25,16 +28,21 @@ export interface CheckedRows {
     skipped: number[];
     /** The skipped examples for each key of the update's metadata. */
     faults: Record<string, number>;
+    /** Likewise, the usable examples with a doubtful value. */
+    flags?: Record<string, number>;
     firstError?: string;
     /** The optional columns that no usable example has had so far. */
     absent: string[];
 }
 
+type Reading = { row: Tensors; error?: undefined } | { row?: undefined; error: ExampleError };
+
 export interface Screening {
     usable: Examples;
     skipped: number;
     warnings: string[];
-    faults: Record<string, number>;
+    /** The skipped and flagged examples for each key of the update's metadata. */
+    counts: Record<string, number>;
 }
 
 /** Returns why no example is usable. It stops at the first usable one, because a check-in may get no task. */
@@ -46,7 +54,7 @@ export async function findDecline(
     let decline = NO_EXAMPLES;
     for (let index = 0; index < countExamples(examples); index++) {
         const example = await examples.at(index);
-        const error = findError(model, example, index);
+        const { error } = tryRead(model, example, index);
         if (!error) return undefined;
 
         const reason = cellOf(example, error.column) === undefined ? "missing_column" : "invalid_examples";
@@ -95,19 +103,20 @@ export async function screen(
         usable: { length: indices.length, at: (position) => examples.at(indices[position]) as Example },
         skipped: skipped.size,
         warnings: rows.firstError ? [rows.firstError, ...absent] : absent,
-        faults: rows.faults,
+        counts: { ...rows.faults, ...rows.flags },
     };
 }
 
 /** Returns the counts for the job's operator. Neither noise nor masks would protect them. */
-export function metadataOf({ faults }: Screening, plan: Plan): Record<string, string> {
+export function metadataOf({ counts }: Screening, plan: Plan): Record<string, string> {
     if (plan.privacy || plan.secure) return {};
-    return Object.fromEntries(Object.entries(faults).map(([key, count]) => [key, `${count}`]));
+    return Object.fromEntries(Object.entries(counts).map(([key, count]) => [key, `${count}`]));
 }
 
 function check(model: Model, example: Example | undefined, rows: CheckedRows): void {
-    const error = findError(model, example, rows.checked);
+    const { row, error } = tryRead(model, example, rows.checked);
     if (!error) {
+        countFlags(findFlags(model.manifest, row), rows);
         rows.absent = rows.absent.filter((name) => cellOf(example, name) === undefined);
         return;
     }
@@ -119,12 +128,19 @@ function check(model: Model, example: Example | undefined, rows: CheckedRows): v
     rows.firstError ??= error.message;
 }
 
-function findError(model: Model, example: Example | undefined, index: number): ExampleError | undefined {
+function countFlags(keys: Set<string>, rows: CheckedRows): void {
+    rows.flags ??= {};
+    for (const key of keys) {
+        if (key in rows.flags || Object.keys(rows.flags).length < MAX_FLAGS)
+            rows.flags[key] = (rows.flags[key] ?? 0) + 1;
+    }
+}
+
+function tryRead(model: Model, example: Example | undefined, index: number): Reading {
     try {
-        model.read(example, index, true);
-        return undefined;
+        return { row: model.read(example, index, true) };
     } catch (error) {
-        if (error instanceof ExampleError) return error;
+        if (error instanceof ExampleError) return { error };
         throw error;
     }
 }

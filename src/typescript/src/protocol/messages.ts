@@ -127,6 +127,12 @@ export interface NoTask {
     retryAfterSeconds?: number;
 }
 
+/** The plausible values of a numeric column. The training graph bounds the influence of an example outside them. */
+export interface ValueRange {
+    min: number;
+    max: number;
+}
+
 export interface TensorInput {
     type: "tensor";
     name: string;
@@ -138,8 +144,9 @@ export interface TensorInput {
     date?: boolean;
     /** Whether the column holds booleans, so that words such as "yes" are accepted whatever the datatype. */
     boolean?: boolean | null;
-    /** For strings: the known categories, to whose spelling a value is converted. */
+    /** For strings and integers: the known categories. A string is converted to their spelling. */
     values?: string[] | null;
+    range?: ValueRange | null;
     /** For strings: whether a value that matches no category is normalized. */
     normalized?: boolean | null;
     /** The value that pads each dimension to the batch's longest example in training and evaluation. */
@@ -212,6 +219,7 @@ export interface Target {
     datatype?: string;
     classes?: string[];
     shape?: number[];
+    range?: ValueRange | null;
 }
 
 export interface Manifest {
