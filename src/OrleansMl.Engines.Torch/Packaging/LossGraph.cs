@@ -20,6 +20,7 @@ internal sealed class LossGraph
 
     private readonly PackagePlan _plan;
     private readonly string? _accuracy;
+    private readonly ExampleWeights? _exampleWeights;
 
     /// <summary>Edits a served model whose adapters are not merged.</summary>
     /// <param name="plan">The job's model.</param>
@@ -36,7 +37,15 @@ internal sealed class LossGraph
         Model.Graph.PinResizeLayouts();
 
         Columns = ExampleInputs.Bind(Model, plan.Model);
-        (Loss, _accuracy) = new LossExporter(Model).Write(plan.Model.Heads, served.Scores);
+        _exampleWeights = ExampleWeights.Write(
+            Model.Graph,
+            Columns.Select(column => column.Input),
+            LossExporter.TargetsOf(plan.Model)
+        );
+        (Loss, _accuracy) = new LossExporter(Model, _exampleWeights?.Tensor).Write(
+            plan.Model.Heads,
+            served.Scores
+        );
         BindWeights(values);
         Model.Graph.KeepOnly([
             .. Predictions.Select(output => output.Name),
@@ -63,6 +72,9 @@ internal sealed class LossGraph
 
     /// <summary>The tensor with the loss.</summary>
     public string Loss { get; }
+
+    /// <summary>The tensor [N, 1] that bounds the influence of implausible examples, or null.</summary>
+    public string? Weights => _exampleWeights?.Tensor;
 
     /// <summary>The plan's statistics that are variances.</summary>
     public IReadOnlyList<string> Variances { get; }
@@ -144,11 +156,19 @@ internal sealed class LossGraph
         ];
         if (_accuracy is not null)
             outputs.Add((_accuracy, GraphValues.Fixed(DeviceManifest.Accuracy, [])));
-        return WithValidVariances(WithOutputs(outputs));
+
+        var model = WithOutputs(outputs);
+        _exampleWeights?.ReplaceIgnored(model.Graph);
+        return WithValidVariances(model);
     }
 
     /// <summary>Returns the graph of the loss alone.</summary>
-    public OnnxModel LossOnly() => WithOutputs([(Loss, GraphValues.Fixed(DeviceManifest.Loss, []))]);
+    public OnnxModel LossOnly()
+    {
+        var model = WithOutputs([(Loss, GraphValues.Fixed(DeviceManifest.Loss, []))]);
+        _exampleWeights?.ReplaceIgnored(model.Graph);
+        return model;
+    }
 
     /// <summary>Returns the graph of the loss, the gradients and the new statistics.</summary>
     public OnnxModel Training(GraphProbe probe, bool dropout)

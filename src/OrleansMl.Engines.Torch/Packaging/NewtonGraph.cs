@@ -16,9 +16,6 @@ internal sealed class NewtonGraph
     private const float MaxFeature = 4;
     private const float MaxResidual = Newton.ValueRange / MaxFeature;
 
-    /// <summary>The bound of a scaled target whose range was not declared.</summary>
-    private const float MaxUndeclaredTarget = 30;
-
     /// <summary>A confident error has almost no curvature, so its step would overshoot. Its curvature counts as this fraction of its residual.</summary>
     private const float MinCurvature = 0.35f;
 
@@ -43,6 +40,12 @@ internal sealed class NewtonGraph
         var model = forward.LossOnly();
         var writer = new NewtonGraph(layout, model, forward.Scores[0]);
         var (residuals, curvatures) = writer.WriteResiduals();
+        if (forward.Weights is { } weights)
+        {
+            residuals = writer.Apply("Mul", residuals, weights);
+            curvatures = writer.Apply("Mul", curvatures, weights);
+        }
+
         var means =
             layout.Variant is NewtonVariant.Plain
                 ? writer.WriteStatistics(residuals, curvatures)
@@ -70,8 +73,9 @@ internal sealed class NewtonGraph
             if (head.TargetOffset is { } offset)
                 target = _graph.Cast(Apply("Sub", target, _graph.Double(offset)), DataType.Float);
             var scaled = Apply("Div", Apply("Sub", target, head.TargetShift), head.TargetScale);
-            var range = head.ScaledRange ?? [-MaxUndeclaredTarget, MaxUndeclaredTarget];
-            var errors = Apply("Sub", scores, Clip(scaled, range[0], range[1]));
+            if (head.ScaledRange is [var min, var max])
+                scaled = Clip(scaled, min, max);
+            var errors = Apply("Sub", scores, scaled);
             var ones = Apply("Add", Apply("Mul", scores, 0), 1);
             return (Clip(errors, -MaxResidual, MaxResidual), ones);
         }

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Rounds.SecondOrder;
 using OrleansMl.Core.Models;
+using OrleansMl.Services.Federated.Updates;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
@@ -156,6 +157,8 @@ internal static class RoundDecisions
                 ),
             FailedRounds = 0,
             Newest = result,
+            BoundedNote =
+                FlaggedExamples.DescribeBounded(record.Round, state.Leaves) ?? state.BoundedNote,
             Privacy = result.Privacy ?? state.Privacy,
             Version = record.Version ?? state.Version,
             Unversioned = record.Version is null,
