@@ -85,13 +85,25 @@ internal static class JobStatistics
         : round.Version is { } version ? [version]
         : [];
 
-    /// <summary>Returns a round's metrics on the central dataset and as reported by devices.</summary>
+    /// <summary>Returns a round's metrics beside those of a constant and of the compared version, and as reported by devices.</summary>
     public static IEnumerable<MetricPoint> Scores(RoundRecord round)
     {
         if (round.Result is not { } result)
             yield break;
         foreach (var scored in result.Evaluations)
             yield return Point(scored.Split, scored.Metrics);
+        if (result.Evaluations is [var own, ..])
+        {
+            if (own.Baseline.Count > 0)
+                yield return Point("constant", own.Baseline);
+            if (result.Compared is { } compared)
+                yield return Point(
+                    result.Comparison is { IsChampion: true } ? "champion" : "compared version",
+                    compared
+                        .Metrics.Where(metric => own.Metrics.ContainsKey(metric.Key))
+                        .ToDictionary()
+                );
+        }
         if (result.DeviceMetrics.Count > 0)
             yield return Point("devices", result.DeviceMetrics);
 

@@ -63,9 +63,17 @@ public sealed record CombinedRound
     [Id(10)]
     public IReadOnlyList<ClusterModel> Clusters { get; init; } = [];
 
-    /// <summary>In an evaluation round, the scores of <see cref="FederatedEvaluationSpec.CompareWith"/>; otherwise null.</summary>
+    /// <summary>The scores of the version in <see cref="Comparison"/> on the same examples, or null if none was scored.</summary>
     [Id(11)]
     public Evaluation? Compared { get; init; }
+
+    /// <summary>What the evaluation compared with. Null if the round was not evaluated, or if release 0.7.0 or earlier evaluated it.</summary>
+    [Id(70)]
+    public RoundComparison? Comparison { get; init; }
+
+    /// <summary>The metrics of the job's initial weights on the same examples, or null if they were not scored.</summary>
+    [Id(71)]
+    public IReadOnlyDictionary<string, double>? StartMetrics { get; init; }
 
     /// <summary>Reasons why the round's weights or metrics may not be what you expect, or null if there are none.</summary>
     [Id(12)]

@@ -34,7 +34,10 @@ public sealed record FederatedEvaluationSpec
     [Id(5)]
     public int MaxExamples { get; init; }
 
-    /// <summary>With <see cref="OnDevices"/>, a version that is scored on the same examples; or null.</summary>
+    /// <summary>
+    /// With <see cref="OnDevices"/>, a version that is scored on the same examples; or null. If the job's definition names an alias, this is
+    /// its version at submission, and each evaluation resolves the alias again.
+    /// </summary>
     [Id(6)]
     public ModelVersionId? CompareWith { get; init; }
 

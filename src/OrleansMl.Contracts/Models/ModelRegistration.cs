@@ -96,4 +96,17 @@ public sealed record ModelRegistration
     [Id(220)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JudgedFit? Judged { get; init; }
+
+    /// <summary>
+    /// The champion's scores on the rows of <see cref="Evaluations"/>, which rules use instead of its stored scores; or null. Set
+    /// <see cref="Guard"/> too, so that they cannot describe an earlier champion.
+    /// </summary>
+    [Id(70)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Training.Evaluation>? ChampionEvaluations { get; init; }
+
+    /// <summary>A reason why the version must not be promoted, whatever its rules say; or null.</summary>
+    [Id(71)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PromotionObstacle { get; init; }
 }

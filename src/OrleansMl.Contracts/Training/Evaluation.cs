@@ -31,6 +31,7 @@ public sealed record Evaluation
     /// The scores of a baseline model that ignores its inputs, keyed by metric name. The baseline is scored on the same rows as the
     /// trained model. A regression baseline predicts the mean of the training targets. A classification baseline predicts the most
     /// frequent training class. Its probabilities are the class frequencies. The baseline scores are empty if no baseline was evaluated.
+    /// A federated job cannot see its training rows, so its baseline is fitted to the evaluated rows.
     /// </summary>
     [Id(5)]
     public IReadOnlyDictionary<string, double> Baseline { get; init; } =

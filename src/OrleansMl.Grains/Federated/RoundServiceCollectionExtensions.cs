@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Services.Federated.Devices;
+using OrleansMl.Services.Federated.Evaluations;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Federated.Updates;
@@ -44,6 +45,9 @@ internal static class RoundServiceCollectionExtensions
         services.TryAddSingleton<RoundEvaluation>();
         services.TryAddSingleton<RoundModels>();
         services.TryAddSingleton<RoundMeasurement>();
+        services.TryAddSingleton<ReferenceScores>();
+        services.TryAddSingleton<ComparedWeights>();
+        services.TryAddTransient<DeviceComparisons>();
         services.TryAddSingleton<ScoringPreparation>();
         services.TryAddSingleton<RoundFinalizer>();
         services.TryAddSingleton<IRoundWork, RoundWork>();

@@ -106,11 +106,26 @@ internal sealed class RegistrationPlanner(
         var previous = ModelAliases.Find(state.Aliases, alias);
         if (DecideByGuard(registration, previous) is { } guarded)
             return (guarded, null);
+        if (registration.PromotionObstacle is { } obstacle)
+            return (
+                new PromotionDecision
+                {
+                    Alias = alias,
+                    Promoted = false,
+                    Previous = previous,
+                    Reason = obstacle,
+                },
+                null
+            );
 
+        var paired = registration.ChampionEvaluations is { } rescored
+            ? new PairedEvaluations(registration.Evaluations, rescored, [])
+            : null;
         var champion =
             rules.Count == 0 ? null : await FindChampionAsync(registration, cancellationToken);
         var needsComparison =
             champion is not null
+            && paired is null
             && ComparedEvaluations.AreNeeded(
                 registration.Signature,
                 registration.Lineage,
@@ -127,7 +142,10 @@ internal sealed class RegistrationPlanner(
             registration.Evaluations,
             champion is null
                 ? null
-                : new(champion.Id.Version, champion.Evaluations, champion.Warnings),
+                : new(champion.Id.Version, champion.Evaluations, champion.Warnings)
+                {
+                    Paired = paired,
+                },
             registration.Warnings
         );
         if (decision is { Promoted: false } || deferred.Count == 0)
@@ -186,7 +204,7 @@ internal sealed class RegistrationPlanner(
         };
     }
 
-    /// <summary>Decides an online run's promotion, if that is not left to its rules.</summary>
+    /// <summary>Decides a guarded promotion, if that is not left to its rules.</summary>
     /// <exception cref="ConflictException">The served version has changed, and the run does not need this one kept.</exception>
     private PromotionDecision? DecideByGuard(ModelRegistration registration, int? previous)
     {
@@ -209,14 +227,16 @@ internal sealed class RegistrationPlanner(
                 ? decision
                 : null;
 
-        const string Reason = "the served version changed while the online run trained this one";
+        var reason = registration.Lineage.Run is null
+            ? "the served version has changed since the evaluation of this one began"
+            : "the served version changed while the online run trained this one";
         return guard.KeepsVersion
             ? decision with
             {
                 Promoted = false,
-                Reason = Reason,
+                Reason = reason,
             }
-            : throw new ConflictException($"No version of '{name}' was registered: {Reason}.");
+            : throw new ConflictException($"No version of '{name}' was registered: {reason}.");
     }
 
     private bool IsOutdated(ModelRegistration registration) =>

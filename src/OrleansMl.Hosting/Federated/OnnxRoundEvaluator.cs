@@ -98,7 +98,10 @@ internal sealed class OnnxRoundEvaluator(
                 scored += rows.Length;
             }
             return scored > 0
-                ? metrics.ToEvaluation(DatasetSplits.Names[wanted])
+                ? metrics.ToEvaluation(DatasetSplits.Names[wanted]) with
+                {
+                    Baseline = metrics.ComputeConstant(),
+                }
                 : throw new InvalidInputException(
                     $"{dataset.Id} has no rows in the split '{split}' to score the model on. Rows without a target value are skipped."
                 );

@@ -14,5 +14,9 @@ public sealed record DeviceVersionFiles(
     [property: Id(3)] DeviceWork? Work
 )
 {
+    /// <inheritdoc cref="AliasedModel.TrainedBy"/>
+    [Id(70)]
+    public IReadOnlyList<string>? TrainedBy { get; init; }
+
     public IEnumerable<DeviceFile> All() => Graphs.Append(Weights).Distinct();
 }

@@ -48,6 +48,8 @@ public sealed record PublishedAlias(
             Model = version?.Files?.Model,
             Weights = version?.Files?.Weights,
             Work = version?.Files?.Work,
+            // Without the work of a job, there are no personal weights either.
+            TrainedBy = version?.Files is { Work: not null } files ? files.TrainedBy : [],
             Reason = version switch
             {
                 null => $"'{Model}@{Alias}' has no version that is published to this device.",

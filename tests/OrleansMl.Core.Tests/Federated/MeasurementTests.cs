@@ -152,6 +152,64 @@ public sealed class MeasurementTests(ITestOutputHelper output)
         }
     }
 
+    [Fact]
+    public void Perfect_scores_on_twelve_positives_have_wide_intervals()
+    {
+        var scores = EvaluateExactly(
+            Binary,
+            [.. Enumerable.Range(0, 100).Select(i => i < 12 ? (1.0, 0.9) : (0, 0.1))]
+        );
+
+        // Wilson's interval for 12 of 12 begins at 0.7575.
+        var intervals = scores.ConfidenceIntervals;
+        foreach (var metric in (string[])["precision", "recall", "roc_auc"])
+            Assert.Equal(0.7575, intervals[metric].Low, precision: 4);
+        Assert.InRange(intervals["f1"].Low, 0.8, 0.9);
+        Assert.InRange(intervals["accuracy"].Low, 0.95, 0.97);
+    }
+
+    [Fact]
+    public void The_baseline_is_the_best_constant_for_the_held_out_examples()
+    {
+        var classes = EvaluateExactly(Binary, [(1, 0.5), (0, 0.5), (0, 0.5), (0, 0.5)]).Baseline;
+        var number = EvaluateExactly(
+            Binary with
+            {
+                Classes = [],
+                Bins = 0,
+            },
+            [(1, 0), (5, 0)]
+        ).Baseline;
+
+        Assert.Equal(0.75, classes["accuracy"]);
+        Assert.Equal(0.5623, classes["log_loss"], precision: 4);
+        Assert.Equal(2, number["rmse"], precision: 4);
+    }
+
+    private static Evaluation EvaluateExactly(
+        DeviceScoring scoring,
+        (double Target, double Output)[] rows
+    )
+    {
+        var spec = FederatedDocument
+            .Parse(
+                "name: phones\nevaluation: {source: devices}\nmodel: {start: churn}\nstop: {rounds: 0}"
+            )
+            .Resolve(null, null, "");
+        var plan = MeasurementPlans.ForEvaluation(spec, scoring);
+        var sums = new MeasurementSums(plan, rows.Length);
+        foreach (var (target, predicted) in rows)
+            sums.AddOutputs(
+                target,
+                [
+                    [predicted],
+                ]
+            );
+
+        var values = Array.ConvertAll(sums.ToValues(), value => (double)value);
+        return MeasuredEvaluation.Compute(new(plan, values, Devices: 1, Noise: 0)).Own;
+    }
+
     private static FederatedSpec Job(string sections) =>
         FederatedPlanner.FindNoise(
             FederatedDocument

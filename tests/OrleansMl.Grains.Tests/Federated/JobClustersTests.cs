@@ -89,7 +89,8 @@ public sealed class JobClustersTests
             record.Result.Clusters.Min(model => model.Evaluations[0].Metrics["rmse"]),
             record.Result.Evaluations[0].Metrics["rmse"]
         );
-        Assert.Equal(4, evaluator.Scored);
+        // Two models in each round, and the start once.
+        Assert.Equal(5, evaluator.Scored);
     }
 
     [Fact]

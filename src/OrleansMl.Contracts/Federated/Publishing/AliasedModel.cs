@@ -49,4 +49,11 @@ public sealed record AliasedModel
     /// <summary>The training settings of the job that published the version, with which a device can fit its personal weights.</summary>
     [Id(8)]
     public DeviceWork? Work { get; init; }
+
+    /// <summary>
+    /// The jobs whose personal weights suit the version, newest first: the one that registered it, and those that its start came from. Null
+    /// if they are unknown.
+    /// </summary>
+    [Id(70)]
+    public IReadOnlyList<string>? TrainedBy { get; init; }
 }

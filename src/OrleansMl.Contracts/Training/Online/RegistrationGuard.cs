@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training.Online;
 
-/// <summary>Makes a registration a compare-and-set, so that an online run never replaces a version that it has not seen.</summary>
+/// <summary>Makes a registration a compare-and-set, so that an online run or a federated job never replaces a version that it has not seen.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.RegistrationGuard")]
 public sealed record RegistrationGuard

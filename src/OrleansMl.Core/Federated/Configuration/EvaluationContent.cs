@@ -48,7 +48,7 @@ internal sealed record EvaluationContent
     public int? MaxExamples { get; init; }
 
     [Key(
-        "With 'source: devices', a version with the same architecture and preprocessing that is scored on the same examples.",
+        "With 'source: devices', a version with the same architecture and preprocessing that is scored on the same examples. An alias is resolved before each evaluation.",
         Unset = "none"
     )]
     [Text(

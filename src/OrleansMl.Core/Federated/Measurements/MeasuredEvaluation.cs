@@ -25,10 +25,10 @@ public sealed record MeasuredEvaluation(
     private const double MinR2 = -1e6;
 
     /// <summary>Lists the metrics that an evaluation reports.</summary>
-    public static IReadOnlyList<string> NamesOf(DeviceScoring scoring)
+    public static IReadOnlyList<string> NamesOf(DeviceScoring scoring, bool hasGains)
     {
         var names = MeasuredModel.NamesOf(scoring);
-        return scoring.Compared is null ? names : [.. names, .. names.Select(name => name + Gain)];
+        return hasGains ? [.. names, .. names.Select(name => name + Gain)] : names;
     }
 
     public static MeasuredEvaluation Compute(MeasuredSums sums)
@@ -52,10 +52,12 @@ public sealed record MeasuredEvaluation(
     {
         Dictionary<string, double> metrics = [];
         Dictionary<string, ConfidenceInterval> intervals = [];
+        var uncertainty = new MetricUncertainty(sums, model);
+        var proportions = new ProportionIntervals(sums, model, uncertainty.DesignEffect);
         foreach (
             var (name, value, margin) in MeasuredModel
                 .NamesOf(model.Scoring)
-                .Zip(model.Compute(sums.Values), new MetricUncertainty(sums, model).FindMargins())
+                .Zip(model.Compute(sums.Values), uncertainty.FindMargins())
         )
         {
             if (!double.IsFinite(value) || sums.Examples <= 0)
@@ -63,12 +65,13 @@ public sealed record MeasuredEvaluation(
 
             var (min, max) = RangeOf(name, model.Scoring);
             metrics[name] = Math.Clamp(value, min, max);
-            intervals[name] = MeasuredSums.Interval(
+            var interval = MeasuredSums.Interval(
                 value,
                 double.IsNaN(margin) ? double.PositiveInfinity : margin,
                 min,
                 max
             );
+            intervals[name] = proportions.Widen(name, metrics[name], interval);
         }
 
         var classes = Enumerable.Range(0, model.Classes).ToList();
@@ -77,6 +80,7 @@ public sealed record MeasuredEvaluation(
             Split = "test",
             Examples = ToCount(sums.Examples),
             Metrics = metrics,
+            Baseline = model.ComputeConstant(sums.Values),
             Labels = model.Scoring.Classes,
             ConfusionMatrix =
             [
@@ -139,8 +143,11 @@ public sealed record MeasuredEvaluation(
             new MetricUncertainty(sums, model).DesignEffect,
             new MetricUncertainty(sums, other).DesignEffect
         );
+        // Classifiers that agree on a few examples may still differ on the next one.
+        var minVariance = model.Classes > 0 ? 1 : 0;
         var sampling =
-            effect * Math.Max(0, sums.Values[^1] - (sums.Examples * difference * difference));
+            effect
+            * Math.Max(minVariance, sums.Values[^1] - (sums.Examples * difference * difference));
         var noise = sums.Noise * sums.Noise * (2 + (difference * difference));
         return MeasuredSums.Z * model.ScoreUnit * Math.Sqrt(sampling + noise) / sums.Examples;
     }

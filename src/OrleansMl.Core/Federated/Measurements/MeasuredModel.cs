@@ -50,9 +50,7 @@ internal sealed record MeasuredModel(DeviceScoring Scoring, int Model)
         var loss = sums[At + Loss] / count;
         if (Classes == 0)
         {
-            // The target is scaled to a range of 2, and the error to a range of 1.
-            var mean = sums[At + Outcomes + 1] / count;
-            var variance = ((sums[At + Outcomes + 2] / count) - (mean * mean)) / 4;
+            var variance = TargetVariance(sums);
             return [Range * score, Range * Math.Sqrt(Math.Max(0, loss)), 1 - (loss / variance)];
         }
 
@@ -73,6 +71,42 @@ internal sealed record MeasuredModel(DeviceScoring Scoring, int Model)
         var (precision, recall, f1) = ClassMetrics(sums, Scoring.Positive);
         return [score, Range * loss, precision, recall, f1, RocAuc(sums, binsPerStep: 1).Area];
     }
+
+    /// <summary>Returns the metrics of the best constant prediction. They need no further sums, and so no privacy budget.</summary>
+    public IReadOnlyDictionary<string, double> ComputeConstant(double[] sums)
+    {
+        Dictionary<string, double> metrics = [];
+        if (Classes == 0)
+        {
+            if (sums[Examples] > 0 && TargetVariance(sums) is > 0 and var variance)
+            {
+                metrics[MetricNames.RootMeanSquaredError] = Range * Math.Sqrt(variance);
+                metrics[MetricNames.R2] = 0;
+            }
+            return metrics;
+        }
+
+        var counts = Enumerable
+            .Range(0, Classes)
+            .Select(label => CountActual(sums, label))
+            .Where(count => count > 0)
+            .ToList();
+        if (counts.Count < 2)
+            return metrics;
+
+        var total = counts.Sum();
+        metrics[MetricNames.Accuracy] = counts.Max() / total;
+        metrics[MetricNames.LogLoss] = counts.Sum(count => count * Math.Log(total / count)) / total;
+        if (Classes == 2)
+            metrics[MetricNames.RocAuc] = 0.5;
+        return metrics;
+    }
+
+    public double CountActual(double[] sums, int label) =>
+        Enumerable.Range(0, Classes).Sum(other => Confusion(sums, label, other));
+
+    public double CountPredicted(double[] sums, int label) =>
+        Enumerable.Range(0, Classes).Sum(other => Confusion(sums, other, label));
 
     public double Confusion(double[] sums, int actual, int predicted) =>
         sums[At + Outcomes + (actual * Classes) + predicted];
@@ -106,16 +140,17 @@ internal sealed record MeasuredModel(DeviceScoring Scoring, int Model)
         return ((ordered + (tied / 2)) / pairs, tied / pairs);
     }
 
+    private double TargetVariance(double[] sums)
+    {
+        // The target is scaled to a range of 2, and the error to a range of 1.
+        var mean = sums[At + Outcomes + 1] / sums[Examples];
+        return ((sums[At + Outcomes + 2] / sums[Examples]) - (mean * mean)) / 4;
+    }
+
     private (double Precision, double Recall, double F1) ClassMetrics(double[] sums, int label)
     {
-        double actual = 0,
-            predicted = 0;
-        for (var other = 0; other < Classes; other++)
-        {
-            actual = actual + Confusion(sums, label, other);
-            predicted = predicted + Confusion(sums, other, label);
-        }
-
+        var actual = CountActual(sums, label);
+        var predicted = CountPredicted(sums, label);
         var hits = Confusion(sums, label, label);
         return (
             predicted == 0 ? 0 : hits / predicted,

@@ -167,6 +167,30 @@ public sealed class ModelMetrics
                 )
         );
 
+    /// <summary>Computes the metrics of constants that are fitted to these rows, for a model whose training rows are unknown.</summary>
+    public IReadOnlyDictionary<string, double> ComputeConstant()
+    {
+        if (!_metrics.All(output => output is ClassMetrics or NumberMetrics))
+            return ComputeBaseline();
+
+        return Named(
+            [],
+            i =>
+                _metrics[i] is ClassMetrics classes
+                    ? classes.Compute(Fit(classes.Confusion))
+                    : Number(i).ComputeConstant(),
+            i =>
+                _metrics[i] is BinaryMetrics { Confusion: var confusion }
+                    ? confusion.ForConstantPrediction(Fit(confusion).MostFrequent)
+                    : null
+        );
+
+        static OutputBaseline Fit(ConfusionMatrix confusion) =>
+            OutputBaseline.OfClasses([
+                .. Enumerable.Range(0, confusion.Classes).Select(confusion.Actual),
+            ]);
+    }
+
     private Dictionary<string, double> Named(
         Dictionary<string, double> all,
         Func<int, IReadOnlyDictionary<string, double>> metricsOf,

@@ -7,6 +7,7 @@ using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Federated.Devices;
+using OrleansMl.Services.Federated.Evaluations;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Training;
@@ -52,6 +53,7 @@ internal sealed partial class FederatedJobGrain
         IRoundHistory history,
         RoundServices services,
         RunSubmission runs,
+        DeviceComparisons comparisons,
         LongPoll polls,
         PrivacyGauges privacy,
         ILogger<FederatedJobGrain> logger
@@ -64,7 +66,7 @@ internal sealed partial class FederatedJobGrain
         _polls = polls;
         _privacy = privacy;
         _logger = logger;
-        _calls = new(Job, GrainFactory, runs);
+        _calls = new(Job, GrainFactory, runs, comparisons);
         _rounds = new(this, _calls, services, logger);
     }
 

@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Selection;
+using OrleansMl.Core.Federated.Trends;
 using OrleansMl.Services.Federated.Submission;
 
 namespace OrleansMl.Grains.Federated.Jobs;
@@ -242,6 +243,16 @@ internal sealed record FederatedJobState
     [Id(60)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PromotionDecision? Promotion { get; init; }
+
+    /// <summary>What the latest evaluation on devices compares with. The scoring of <see cref="Start"/> has that version's weights.</summary>
+    [Id(70)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RoundComparison? Comparison { get; init; }
+
+    /// <summary>The recent scores and update norms; null before the first round of this release.</summary>
+    [Id(71)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JobTrend? Trend { get; init; }
 
     /// <summary>The state that a restore brings back; null unless the resource is in the trash. Empty once it is purged.</summary>
     [Id(90)]

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Services.Federated.Evaluations;
 using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Federated.Updates;
@@ -24,6 +25,12 @@ internal interface IJobCalls
     );
 
     Task CancelStartAsync(string config, CancellationToken cancellationToken);
+
+    /// <summary>Resolves <c>evaluation.compare_with</c>. Returns null until the version's weights exist.</summary>
+    Task<DeviceComparison?> FindComparisonAsync(
+        FederatedJobState state,
+        CancellationToken cancellationToken
+    );
 
     /// <inheritdoc cref="RoundVersions.RegisterAsync"/>
     Task<IReadOnlyList<ModelVersionId>> RegisterAsync(

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Services.Federated.Evaluations;
 using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Federated.Updates;
@@ -11,7 +12,12 @@ using OrleansMl.Services.Training;
 namespace OrleansMl.Grains.Federated.Jobs;
 
 /// <summary>A job's calls to other grains: its models, its evaluation dataset, its leaves and the directory.</summary>
-internal sealed class JobCalls(string job, IGrainFactory grains, RunSubmission runs) : IJobCalls
+internal sealed class JobCalls(
+    string job,
+    IGrainFactory grains,
+    RunSubmission runs,
+    DeviceComparisons comparisons
+) : IJobCalls
 {
     private string Owner => RoundCleanup.Owner(job);
 
@@ -40,6 +46,11 @@ internal sealed class JobCalls(string job, IGrainFactory grains, RunSubmission r
 
     public Task CancelStartAsync(string config, CancellationToken cancellationToken) =>
         StartTraining.CancelAsync(grains, job, config, cancellationToken);
+
+    public Task<DeviceComparison?> FindComparisonAsync(
+        FederatedJobState state,
+        CancellationToken cancellationToken
+    ) => comparisons.FindAsync(state.Spec!, state.Start!, state.Comparison, cancellationToken);
 
     public Task<IReadOnlyList<ModelVersionId>> RegisterAsync(
         FederatedJobState state,

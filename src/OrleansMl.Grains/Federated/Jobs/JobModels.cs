@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Federated.Trends;
 using OrleansMl.Services.Federated.Devices;
 
 namespace OrleansMl.Grains.Federated.Jobs;
@@ -56,6 +57,10 @@ internal static class JobModels
             .. state.Counted?.Notes ?? [],
             .. state.Newest?.Notes ?? [],
             .. state.Evaluated?.Notes ?? [],
+            .. TrendNotes.Find(
+                state.Trend,
+                hasUsedAllRounds: state is { Phase: FederatedJobPhase.Succeeded, Error: null }
+            ),
         ];
         if (
             state.Start?.Statistics is { AreFrozen: false }

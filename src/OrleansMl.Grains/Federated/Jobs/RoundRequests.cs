@@ -20,6 +20,7 @@ internal static class RoundRequests
                 RoundDecisions.MayRegister(state) || RoundDecisions.HasUnregisteredWeights(state),
             Evaluate =
                 RoundDecisions.MustEvaluate(state) && !RoundDecisions.HasUnregisteredWeights(state),
+            Comparison = state.Comparison,
             Population = state.Population,
             Privacy = state.Privacy,
         };

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated.Configuration;
+using OrleansMl.Grains.Federated.Evaluations;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
@@ -54,7 +55,9 @@ internal sealed partial class RoundStateMachine
             {
                 if (hasDeviceBudget)
                     await _cleanup.CompleteAsync();
-                next = await _opener.OpenAsync(next, cancellationToken);
+                next = await _comparison.TryRefreshAsync(next, cancellationToken) is { } refreshed
+                    ? await _opener.OpenAsync(refreshed, cancellationToken)
+                    : ComparisonRefresh.Wait(next, Now);
             }
             catch (Exception error)
             {
@@ -120,6 +123,7 @@ internal sealed partial class RoundStateMachine
             Versions = versions.Count > 1 ? versions : [],
         };
         var next = RoundDecisions.Succeed(state, record, _services.Options.KeepBases);
+        next = next with { Trend = (state.Trend ?? new()).Add(record, state.Spec, next.Succeeded) };
 
         if (RoundDecisions.SitsOutContributors(state))
             next = next with

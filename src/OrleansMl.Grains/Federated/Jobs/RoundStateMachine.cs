@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Core.Work;
+using OrleansMl.Grains.Federated.Evaluations;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Services.Federated.Submission;
@@ -29,6 +30,7 @@ internal sealed partial class RoundStateMachine
     private readonly RoundEligibility _eligibility;
     private readonly StartPreparation _start;
     private readonly BackgroundCleanup _cleanup;
+    private readonly ComparisonRefresh _comparison;
     private readonly StepAttempts _attempts;
     private readonly RollbackPause _rollback;
 
@@ -65,6 +67,7 @@ internal sealed partial class RoundStateMachine
         _start = new(host, calls);
         _rollback = new(host, services, AbortRoundAsync);
         _cleanup = new(host.Job, () => host.State, CleanUpAsync, logger);
+        _comparison = new(calls, services.References, _cleanup);
         _attempts = new(services.Options.MaxWorkAttempts, services.Time);
     }
 

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated;
+using OrleansMl.Grains.Federated.Evaluations;
 using OrleansMl.Services.Federated.Packaging;
 using OrleansMl.Services.Operations;
 
@@ -97,7 +98,7 @@ internal static class RoundVersions
                         PromotionRules = spec.Promotion?.When ?? [],
                         PromotionAlias = spec.Promotion?.Alias ?? "champion",
                         RegisteredBy = RoundCleanup.Owner(spec.Name),
-                    },
+                    }.GuardedBy(spec, result),
                     cancellationToken
                 );
     }

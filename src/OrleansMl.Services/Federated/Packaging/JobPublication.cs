@@ -9,13 +9,15 @@ namespace OrleansMl.Services.Federated.Packaging;
 /// <summary>Publishes a job's versions to its devices, with the graphs that they have already downloaded for training.</summary>
 internal sealed class JobPublication(IGrainFactory grains, FederatedSpec spec, PreparedModel start)
 {
+    private const int MaxLinkedJobs = 8;
+
     /// <summary>Publishes the start version, unless it is another model's or the job has replaced its outputs.</summary>
     public Task PublishStartAsync(CancellationToken cancellationToken) =>
         start.Package is { HasNewOutputs: false } && start.Start.Name == spec.Model.RegisterAs
             ? PublishAsync(start.Start, start.Base, cancellationToken)
             : Task.CompletedTask;
 
-    public Task PublishAsync(
+    public async Task PublishAsync(
         ModelVersionId version,
         ArtifactId weights,
         CancellationToken cancellationToken
@@ -23,7 +25,7 @@ internal sealed class JobPublication(IGrainFactory grains, FederatedSpec spec, P
     {
         // The weights of a clustered job hold several models.
         if (start.Package is not { } package || spec.Model.Clusters > 1)
-            return Task.CompletedTask;
+            return;
 
         var work = new DeviceWork
         {
@@ -38,9 +40,34 @@ internal sealed class JobPublication(IGrainFactory grains, FederatedSpec spec, P
             new DeviceFile { Sha256 = weights, Bytes = start.BaseBytes },
             package.Files,
             work
-        );
-        return grains
+        )
+        {
+            TrainedBy =
+                version == start.Start
+                    ? []
+                    : [spec.Name, .. await FindEarlierJobsAsync(cancellationToken)],
+        };
+        await grains
             .GetGrain<IDeviceVersionGrain>($"{version}")
             .AddJobAsync(spec.Name, spec.Cohort, files, cancellationToken);
+    }
+
+    /// <summary>Returns the jobs that trained the start version, if they had the same personal tensors as this one.</summary>
+    private async Task<IEnumerable<string>> FindEarlierJobsAsync(
+        CancellationToken cancellationToken
+    )
+    {
+        var parent = await grains
+            .GetGrain<IDeviceVersionGrain>($"{start.Start}")
+            .GetAsync(cancellationToken);
+        return
+            parent.Files is { TrainedBy: { } jobs } files
+            && files.Model.Graph?.Manifest == start.Package!.Manifest
+            && NamesOf(files.Model).SequenceEqual(NamesOf(start.Model), StringComparer.Ordinal)
+            ? jobs.Take(MaxLinkedJobs - 1)
+            : [];
+
+        static IEnumerable<string> NamesOf(DevicePlanModel model) =>
+            model.Tensors.Select(tensor => tensor.Name);
     }
 }

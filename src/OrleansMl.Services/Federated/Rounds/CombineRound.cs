@@ -30,6 +30,9 @@ internal sealed record CombineRound
     /// <summary>Whether the next weights are scored on the central dataset.</summary>
     public bool Evaluate { get; init; }
 
+    /// <summary>In an evaluation round, what the devices compared with.</summary>
+    public RoundComparison? Comparison { get; init; }
+
     /// <summary>Eligible devices when the round opened.</summary>
     public long Population { get; init; }
 

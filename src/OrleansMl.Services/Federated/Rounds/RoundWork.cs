@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Federated.Aggregation;
+using OrleansMl.Services.Federated.Evaluations;
 using OrleansMl.Services.Federated.Submission;
 
 namespace OrleansMl.Services.Federated.Rounds;
@@ -14,6 +15,7 @@ internal sealed partial class RoundWork(
     ModelPreparation preparation,
     TrainingGraphs graphs,
     RoundFinalizer ending,
+    ReferenceScores references,
     CustomStrategies strategies,
     ILogger<RoundWork> logger
 ) : IRoundWork, IDisposable, IDatabaseCache
@@ -60,6 +62,7 @@ internal sealed partial class RoundWork(
                 }
 
                 var result = await ending.CombineAsync(request, cancellationToken);
+                result = await references.AddAsync(result, request, cancellationToken);
                 await job.CombinedAsync(request.Round.Round, result, cancellationToken);
             }
         );

@@ -6,6 +6,8 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
+using OrleansMl.Core.Federated.Measurements;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Configuration;
@@ -22,13 +24,15 @@ namespace OrleansMl.Services.Federated.Submission;
 /// <param name="storage">Enforces the storage quota.</param>
 /// <param name="strategies">Validates a host's strategy.</param>
 /// <param name="startCheck">Checks the model; without it, an unsuitable model fails when the job is prepared.</param>
+/// <param name="upgrade">Reports whether silos of the previous release may still run jobs.</param>
 public sealed class FederatedSubmission(
     IGrainFactory grains,
     RunSubmission runs,
     IProjects projects,
     ProjectStorage storage,
     IStartCheck? startCheck = null,
-    CustomStrategies? strategies = null
+    CustomStrategies? strategies = null,
+    IClusterUpgrade? upgrade = null
 )
 {
     /// <summary>Submits a job. Idempotent for the same name and definition, even if its aliases have moved.</summary>
@@ -102,12 +106,7 @@ public sealed class FederatedSubmission(
         var compared =
             before is not null && before.CompareWith == document.CompareWith
                 ? known!.Evaluation?.CompareWith
-                : await FindVersionAsync(
-                    document.CompareWith,
-                    "evaluation.compare_with",
-                    require,
-                    cancellationToken
-                );
+                : await FindComparedAsync(document, require, cancellationToken);
         if (document.Config is { } config && config != known?.Model.Config)
         {
             // A configuration cannot be planned before the statistics have created its dataset.
@@ -130,6 +129,31 @@ public sealed class FederatedSubmission(
         if (known is null && startCheck is not null)
             await startCheck.CheckAsync(spec, cancellationToken);
         return spec;
+    }
+
+    /// <summary>Returns null for an alias that does not exist yet, if the job's own promotions will create it.</summary>
+    private async Task<ModelVersionId?> FindComparedAsync(
+        FederatedDocument document,
+        Action<string> require,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await FindVersionAsync(
+                document.CompareWith,
+                "evaluation.compare_with",
+                require,
+                cancellationToken
+            );
+        }
+        catch (NotFoundException) when (ComparedAlias.IsPromotedBy(document))
+        {
+            // A silo of the previous release would run the job without a comparison.
+            if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
+                throw;
+            return null;
+        }
     }
 
     private async Task<ModelVersionId?> FindVersionAsync(

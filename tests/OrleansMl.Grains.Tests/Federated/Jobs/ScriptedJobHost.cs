@@ -11,6 +11,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Grains.Federated.Jobs;
 using OrleansMl.Services.Federated;
+using OrleansMl.Services.Federated.Evaluations;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Services.Federated.Submission;
@@ -176,6 +177,11 @@ internal sealed class ScriptedJobHost
     ) => throw new NotSupportedException();
 
     public Task<(string Task, DatasetVersionId? Version)> AdvanceImportAsync(
+        FederatedJobState state,
+        CancellationToken cancellationToken
+    ) => throw new NotSupportedException();
+
+    public Task<DeviceComparison?> FindComparisonAsync(
         FederatedJobState state,
         CancellationToken cancellationToken
     ) => throw new NotSupportedException();

@@ -1,0 +1,67 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Services.Federated.Rounds;
+using OrleansMl.Services.Federated.Submission;
+using OrleansMl.Services.Publishing;
+
+namespace OrleansMl.Services.Federated.Evaluations;
+
+/// <summary>Finds another version's weights for a job's graph, which contains the preprocessing and any frozen weights.</summary>
+internal sealed class ComparedWeights(IGrainFactory grains, RoundFiles files, TrainingGraphs graphs)
+{
+    /// <summary>Returns the weights if they exist already, as those of the job's start and of its own versions do. Otherwise returns null.</summary>
+    public async Task<DeviceFile?> FindAsync(
+        PreparedModel start,
+        ModelVersionId other,
+        CancellationToken cancellationToken
+    )
+    {
+        var own = start.Package!;
+        if (other == start.Start)
+            return await DescribeAsync(own.Weights, cancellationToken);
+
+        var published = await grains
+            .GetGrain<IDeviceVersionGrain>($"{other}")
+            .GetAsync(cancellationToken);
+        return published.Files?.Model.Graph?.Manifest == own.Manifest
+            ? published.Files.Weights
+            : null;
+    }
+
+    /// <summary>Derives the weights on a compute slot.</summary>
+    /// <exception cref="InvalidInputException">The version needs another graph.</exception>
+    public async Task<DeviceFile> BuildAsync(
+        FederatedSpec spec,
+        ModelVersionId other,
+        DevicePackage own,
+        CancellationToken cancellationToken
+    )
+    {
+        var (package, _) = await graphs.BuildAsync(
+            spec with
+            {
+                Model = spec.Model with { Start = other },
+            },
+            isRequired: true,
+            cancellationToken
+        );
+        if (package!.Manifest != own.Manifest)
+            throw new InvalidInputException(
+                $"evaluation.compare_with: {other} differs from {spec.Model.Start} in its architecture, preprocessing or frozen weights, so devices cannot score both with one graph. Evaluate each in a job of its own."
+            );
+
+        return await DescribeAsync(package.Weights, cancellationToken);
+    }
+
+    private async Task<DeviceFile> DescribeAsync(
+        ArtifactId weights,
+        CancellationToken cancellationToken
+    )
+    {
+        using var file = await files.AcquireAsync(weights, cancellationToken);
+        return new DeviceFile { Sha256 = weights, Bytes = new FileInfo(file.Path).Length };
+    }
+}
