@@ -52,7 +52,7 @@ internal sealed class CurrentJob(
 
         if (previous != job)
         {
-            await alias.RestorePersonalAsync(current.Version, previous, token);
+            await alias.RestorePersonalAsync(current, previous, token);
             if (previous is not null)
                 folder.DeleteJob(previous);
             await folder.WriteTextAsync(DeviceFolder.JobEntry, job, token);

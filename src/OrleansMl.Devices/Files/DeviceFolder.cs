@@ -14,11 +14,15 @@ internal sealed class DeviceFolder(string path) : IDisposable
     public const string VersionEntry = "alias-version";
     public const string ReasonEntry = "alias-reason";
     public const string RecentEntry = "alias-recent";
+    public const string RecentJobsEntry = "alias-jobs";
     public const string CheckpointEntry = "task-checkpoint";
     public const string ForgottenEntry = "forgotten";
 
     /// <summary>The kind of entry that holds a version's copy of the personal weights.</summary>
     public const string Pinned = "pinned";
+
+    /// <summary>The kind of entry that holds an earlier job's personal weights, in case its version is promoted later.</summary>
+    public const string Trained = "trained";
 
     private static readonly string[] JobKinds =
     [
@@ -168,10 +172,18 @@ internal sealed class DeviceFolder(string path) : IDisposable
 
         foreach (
             var entry in (string[])
-                [VersionEntry, JobModelEntry, JobEntry, ReasonEntry, RecentEntry, CheckpointEntry]
+                [
+                    VersionEntry,
+                    JobModelEntry,
+                    JobEntry,
+                    ReasonEntry,
+                    RecentEntry,
+                    RecentJobsEntry,
+                    CheckpointEntry,
+                ]
         )
             Delete(entry);
-        foreach (var kind in (string[])[.. JobKinds, DeviceMemory.Lineage, Pinned])
+        foreach (var kind in (string[])[.. JobKinds, DeviceMemory.Lineage, Pinned, Trained])
             Retain(kind);
 
         Bundled = null;

@@ -17,6 +17,16 @@ internal sealed class AliasVersion(string name, DeviceFolder folder, DeviceOptio
     private const int KeptVersions = 8;
 
     private readonly FileCache _cache = folder.Cache;
+    private readonly PinnedWeights _pins = new(folder);
+
+    public static CurrentModel AsModel(AliasedModel version) =>
+        new()
+        {
+            Job = $"{version.Name}@{version.Alias}",
+            Round = 0,
+            Model = version.Model!,
+            Weights = version.Weights!,
+        };
 
     /// <summary>Adopts the alias's version, or records why not. Returns the cluster's response.</summary>
     public async Task<AliasedModel> RefreshAsync(
@@ -112,39 +122,21 @@ internal sealed class AliasVersion(string name, DeviceFolder folder, DeviceOptio
 
     /// <summary>Replaces the personal weights of the previous job, which may have been rejected, with the version's.</summary>
     public async Task RestorePersonalAsync(
-        int? version,
+        AliasedModel current,
         string? previousJob,
         CancellationToken cancellationToken
     )
     {
         using var _ = await folder.Downloading.EnterAsync(cancellationToken);
-        // Until the device has the alias's version, the latest weights may belong to that version.
-        if (await FindAsync(cancellationToken) is not { } held || held.Version != version)
+        var held = await FindAsync(cancellationToken);
+        // Unless the cluster links versions to jobs, the latest weights may belong to a version that has yet to arrive.
+        if (current.TrainedBy is null && (held is null || held.Version != current.Version))
             return;
 
-        if (
-            previousJob is not null
-            && await new JobModel(previousJob, folder).ReadAsync(cancellationToken) is { } trained
-            && await _cache.ContainsAsync(trained.Model.Graph!.Manifest, cancellationToken)
-            && await _cache.ContainsAsync(trained.Weights, cancellationToken)
-        )
-        {
-            var discarded = await ReadLineageAsync(trained, cancellationToken);
-            folder.Delete($"{DeviceMemory.Lineage}-{discarded}");
-        }
-
-        var pinned = await folder.Memory.ReadFileAsync(
-            DeviceFolder.Pinned,
-            held.Weights!.Sha256.Hex,
-            cancellationToken
-        );
-        var lineage = await ReadLineageAsync(AsModel(held), cancellationToken);
-        await folder.Memory.WriteFileAsync(
-            DeviceMemory.Lineage,
-            lineage,
-            pinned ?? [],
-            cancellationToken
-        );
+        if (previousJob is not null)
+            await _pins.SetAsideAsync(previousJob, cancellationToken);
+        if (held is not null)
+            await _pins.RestoreAsync(held, cancellationToken);
     }
 
     private static string[]? ColumnsOf(
@@ -160,15 +152,6 @@ internal sealed class AliasVersion(string name, DeviceFolder folder, DeviceOptio
                     ? pair.Columns.Take(2)
                     : [input.Name]
             );
-
-    private CurrentModel AsModel(AliasedModel version) =>
-        new()
-        {
-            Job = name,
-            Round = 0,
-            Model = version.Model!,
-            Weights = version.Weights!,
-        };
 
     private async Task<AliasedModel> RequestAsync(
         DeviceSession session,
@@ -199,7 +182,7 @@ internal sealed class AliasVersion(string name, DeviceFolder folder, DeviceOptio
         if (folder.Bundled is null && options.BundledModel is { } open)
         {
             var bundled = await BundledModel.ImportAsync(open, name, _cache, cancellationToken);
-            await PinAsync(bundled, cancellationToken);
+            await _pins.PinAsync(bundled, held: null, cancellationToken);
             folder.Bundled = bundled;
         }
         return folder.Bundled;
@@ -249,7 +232,7 @@ internal sealed class AliasVersion(string name, DeviceFolder folder, DeviceOptio
             return;
         }
 
-        await PinAsync(current, cancellationToken);
+        await _pins.PinAsync(current, held, cancellationToken);
         await folder.ReplaceAsync(
             DeviceFolder.VersionEntry,
             current,
@@ -299,40 +282,5 @@ internal sealed class AliasVersion(string name, DeviceFolder folder, DeviceOptio
             throw new NotSupportedException(
                 $"The app lacks the columns {string.Join(", ", lacking)}."
             );
-    }
-
-    private async Task<string> ReadLineageAsync(
-        CurrentModel model,
-        CancellationToken cancellationToken
-    )
-    {
-        var manifest = await _cache.ReadManifestAsync(
-            model.Model.Graph!.Manifest,
-            cancellationToken
-        );
-        return new ModelWeights(_cache, model, manifest).Personal.Lineage;
-    }
-
-    private async Task PinAsync(AliasedModel version, CancellationToken cancellationToken)
-    {
-        var key = version.Weights!.Sha256.Hex;
-        if (
-            await folder.Memory.ReadFileAsync(DeviceFolder.Pinned, key, cancellationToken)
-            is not null
-        )
-            return;
-
-        var lineage = await ReadLineageAsync(AsModel(version), cancellationToken);
-        var latest = await folder.Memory.ReadFileAsync(
-            DeviceMemory.Lineage,
-            lineage,
-            cancellationToken
-        );
-        await folder.Memory.WriteFileAsync(
-            DeviceFolder.Pinned,
-            key,
-            latest ?? [],
-            cancellationToken
-        );
     }
 }

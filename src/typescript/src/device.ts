@@ -25,6 +25,7 @@ import {
     validateOptions,
 } from "./options.js";
 import { Connection } from "./protocol/connection.js";
+import type { AliasedModel } from "./protocol/messages.js";
 import { Transport } from "./protocol/transport.js";
 import { AliasCache } from "./rounds/alias-cache.js";
 import { Delivery } from "./rounds/delivery.js";
@@ -35,9 +36,8 @@ import { Participation } from "./rounds/participation.js";
 import { PendingRound } from "./rounds/pending-round.js";
 import { personalize } from "./rounds/personalization.js";
 import { type Checkpoint, cancellationCheckpoint, Mutex } from "./scheduling.js";
-import { erase, FORGOTTEN, isForgotten, readJson, removeWhere } from "./storage/entries.js";
+import { CURRENT_JOB, erase, FORGOTTEN, isForgotten, readJson, removeWhere } from "./storage/entries.js";
 
-const JOB_ENTRY = "current-job";
 const PAUSE_SECONDS = 5;
 const AFTER_JOB_SECONDS = 1;
 const LONG_POLL_SECONDS = 5;
@@ -216,8 +216,9 @@ export class Device {
         }
         if (!(models instanceof AliasCache)) return this.join(connection, models).checkIn(waitSeconds, this.pacing);
 
-        const { job, version, retryAfterSeconds } = await models.follow(connection, this.examples);
-        if (this.job?.name !== job) await this.switchTo(models, job, version);
+        const current = await models.follow(connection, this.examples);
+        const { job, retryAfterSeconds } = current;
+        if (this.job?.name !== job) await this.switchTo(models, current);
         if (!this.job) return notAccepted(`'${models.name}' has no job for this device now.`, retryAfterSeconds);
 
         const outcome = await this.join(connection, this.job).checkIn(waitSeconds, this.pacing);
@@ -225,13 +226,14 @@ export class Device {
         return outcome.ended ? { ...outcome, ended: false, retryAfter: AFTER_JOB_SECONDS } : outcome;
     }
 
-    private async switchTo(alias: AliasCache, job?: string, version?: number): Promise<void> {
+    private async switchTo(alias: AliasCache, current: AliasedModel): Promise<void> {
+        const { job } = current;
         const { store } = this.options;
-        const previous = await readJson<string>(store, JOB_ENTRY);
+        const previous = await readJson<string>(store, CURRENT_JOB);
         if (job && job !== previous) {
-            await alias.restorePersonal(version, previous);
+            await alias.restorePersonal(current, previous);
             if (previous) await removeWhere(store, (name) => /^state-[0-9a-f]{64}/.test(name));
-            await store.write(JOB_ENTRY, toJson(job));
+            await store.write(CURRENT_JOB, toJson(job));
         }
 
         await this.job?.close();

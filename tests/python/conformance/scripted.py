@@ -121,8 +121,9 @@ class ScriptedGateway:
         self.task = {"task": f"task-{number}", "job": job, "round": number, "plan": plan, "base": model["weights"]}
         self.task |= {"remainingSeconds": 600, "group": self.neighbors and self.neighbors.group}
 
-    def publish(self, version, model):
-        self.version = model | {"version": version}
+    def publish(self, version, model, trained_by=None):
+        """Without `trained_by`, the gateway is one of release 0.7.0, which does not link versions to jobs."""
+        self.version = model | {"version": version} | ({} if trained_by is None else {"trainedBy": trained_by})
 
     def export(self, path):
         metadata = {"format": "oml-device-model/1", "model": json.dumps(self.alias | self.version)}

@@ -28,9 +28,9 @@ def train(gateway, phone, job):
     assert phone.restart().take_part()["accepted"]
 
 
-def adopt(gateway, phone, version):
+def adopt(gateway, phone, version, trained_by=None):
     """Returns the personal weight with which the version predicts."""
-    gateway.publish(version, with_head(gateway, version))
+    gateway.publish(version, with_head(gateway, version), trained_by)
     assert phone.restart().refresh() == version
     return weight(phone, "b")
 
@@ -190,6 +190,35 @@ def test_a_new_job_keeps_the_personal_weights_of_a_version_that_has_yet_to_arriv
     train(gateway, phone, "june")
 
     assert adopt(gateway, phone, 3) == 3
+
+
+def test_the_personal_weights_of_a_job_follow_its_late_promotion(gateway, install):
+    phone = install([ROW], ALIAS)
+    adopt(gateway, phone, 1, trained_by=[])
+    for job in ("may", "may", "june"):
+        train(gateway, phone, job)
+
+    assert adopt(gateway, phone, 2, trained_by=["may"]) == 3
+    assert adopt(gateway, phone, 3, trained_by=["june"]) == 2
+    assert adopt(gateway, phone, 4, trained_by=["missed", "may"]) == 3
+
+    phone.call("forget")
+    phone.call("enrolAgain")
+    train(gateway, phone, "july")
+    assert adopt(gateway, phone, 5, trained_by=["may", "july"]) == 2
+
+
+def test_a_version_never_gets_the_personal_weights_of_a_rejected_job(gateway, install):
+    phone = install([ROW], ALIAS)
+    adopt(gateway, phone, 1, trained_by=[])
+    phone.call("personalize", epochs=1, **HALF)
+    train(gateway, phone, "rejected")
+
+    assert adopt(gateway, phone, 2, trained_by=["missed"]) == 2
+
+    gateway.version = {"reason": "The version is being packaged.", "trainedBy": []}
+    train(gateway, phone, "promoted")
+    assert adopt(gateway, phone, 3, trained_by=["promoted"]) == 3
 
 
 def test_a_rollback_finds_the_personal_weights_of_the_versions_adopted_last(gateway, install):

@@ -9,6 +9,7 @@ import orleansml.device.DeviceOptions
 import orleansml.device.OfflineException
 import orleansml.device.UnsupportedModelException
 import orleansml.device.formats.SafetensorsHeader
+import orleansml.device.formats.Weights
 import orleansml.device.formats.toUtf8
 import orleansml.device.graphs.GraphKind
 import orleansml.device.graphs.Graphs
@@ -55,7 +56,7 @@ internal class AliasFollower(
         }
 
         val reason = try {
-            alias.model?.let { download(it, alias.version, held) }
+            alias.model?.let { download(it, alias, held) }
             alias.reason
         } catch (error: UnsupportedModelException) {
             "This device cannot use version ${alias.version} of ${library.name}. ${error.message}"
@@ -77,12 +78,12 @@ internal class AliasFollower(
         if (job == previous) return
 
         val held = library.intactRecord(ModelRecord.VERSION)
-        // Until the device has the alias's version, the latest weights may belong to that version.
-        if (held != null && held.version == alias.version) {
+        // Unless the cluster links versions to jobs, the latest weights may belong to a version that has yet to arrive.
+        if (alias.trainedBy != null || (held != null && held.version == alias.version)) {
             val personal = library.personal
             val trained = library.intactRecord(ModelRecord.JOB)
-            if (trained != null && trained.job == previous) personal.discard(lineageOf(trained.info))
-            personal.save(lineageOf(held.info), personal.pinnedTo(held.info).orEmpty())
+            if (previous != null && trained?.job == previous) personal.setAside(previous, lineageOf(trained.info))
+            if (held != null) personal.save(lineageOf(held.info), personal.pinnedTo(held.info).orEmpty())
         }
         library.store.write(CURRENT_JOB, job)
     }
@@ -93,8 +94,8 @@ internal class AliasFollower(
         if (reason != reason()) library.store.write(REASON, reason.orEmpty())
     }
 
-    private suspend fun download(info: ModelInfo, version: Int?, held: ModelRecord?) {
-        if (held != null && held.info.isSameAs(info) && held.version == version && !held.isBundled) return
+    private suspend fun download(info: ModelInfo, alias: AliasState, held: ModelRecord?) {
+        if (held != null && held.info.isSameAs(info) && held.version == alias.version && !held.isBundled) return
 
         val lacking = info.lackingOperators(options.operators)
         if (lacking.isNotEmpty()) throw UnsupportedModelException("It lacks the operators $lacking.")
@@ -104,7 +105,7 @@ internal class AliasFollower(
         }
         Graphs(manifest, options.threads).use { it.requireLoadable(GraphKind.INFERENCE) }
         library.folder.withModels {
-            adopt(info, manifest, version, isBundled = false)
+            adopt(info, manifest, alias, isBundled = false)
             library.evict()
         }
     }
@@ -126,16 +127,34 @@ internal class AliasFollower(
         if (held != null && held.info.isSameAs(info) && held.version == alias.version) return held
 
         for (entry in header.entries) library.files.add(FileRef(entry.name, entry.length), input)
-        return adopt(info, library.manifestOf(info), alias.version, isBundled = true)
+        return adopt(info, library.manifestOf(info), alias, isBundled = true)
     }
 
-    private fun adopt(info: ModelInfo, manifest: Manifest, version: Int?, isBundled: Boolean): ModelRecord {
+    /** Returns the personal weights that were trained with a version, or else those of the version that it replaces. */
+    private fun choosePersonal(lineage: String, trainedBy: List<String>?): Weights {
+        val personal = library.personal
+        val currentJob = library.store.readText(CURRENT_JOB)
+        if (trainedBy == null || currentJob == null) return personal.latest(lineage)
+
+        for (job in trainedBy) {
+            if (job == currentJob) return personal.latest(lineage)
+
+            val trained = personal.trainedBy(job)
+            if (trained != null) return trained
+        }
+
+        val held = library.intactRecord(ModelRecord.VERSION)?.info?.takeIf { lineageOf(it) == lineage }
+        return held?.let(personal::pinnedTo).orEmpty()
+    }
+
+    private fun adopt(info: ModelInfo, manifest: Manifest, alias: AliasState, isBundled: Boolean): ModelRecord {
         val personal = library.personal
         val lineage = library.weightsOf(info, manifest).lineage
-        if (personal.pinnedTo(info) == null) personal.pin(info, personal.latest(lineage))
+        if (personal.pinnedTo(info) == null) personal.pin(info, choosePersonal(lineage, alias.trainedBy))
         personal.keepRecent(info)
 
-        val record = ModelRecord(info, ModelRecord.filesOf(info, manifest), version = version, isBundled = isBundled)
+        val files = ModelRecord.filesOf(info, manifest)
+        val record = ModelRecord(info, files, version = alias.version, isBundled = isBundled)
         library.store.write(ModelRecord.VERSION, record.toJson().toUtf8())
         return record
     }

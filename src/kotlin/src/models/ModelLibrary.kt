@@ -21,7 +21,7 @@ internal class ModelLibrary(val name: String, val folder: DeviceFolder, private 
 
     val store = allNames.child(escape(name))
     val files = FileCache(folder.state.child("files"))
-    val personal = PersonalWeights(folder.state.child("personal"), store.child("pinned"))
+    val personal = PersonalWeights(folder.state.child("personal"), store.child("pinned"), store.child("trained"))
 
     /** What the rounds of the current job leave behind. */
     val jobState = store.child(JOB_STATE)

@@ -19,6 +19,7 @@ from ._training import Tensors
 
 _BUNDLE_FORMAT = "oml-device-model/1"
 _KEPT_VERSIONS = 8
+_KEPT_JOBS = 4
 
 
 class AliasedModel(LocalModel):
@@ -29,6 +30,7 @@ class AliasedModel(LocalModel):
         self._bundle = bundle
         self._has_read_bundle = False
         self._pinned = self.store.child("personal")
+        self._trained = self.store.child("trained")
 
     def refresh(self, connection: Connection, columns: Collection[str] | None) -> Json:
         """Adopts the alias's version, or records why not. Returns the cluster's response."""
@@ -63,23 +65,60 @@ class AliasedModel(LocalModel):
             return record
 
     def state(self) -> Tensors:
-        entry = self._record()["weights"]["sha256"]
-        return load(self._pinned.read(entry)) if self._pinned.has(entry) else {}
+        return self._pinned_to(self._record())
 
     def keep_personal(self, state: Tensors) -> None:
         super().keep_personal(state)
         self._pinned.write(self._record()["weights"]["sha256"], save(state))
 
-    def restore_personal(self, version: int | None, previous_job: str | None) -> None:
+    def restore_personal(self, current: Json, previous_job: str | None) -> None:
         """Replaces the personal weights of the previous job, which may have been rejected, with the version's."""
         held = self.stored()
-        # Until the device has the alias's version, the latest weights may belong to that version.
-        if held is None or held["version"] != version:
+        # Unless the cluster links versions to jobs, the latest weights may belong to a version that has yet to arrive.
+        if current.get("trainedBy") is None and (held is None or held["version"] != current.get("version")):
             return
 
-        if previous_job and (trained := LocalModel(previous_job, self._resources).stored()):
-            self._personal.remove(self._lineage_of(trained))
-        super().keep_personal(self.state())
+        if previous_job:
+            self._set_aside(previous_job)
+        if held:
+            super().keep_personal(self._pinned_to(held))
+
+    def _set_aside(self, job: str) -> None:
+        """Keeps a job's weights from later jobs, but not from its own version, which may yet be promoted."""
+        trained = LocalModel(job, self._resources).stored()
+        if trained is None or not (latest := self._personal_of(trained)):
+            return
+
+        earlier = self.store.read_json("jobs") or []
+        recent = list(dict.fromkeys([job, *earlier]))[:_KEPT_JOBS]
+        # After an interruption, the latest weights may already be the version's.
+        if earlier[:1] != [job]:
+            self._trained.write(job, save(latest))
+        self.store.write_json("jobs", recent)
+        for name in set(earlier) - set(recent):
+            self._trained.remove(name)
+        self._personal.remove(self._lineage_of(trained))
+
+    def _choose_personal(self, record: Json) -> Tensors:
+        """Returns the personal weights that were trained with a version, or else those of the version that it replaces."""
+        current_job = self.store.read_json("job")
+        if record.get("trainedBy") is None or current_job is None:
+            return self._personal_of(record)
+
+        for job in record["trainedBy"]:
+            if job == current_job:
+                return self._personal_of(record)
+            if self._trained.has(job):
+                return load(self._trained.read(job))
+
+        held = super().stored()
+        if held is None or self._lineage_of(held) != self._lineage_of(record):
+            return {}
+        return self._pinned_to(held)
+
+    def _pinned_to(self, record: Json) -> Tensors:
+        entry = record["weights"]["sha256"]
+        return load(self._pinned.read(entry)) if self._pinned.has(entry) else {}
 
     def _set_reason(self, reason: str | None) -> None:
         if self.store.read_json("reason") != reason:
@@ -106,7 +145,9 @@ class AliasedModel(LocalModel):
         graphs.load("inference")
 
         with self._resources.lock:
-            self._adopt(record | {"version": current["version"], "bundled": False})
+            self._adopt(
+                record | {"version": current["version"], "trainedBy": current.get("trainedBy"), "bundled": False}
+            )
             self._graphs["prediction"] = graphs
             self.evict()
 
@@ -137,7 +178,7 @@ class AliasedModel(LocalModel):
     def _adopt(self, record: Json) -> None:
         entry = record["weights"]["sha256"]
         if not self._pinned.has(entry):
-            self._pinned.write(entry, save(self._personal_of(record)))
+            self._pinned.write(entry, save(self._choose_personal(record)))
 
         # A rollback finds the personal weights of the versions adopted last.
         recent = list(dict.fromkeys([entry, *(self.store.read_json("recent") or [])]))[:_KEPT_VERSIONS]

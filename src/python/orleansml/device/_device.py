@@ -275,7 +275,7 @@ class Device:
             return Outcome(reason=reason, retry_after=current["retryAfterSeconds"])
 
         if job != previous:
-            model.restore_personal(current.get("version"), previous)
+            model.restore_personal(current, previous)
             if previous:
                 self._join(previous).model.store.clear()
             model.store.write_json("job", job)

@@ -39,6 +39,8 @@ export interface AliasedModel {
     version?: number;
     model?: PlanModel;
     weights?: FileInfo;
+    /** The jobs whose personal weights suit the version, newest first. */
+    trainedBy?: string[];
     job?: string;
     reason?: string;
     retryAfterSeconds: number;

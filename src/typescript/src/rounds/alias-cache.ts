@@ -1,4 +1,4 @@
-import { toJson } from "../encoding/bytes.js";
+import { hashOf, toJson } from "../encoding/bytes.js";
 import { Safetensors } from "../encoding/safetensors.js";
 import { DeclinedError, isNotFound, messageOf } from "../errors.js";
 import { countExamples, type Examples } from "../model/examples.js";
@@ -8,12 +8,14 @@ import { Provider } from "../model/provider.js";
 import { graphOf, requiredColumns } from "../model/requirements.js";
 import type { Connection } from "../protocol/connection.js";
 import type { AliasedModel } from "../protocol/messages.js";
-import { readJson, removeWhere } from "../storage/entries.js";
+import { CURRENT_JOB, readJson, removeWhere } from "../storage/entries.js";
 import { ALIAS_ENTRY, JOB_ENTRY, type LoadedModel, ModelCache, type ModelVersion } from "./model-cache.js";
 
 const REASON_ENTRY = "alias-reason";
 const RECENT_ENTRY = "alias-recent";
+const RECENT_JOBS_ENTRY = "alias-jobs";
 const KEPT_VERSIONS = 8;
+const KEPT_JOBS = 4;
 const BUNDLE_FORMAT = "oml-device-model/1";
 
 /**
@@ -48,16 +50,14 @@ export class AliasCache extends ModelCache {
     }
 
     /** Replaces the personal weights of the previous job, which may have been rejected, with the version's. */
-    async restorePersonal(version?: number, previousJob?: string): Promise<void> {
+    async restorePersonal(current: AliasedModel, previousJob?: string): Promise<void> {
         const { store } = this.options;
         const held = await this.held();
-        // Until the device has the alias's version, the latest weights may belong to that version.
-        if (!held || held.version !== version) return;
+        // Unless the cluster links versions to jobs, the latest weights may belong to a version that has yet to arrive.
+        if (!current.trainedBy && (!held || held.version !== current.version)) return;
 
-        const trained = await readJson<ModelVersion & { job: string }>(store, JOB_ENTRY);
-        if (trained && trained.job === previousJob && (await this.isReadable(trained))) {
-            await store.remove(await this.lineageOf(trained));
-        }
+        if (previousJob) await this.setAside(previousJob);
+        if (!held || !(await this.isReadable(held))) return;
 
         const pinned = await store.read(this.personalEntry(held));
         await store.write(await this.lineageOf(held), pinned ?? new Safetensors().toBytes());
@@ -83,7 +83,7 @@ export class AliasCache extends ModelCache {
         if (!bundledModel || (stored && (!stored.isBundled || this.hasReadBundle))) return stored;
 
         const bundled = await this.unpack(new Uint8Array(await bundledModel()));
-        await this.pin(bundled);
+        await this.pin(bundled, stored);
         await this.write(bundled);
         this.hasReadBundle = true;
         return bundled;
@@ -132,7 +132,7 @@ export class AliasCache extends ModelCache {
         const kept = [...new Set([...latest, ...earlier])].slice(0, KEPT_VERSIONS);
         await store.write(RECENT_ENTRY, toJson(kept));
 
-        await this.pin(next);
+        await this.pin(next, held);
         await this.adopt(next);
         await removeWhere(store, (name) => /^pinned-[0-9a-f]{64}/.test(name) && !kept.includes(name));
     }
@@ -156,12 +156,50 @@ export class AliasCache extends ModelCache {
         await sessions.verify(manifest.inference).finally(() => sessions.release());
     }
 
-    private async pin(version: ModelVersion): Promise<void> {
+    private async pin(version: ModelVersion, held?: ModelVersion): Promise<void> {
         const { store } = this.options;
         if (await store.read(this.personalEntry(version))) return;
 
-        const latest = await store.read(await this.lineageOf(version));
-        await store.write(this.personalEntry(version), latest ?? new Safetensors().toBytes());
+        const chosen = await this.choosePersonal(version, held);
+        await store.write(this.personalEntry(version), chosen ?? new Safetensors().toBytes());
+    }
+
+    /** Returns the personal weights that were trained with a version, or else those of the version that it replaces. */
+    private async choosePersonal(version: ModelVersion, held?: ModelVersion): Promise<Uint8Array | undefined> {
+        const { store } = this.options;
+        const lineage = await this.lineageOf(version);
+        const currentJob = await readJson<string>(store, CURRENT_JOB);
+        if (!version.trainedBy || !currentJob) return store.read(lineage);
+
+        for (const job of version.trainedBy) {
+            if (job === currentJob) return store.read(lineage);
+
+            const trained = await store.read(await trainedEntry(job));
+            if (trained) return trained;
+        }
+
+        const isRelated = held && (await this.isReadable(held)) && (await this.lineageOf(held)) === lineage;
+        return isRelated ? store.read(this.personalEntry(held)) : undefined;
+    }
+
+    /** Keeps a job's weights from later jobs, but not from its own version, which may yet be promoted. */
+    private async setAside(job: string): Promise<void> {
+        const { store } = this.options;
+        const trained = await readJson<ModelVersion & { job: string }>(store, JOB_ENTRY);
+        if (trained?.job !== job || !(await this.isReadable(trained))) return;
+
+        const lineage = await this.lineageOf(trained);
+        const latest = await store.read(lineage);
+        if (!latest) return;
+
+        const earlier = (await readJson<string[]>(store, RECENT_JOBS_ENTRY)) ?? [];
+        const recent = [...new Set([job, ...earlier])].slice(0, KEPT_JOBS);
+        // After an interruption, the latest weights may already be the version's.
+        if (earlier[0] !== job) await store.write(await trainedEntry(job), latest);
+        await store.write(RECENT_JOBS_ENTRY, toJson(recent));
+        for (const name of earlier.filter((each) => !recent.includes(each)))
+            await store.remove(await trainedEntry(name));
+        await store.remove(lineage);
     }
 
     private async lineageOf(version: ModelVersion): Promise<string> {
@@ -180,7 +218,11 @@ export class AliasCache extends ModelCache {
     }
 }
 
-function versionOf({ version, model, weights }: AliasedModel): ModelVersion {
+async function trainedEntry(job: string): Promise<string> {
+    return `trained-${await hashOf(toJson(job))}`;
+}
+
+function versionOf({ version, model, weights, trainedBy }: AliasedModel): ModelVersion {
     if (!model || !weights) throw new DeclinedError("The version has no files for devices.");
-    return { version, model, weights, clusters: 1 };
+    return { version, model, weights, trainedBy, clusters: 1 };
 }

@@ -21,6 +21,7 @@ const MAX_DOWNLOAD_ATTEMPTS = 5;
 
 export interface ModelVersion extends Pick<CurrentModel, "model" | "clusters" | "weights"> {
     version?: number;
+    trainedBy?: string[];
     isBundled?: boolean;
 }
 

@@ -2,11 +2,12 @@ import { fromJson, toJson } from "../encoding/bytes.js";
 import type { Store } from "./store.js";
 
 export const FORGOTTEN = "forgotten";
+export const CURRENT_JOB = "current-job";
 
 // A store may also hold entries of the app. The secret stays, because the cluster ties a block and the privacy limits to it.
 const ERASED_NAMES =
-    /^(enrolment|model|alias-(version|reason|recent)|current-job|round|task-checkpoint|last-task)(\.tmp)?$/;
-const ERASED_KINDS = /^(file|state|lineage|pinned)-[0-9a-f]{64}/;
+    /^(enrolment|model|alias-(version|reason|recent|jobs)|current-job|round|task-checkpoint|last-task)(\.tmp)?$/;
+const ERASED_KINDS = /^(file|state|lineage|pinned|trained)-[0-9a-f]{64}/;
 
 export async function readJson<T>(store: Store, name: string): Promise<T | undefined> {
     const stored = await store.read(name);
