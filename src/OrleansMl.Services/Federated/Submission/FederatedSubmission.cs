@@ -6,6 +6,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
+using OrleansMl.Core.Federated.Measurements;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Pipelines;
@@ -23,6 +24,7 @@ namespace OrleansMl.Services.Federated.Submission;
 /// <param name="storage">Enforces the storage quota.</param>
 /// <param name="strategies">Validates a host's strategy.</param>
 /// <param name="startCheck">Checks the model; without it, an unsuitable model fails when the job is prepared.</param>
+/// <param name="upgrade">Reports whether silos of the previous release may still run jobs.</param>
 public sealed class FederatedSubmission(
     IGrainFactory grains,
     RunSubmission runs,
@@ -104,12 +106,7 @@ public sealed class FederatedSubmission(
         var compared =
             before is not null && before.CompareWith == document.CompareWith
                 ? known!.Evaluation?.CompareWith
-                : await FindVersionAsync(
-                    document.CompareWith,
-                    "evaluation.compare_with",
-                    require,
-                    cancellationToken
-                );
+                : await FindComparedAsync(document, require, cancellationToken);
         if (document.Config is { } config && config != known?.Model.Config)
         {
             // A configuration cannot be planned before the statistics have created its dataset.
@@ -124,6 +121,11 @@ public sealed class FederatedSubmission(
                 : await DatasetAsync(document.Dataset, cancellationToken);
         var spec = document.Resolve(start, dataset, by, compared);
 
+        if (spec.Model.Features is not null && compared is not null)
+            throw new InvalidInputException(
+                $"evaluation.compare_with: a job that starts from its features gets its own scaling, so devices cannot score {compared} with its graph. To improve that version, set 'model.start' to it, and 'strategy.type' to newton."
+            );
+
         var isUpgrading = upgrade is not null && await upgrade.IsOpenAsync(cancellationToken);
         spec = DefaultStrategies.Apply(document, spec, known, isUpgrading);
         if (strategies is not null)
@@ -134,6 +136,31 @@ public sealed class FederatedSubmission(
         if (known is null && startCheck is not null)
             await startCheck.CheckAsync(spec, cancellationToken);
         return spec;
+    }
+
+    /// <summary>Returns null for an alias that does not exist yet, if the job's own promotions will create it.</summary>
+    private async Task<ModelVersionId?> FindComparedAsync(
+        FederatedDocument document,
+        Action<string> require,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await FindVersionAsync(
+                document.CompareWith,
+                "evaluation.compare_with",
+                require,
+                cancellationToken
+            );
+        }
+        catch (NotFoundException) when (ComparedAlias.IsPromotedBy(document))
+        {
+            // A silo of the previous release would run the job without a comparison.
+            if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
+                throw;
+            return null;
+        }
     }
 
     private async Task<ModelVersionId?> FindVersionAsync(
