@@ -42,7 +42,10 @@ internal sealed class DeviceTrainings(
             await _graphs.PrepareAsync(device, job)
             ?? await DenseSimulation.PrepareAsync(host, source);
         var examples = new SimulationExamples(spec, source, model);
-        LocalTraining[] trainings = [.. examples.AssignToDevices(_attackers).Select(rows => Split(model, rows))];
+        LocalTraining[] trainings =
+        [
+            .. examples.AssignToDevices(_attackers).Select(rows => Split(model, rows)),
+        ];
         if (spec.Attack.Backdoor is { } trigger)
             _probe = model.CreateTraining(examples.Probe(trigger), []);
         return trainings;
@@ -116,7 +119,11 @@ internal sealed class DeviceTrainings(
 
         if (task.Plan.Measure is { Columns: not null } measurement)
         {
-            var counts = LazyInitializer.EnsureInitialized(ref _counts, ref _countsLock, () => PrepareCounts(measurement));
+            var counts = LazyInitializer.EnsureInitialized(
+                ref _counts,
+                ref _countsLock,
+                () => PrepareCounts(measurement)
+            );
             return await counts[device](task, cancellationToken);
         }
 

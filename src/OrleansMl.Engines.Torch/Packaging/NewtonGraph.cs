@@ -32,7 +32,10 @@ internal sealed class NewtonGraph
         _scores = scores;
         var layer = model.Graph.Node.Single(node => node.Input.Contains(layout.Weights));
         _features = Clip(layer.Input[0], -MaxFeature, MaxFeature);
-        _rows = _graph.Cast(Apply("Gather", Apply("Shape", scores), _graph.Integers(0)), DataType.Float);
+        _rows = _graph.Cast(
+            Apply("Gather", Apply("Shape", scores), _graph.Integers(0)),
+            DataType.Float
+        );
     }
 
     public static OnnxModel Build(LossGraph forward, NewtonLayout layout)
@@ -81,7 +84,9 @@ internal sealed class NewtonGraph
         }
 
         var isBinary = head.Type is FeatureType.Binary;
-        var classes = isBinary ? _graph.Integers(1) : Integers(Enumerable.Range(0, _layout.Outputs));
+        var classes = isBinary
+            ? _graph.Integers(1)
+            : Integers(Enumerable.Range(0, _layout.Outputs));
         var truth = _graph.Cast(Apply("Equal", target, classes), DataType.Float);
         var probabilities = Apply(isBinary ? "Sigmoid" : "Softmax", scores);
         var residuals = Apply("Sub", probabilities, truth);
@@ -136,7 +141,11 @@ internal sealed class NewtonGraph
         var features = Apply("Mul", centered, Row(standard.Scales));
 
         // The sum over √rows has a similar length on devices with few and with many examples.
-        var divisor = Apply("Mul", Apply("Sqrt", _rows), standard.ClipNorm * MathF.Sqrt(_layout.Twins));
+        var divisor = Apply(
+            "Mul",
+            Apply("Sqrt", _rows),
+            standard.ClipNorm * MathF.Sqrt(_layout.Twins)
+        );
         var r = Apply("Div", residuals, divisor);
         Dictionary<string, string> means = [];
         if (_layout.Numbers.Count > 0)

@@ -158,7 +158,9 @@ internal sealed class PackageBuilder
         if (_graphs.RunEach(inference, samples.Select(InputsOf)) is [_, _] predictions)
             RequireIndependentRows(predictions, rows);
 
-        var training = _newton is null ? Differentiate(samples[0]) : NewtonGraph.Build(_forward, _newton);
+        var training = _newton is null
+            ? Differentiate(samples[0])
+            : NewtonGraph.Build(_forward, _newton);
         RequireFinite(_graphs.RunEach(training, samples.Select(InputsOf)));
         RequireFinite(_graphs.RunEach(evaluation, samples.Select(InputsOf)));
         if (Objective is { IsBatchLevel: false })
@@ -252,7 +254,11 @@ internal sealed class PackageBuilder
     private IEnumerable<NamedParameter> Carriers() =>
         (_newton?.Tensors ?? [])
             .ExceptBy(_plan.Parameters, tensor => tensor.Name)
-            .Select(tensor => new NamedParameter(tensor.Name, tensor.Shape, new float[tensor.Elements]));
+            .Select(tensor => new NamedParameter(
+                tensor.Name,
+                tensor.Shape,
+                new float[tensor.Elements]
+            ));
 
     // The two runtimes draw different masks, so they are compared without dropout.
     private OnnxModel Differentiate(SampleBatch sample)

@@ -57,10 +57,7 @@ internal sealed class PackageWork(SupervisorServices services, PackageStarts sta
 
         // A configured network keeps the signature that its release gave it.
         if (job.Start is WarmStartInput)
-            package = package with
-            {
-                Signature = version!.Signature,
-            };
+            package = package with { Signature = version!.Signature };
 
         // A signature may be too large for a task's result.
         using var json = new MemoryStream(

@@ -10,7 +10,8 @@ internal sealed class ScriptedPackages : IDevicePackages
     public DevicePackage? Package { get; set; }
 
     public Task CheckAsync(
-        PackageRequest request, int batch,
+        PackageRequest request,
+        int batch,
         CancellationToken cancellationToken
     ) =>
         Package is null
@@ -18,7 +19,9 @@ internal sealed class ScriptedPackages : IDevicePackages
             : Task.CompletedTask;
 
     public Task<DevicePackage> BuildAsync(
-        string job, PackageRequest request, CancellationToken cancellationToken
+        string job,
+        PackageRequest request,
+        CancellationToken cancellationToken
     ) => Task.FromResult(Package!);
 
     public Task<DevicePackage> BuildAsync(
@@ -26,6 +29,5 @@ internal sealed class ScriptedPackages : IDevicePackages
         CancellationToken cancellationToken
     ) => Task.FromResult(Package!);
 
-    public Task CancelAsync(string job, PackageRequest request) =>
-        Task.CompletedTask;
+    public Task CancelAsync(string job, PackageRequest request) => Task.CompletedTask;
 }

@@ -80,7 +80,8 @@ internal sealed class SimulatedPopulation(SimulationSpec spec)
                         Labels = spec.Labels,
                         EnrolmentToken = enrolment,
                         LongPollTimeout = Obeys ? TimeSpan.Zero : LongPollTimeout,
-                        Capabilities = spec.HeldOut > 0 ? ["statistics", "evaluation"] : ["statistics"],
+                        Capabilities =
+                            spec.HeldOut > 0 ? ["statistics", "evaluation"] : ["statistics"],
                     }
                 ),
                 cancellationToken

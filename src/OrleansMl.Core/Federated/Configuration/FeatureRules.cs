@@ -26,7 +26,10 @@ internal static class FeatureRules
     {
         foreach (var (index, input) in features.Inputs.Index())
             if (FindProblem(input) is { } problem)
-                yield return new($"model.input_features[{index}]", $"for '{input.Name}', {problem}");
+                yield return new(
+                    $"model.input_features[{index}]",
+                    $"for '{input.Name}', {problem}"
+                );
 
         if (features.Outputs is not [var output])
         {
@@ -45,7 +48,9 @@ internal static class FeatureRules
             .Append((output.Name, Column: output.Column ?? output.Name))
             .ToList();
         if (
-            (Repeated(all.Select(each => each.Name)) ?? Repeated(all.Select(each => each.Column))) is
+            (
+                Repeated(all.Select(each => each.Name)) ?? Repeated(all.Select(each => each.Column))
+            ) is
             { } name
         )
             yield return new("model.input_features", $"'{name}' is listed twice.");
@@ -90,7 +95,10 @@ internal static class FeatureRules
             yield return new("model.hidden", OnlyFeatures);
         foreach (var (index, input) in model.Inputs.Index())
             if (input.Type is FeatureType.Number or FeatureType.Category or FeatureType.Binary)
-                yield return new($"model.input_features[{index}].type", $"this type {OnlyFeatures}");
+                yield return new(
+                    $"model.input_features[{index}].type",
+                    $"this type {OnlyFeatures}"
+                );
         foreach (var (index, output) in model.Outputs.Index())
             if (output is not { Min: null, Max: null })
                 yield return new($"model.output_features[{index}]", $"a range {OnlyFeatures}");

@@ -163,7 +163,10 @@ public static class FederatedPlanner
     /// <summary>Returns the spec with the noise that its statistics round has.</summary>
     public static FederatedSpec ForStatistics(FederatedSpec spec) =>
         StatisticsCost(spec) is > 1 and var cost
-            ? spec with { Privacy = spec.Privacy! with { Noise = spec.Privacy.Noise / Math.Sqrt(cost) } }
+            ? spec with
+            {
+                Privacy = spec.Privacy! with { Noise = spec.Privacy.Noise / Math.Sqrt(cost) },
+            }
             : spec;
 
     /// <summary>Returns the smallest distance between two successful training rounds of one device.</summary>
@@ -191,7 +194,9 @@ public static class FederatedPlanner
     private static double Calibrate(FederatedSpec spec, PrivacySpec privacy)
     {
         var rounds = spec.Stop.Rounds;
-        var measurements = (spec.Statistics is null ? 0 : StatisticsCost(spec)) + CountEvaluations(spec, 0, rounds);
+        var measurements =
+            (spec.Statistics is null ? 0 : StatisticsCost(spec))
+            + CountEvaluations(spec, 0, rounds);
         if (privacy.Correlation is { } matrix)
         {
             // The margin keeps a rounding error from costing the last round.
@@ -225,7 +230,13 @@ public static class FederatedPlanner
     /// </summary>
     private static int StatisticsCost(FederatedSpec spec)
     {
-        if (spec is not { Model.Features: not null, Privacy: { Correlation: { } matrix, DeviceEpsilon: 0 } })
+        if (
+            spec
+            is not {
+                Model.Features: not null,
+                Privacy: { Correlation: { } matrix, DeviceEpsilon: 0 }
+            }
+        )
             return 1;
 
         var sensitivity = CorrelatedNoise.Sensitivity(matrix, spec.Stop.Rounds, Separation(spec));

@@ -7,7 +7,8 @@ internal sealed record JobReferences(bool HasModel, bool HasDataset, bool HasCom
 {
     public static JobReferences Of(FederatedSpec spec) =>
         new(
-            spec.Model is not { Start: null, Config: null, Features: null } || spec.Statistics is null,
+            spec.Model is not { Start: null, Config: null, Features: null }
+                || spec.Statistics is null,
             spec.Evaluation?.Dataset is not null,
             spec.Evaluation?.CompareWith is not null
         );

@@ -70,5 +70,7 @@ internal sealed record ModelContent : ModelTuning
 
     /// <summary>Returns the features that the job starts from, or null if it has another start.</summary>
     public TableFeatures? ToFeatures() =>
-        this is { Start: null, Config: null, Inputs.Count: > 0 } ? new(Inputs, Outputs, Hidden) : null;
+        this is { Start: null, Config: null, Inputs.Count: > 0 }
+            ? new(Inputs, Outputs, Hidden)
+            : null;
 }

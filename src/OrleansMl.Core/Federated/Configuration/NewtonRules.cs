@@ -34,7 +34,12 @@ public static class NewtonRules
     public static IEnumerable<string> Suggest(FederatedSpec spec, ModelPlan? plan)
     {
         if (
-            spec is { Stop.Rounds: > 0, Model.Start: not null, Strategy.Type: FedAvg.Type or AveragedAdaptive.Type }
+            spec
+                is {
+                    Stop.Rounds: > 0,
+                    Model.Start: not null,
+                    Strategy.Type: FedAvg.Type or AveragedAdaptive.Type
+                }
             && AdditiveModels.FindObstacle(plan) is null
             && !FindConflicts(spec).Any()
         )

@@ -25,7 +25,10 @@ internal static class TableStarts
         ];
         if (features is not null && content.Statistics is not null)
             problems.Add(
-                new("statistics", "a job that starts from its features collects their statistics; remove this setting.")
+                new(
+                    "statistics",
+                    "a job that starts from its features collects their statistics; remove this setting."
+                )
             );
 
         if (features is not null && problems.Count == 0)
@@ -39,14 +42,19 @@ internal static class TableStarts
                     Tuning = (model with { Inputs = [], Outputs = [] }).ToJson(),
                 },
                 Statistics = features.ToStatistics(spec.Privacy is not null),
-                Evaluation =
-                    spec.Evaluation is { OnDevices: true, TargetMin: null, TargetMax: null } evaluation
-                        ? evaluation with { TargetMin = output.Min, TargetMax = output.Max }
-                        : spec.Evaluation,
+                Evaluation = spec.Evaluation
+                    is { OnDevices: true, TargetMin: null, TargetMax: null } evaluation
+                    ? evaluation with
+                    {
+                        TargetMin = output.Min,
+                        TargetMax = output.Max,
+                    }
+                    : spec.Evaluation,
             };
         }
 
-        var isDefault = spec.Model.Features is not null && model.Hidden.Count == 0 && !namesStrategy;
+        var isDefault =
+            spec.Model.Features is not null && model.Hidden.Count == 0 && !namesStrategy;
         if (isDefault || spec.Strategy.Type == Newton.Type)
         {
             spec = NewtonRules.Apply(spec);

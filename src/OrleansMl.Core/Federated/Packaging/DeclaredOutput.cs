@@ -80,11 +80,19 @@ public sealed record DeclaredOutput
     [Range(1, 1_000_000)]
     public IReadOnlyList<int> Shape { get; init; } = [];
 
-    [Key("In a job that starts from its features, the lowest target. Lower ones count as this one.", For = "number", Unset = "none")]
+    [Key(
+        "In a job that starts from its features, the lowest target. Lower ones count as this one.",
+        For = "number",
+        Unset = "none"
+    )]
     [Range(-1e15, 1e15)]
     public double? Min { get; init; }
 
-    [Key("In a job that starts from its features, the highest target. Higher ones count as this one.", For = "number", Unset = "none")]
+    [Key(
+        "In a job that starts from its features, the highest target. Higher ones count as this one.",
+        For = "number",
+        Unset = "none"
+    )]
     [Range(-1e15, 1e15)]
     public double? Max { get; init; }
 }

@@ -9,15 +9,14 @@ public interface IDevicePackages
     /// <summary>Checks a request with a start version without a worker process.</summary>
     /// <param name="batch">The devices' batch size.</param>
     /// <exception cref="InvalidInputException">Devices cannot train the version. The message names the key or the operator.</exception>
-    Task CheckAsync(
-        PackageRequest request, int batch,
-        CancellationToken cancellationToken
-    );
+    Task CheckAsync(PackageRequest request, int batch, CancellationToken cancellationToken);
 
     /// <summary>Builds and verifies the files on a compute slot. A repeated call finds the same task, and retries it if it has failed.</summary>
     /// <exception cref="InvalidInputException">The task failed.</exception>
     Task<DevicePackage> BuildAsync(
-        string job, PackageRequest request, CancellationToken cancellationToken
+        string job,
+        PackageRequest request,
+        CancellationToken cancellationToken
     );
 
     /// <summary>Builds the files of an unchanged version, outside any job.</summary>

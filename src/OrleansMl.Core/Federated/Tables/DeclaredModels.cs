@@ -100,7 +100,11 @@ public static class DeclaredModels
                 return new(input.Name, column, number, [], number.Width);
             case FeatureType.Category:
                 List<string> values = [.. input.Values!.Select(MeasurementPlans.Normalize), ""];
-                var category = new CategoryTransform(FromInteger: false, values, AllowsMissing: true)
+                var category = new CategoryTransform(
+                    FromInteger: false,
+                    values,
+                    AllowsMissing: true
+                )
                 {
                     Complete = true,
                 };

@@ -46,7 +46,9 @@ public sealed record TableFeatures(
         {
             Columns =
             [
-                .. numbers.Select(input => Number(input.Column ?? input.Name, input.Min, input.Max)),
+                .. numbers.Select(input =>
+                    Number(input.Column ?? input.Name, input.Min, input.Max)
+                ),
                 .. categories.Select(input => Category(input.Column ?? input.Name, input.Values!)),
                 output.Type switch
                 {

@@ -24,8 +24,12 @@ internal static class RoundVersions
         var result = state.Result!;
         var start = state.Start!.Start;
         var parent = start is { } id
-            ? await grains.GetGrain<IModelGrain>(id.Name).GetVersionAsync(id.Version, cancellationToken)
-                ?? throw new InvalidInputException($"The job's initial model version {id} no longer exists.")
+            ? await grains
+                .GetGrain<IModelGrain>(id.Name)
+                .GetVersionAsync(id.Version, cancellationToken)
+                ?? throw new InvalidInputException(
+                    $"The job's initial model version {id} no longer exists."
+                )
             : null;
 
         // The final weights need their own command ID: a failed round may have registered one model before another was

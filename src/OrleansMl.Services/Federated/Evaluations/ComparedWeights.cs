@@ -25,13 +25,16 @@ internal sealed class ComparedWeights(IGrainFactory grains, RoundFiles files, Tr
         var published = await grains
             .GetGrain<IDeviceVersionGrain>($"{other}")
             .GetAsync(cancellationToken);
-        return published.Files?.Model.Graph?.Manifest == start.Package!.Manifest ? published.Files.Weights
+        return published.Files?.Model.Graph?.Manifest == start.Package!.Manifest
+            ? published.Files.Weights
             : null;
     }
 
     /// <summary>Returns the job's initial weights.</summary>
-    public Task<DeviceFile> FindInitialAsync(PreparedModel start, CancellationToken cancellationToken) =>
-        DescribeAsync(start.Package!.Weights, cancellationToken);
+    public Task<DeviceFile> FindInitialAsync(
+        PreparedModel start,
+        CancellationToken cancellationToken
+    ) => DescribeAsync(start.Package!.Weights, cancellationToken);
 
     /// <summary>Derives the weights on a compute slot.</summary>
     /// <exception cref="InvalidInputException">The version needs another graph.</exception>

@@ -47,7 +47,10 @@ internal sealed class DeviceComparisons(
                 ? await ResolveAsync(reference, model, cancellationToken) ?? start.Start
                 : spec.Evaluation!.CompareWith;
             if (compared is not { } version)
-                return new(comparison, alias is null ? null : await weights.FindInitialAsync(start, cancellationToken));
+                return new(
+                    comparison,
+                    alias is null ? null : await weights.FindInitialAsync(start, cancellationToken)
+                );
 
             projects.Require(spec.Name, ResourceUses.Of(spec));
             comparison = comparison with

@@ -24,13 +24,12 @@ internal sealed class DevicePackages(
     private static readonly TimeSpan Retention = TimeSpan.FromDays(1);
 
     public async Task CheckAsync(
-        PackageRequest request, int batch,
+        PackageRequest request,
+        int batch,
         CancellationToken cancellationToken
     )
     {
-        var (_, _, plan) = await starts.PlanAsync(
-            request, cancellationToken
-        );
+        var (_, _, plan) = await starts.PlanAsync(request, cancellationToken);
 
         // The loss would always be 0, and the job would succeed without changing a weight.
         if (batch == 1 && plan.Model.Graph?.Objective is TextEmbedding)
@@ -40,7 +39,9 @@ internal sealed class DevicePackages(
     }
 
     public Task<DevicePackage> BuildAsync(
-        string job, PackageRequest request, CancellationToken cancellationToken
+        string job,
+        PackageRequest request,
+        CancellationToken cancellationToken
     )
     {
         var (task, spec) = TaskOf(job, request);
@@ -85,7 +86,8 @@ internal sealed class DevicePackages(
         )!;
     }
 
-    public Task CancelAsync(string job, PackageRequest request) => AwaitedWork.CancelAsync(TaskOf(job, request).Task, time);
+    public Task CancelAsync(string job, PackageRequest request) =>
+        AwaitedWork.CancelAsync(TaskOf(job, request).Task, time);
 
     private (IWorkGrain Task, WorkSpec Spec) TaskOf(string job, PackageRequest request)
     {

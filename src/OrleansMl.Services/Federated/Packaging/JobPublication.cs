@@ -13,7 +13,8 @@ internal sealed class JobPublication(IGrainFactory grains, FederatedSpec spec, P
 
     /// <summary>Publishes the start version, unless it is another model's or the job has replaced its outputs.</summary>
     public Task PublishStartAsync(CancellationToken cancellationToken) =>
-        start is { Package.HasNewOutputs: false, Start: { } version } && version.Name == spec.Model.RegisterAs
+        start is { Package.HasNewOutputs: false, Start: { } version }
+        && version.Name == spec.Model.RegisterAs
             ? PublishAsync(version, start.Base, cancellationToken)
             : Task.CompletedTask;
 

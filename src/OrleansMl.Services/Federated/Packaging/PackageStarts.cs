@@ -50,7 +50,10 @@ internal sealed class PackageStarts(
             cancellationToken
         );
 
-        if (request.Newton is { } variant && FindNewtonObstacle(plan.Model, variant) is { } obstacle)
+        if (
+            request.Newton is { } variant
+            && FindNewtonObstacle(plan.Model, variant) is { } obstacle
+        )
             throw new InvalidInputException(
                 $"strategy.type: {Newton.Type} cannot train {version.Id}, because {obstacle}. Start the job from its features, or choose another strategy."
             );
@@ -72,5 +75,6 @@ internal sealed class PackageStarts(
         ?? throw new NotFoundException($"Model version {id} was not found.");
 
     private static string? FindNewtonObstacle(ModelPlan plan, NewtonVariant variant) =>
-        AdditiveModels.FindObstacle(plan) ?? new NewtonLayout(AdditiveModels.Plan(plan), variant).FindExcess();
+        AdditiveModels.FindObstacle(plan)
+        ?? new NewtonLayout(AdditiveModels.Plan(plan), variant).FindExcess();
 }

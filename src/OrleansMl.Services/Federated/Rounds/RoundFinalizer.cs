@@ -151,7 +151,10 @@ internal sealed class RoundFinalizer(
             foreach (var leaf in request.Leaves)
                 if (leaf.Sum is { } sum)
                     sums.Add(Hold(PartialSum.Open(await PathAsync(sum))));
-            var totals = LeafTotals.Totals(round.Round, request.Population, request.Leaves) with { Step = request.Step };
+            var totals = LeafTotals.Totals(round.Round, request.Population, request.Leaves) with
+            {
+                Step = request.Step,
+            };
             var template = form.Strategy is Newton ? await PathAsync(request.Template!.Onnx) : null;
             var input = new RoundInput
             {
@@ -171,7 +174,14 @@ internal sealed class RoundFinalizer(
                 Correlated = privacy?.Correlated(form.Layout.Elements),
             };
             return await DedicatedThread.RunAsync(
-                () => Combine(input, form, StrategyOf(form, template), privacy?.Noise(form.Layout.Elements), cancellationToken),
+                () =>
+                    Combine(
+                        input,
+                        form,
+                        StrategyOf(form, template),
+                        privacy?.Noise(form.Layout.Elements),
+                        cancellationToken
+                    ),
                 cancellationToken
             );
         }

@@ -53,8 +53,12 @@ internal sealed class ModelPreparation(
             throw new InvalidInputException($"Job '{request.Job}' has no initial model version.");
 
         var id = spec.Model.Start;
-        var version = id is null ? null : await models.FindAsync(id, template: null, cancellationToken);
-        var (plan, requiresGraph) = version is null ? (null, true) : await check.InspectAsync(spec, version, cancellationToken);
+        var version = id is null
+            ? null
+            : await models.FindAsync(id, template: null, cancellationToken);
+        var (plan, requiresGraph) = version is null
+            ? (null, true)
+            : await check.InspectAsync(spec, version, cancellationToken);
         if (!requiresGraph && spec.Evaluation is { Dataset: not null } central)
             await evaluation.CheckAsync(version!, central, cancellationToken);
 
@@ -65,7 +69,12 @@ internal sealed class ModelPreparation(
                 Layout = await StoreLayoutAsync(previous.Model, cancellationToken),
             };
 
-        var (package, notes) = await graphs.BuildAsync(spec, requiresGraph, cancellationToken, request.Statistics);
+        var (package, notes) = await graphs.BuildAsync(
+            spec,
+            requiresGraph,
+            cancellationToken,
+            request.Statistics
+        );
         notes = [.. notes, .. NewtonRules.Suggest(spec, plan)];
 
         // A job that gets its graph only when it is resumed has been training the version's own weights file.
@@ -218,10 +227,7 @@ internal sealed class ModelPreparation(
             );
     }
 
-    private static List<DeviceTensor> ReadTensors(
-        string weights,
-        IReadOnlyList<string> personal
-    )
+    private static List<DeviceTensor> ReadTensors(string weights, IReadOnlyList<string> personal)
     {
         using var source = SafetensorsSource.Open(weights);
         var shared = source

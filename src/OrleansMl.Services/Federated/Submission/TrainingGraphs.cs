@@ -90,8 +90,7 @@ internal sealed class TrainingGraphs(
 
     /// <summary>Cancels the task that builds the graph, if it exists.</summary>
     public Task CancelAsync(FederatedSpec spec) =>
-        packages?.CancelAsync(spec.Name, RequestOf(spec))
-        ?? Task.CompletedTask;
+        packages?.CancelAsync(spec.Name, RequestOf(spec)) ?? Task.CompletedTask;
 
     private async Task<(DevicePackage?, IReadOnlyList<string>)> RunAsync(
         FederatedSpec spec,
@@ -108,9 +107,7 @@ internal sealed class TrainingGraphs(
                     $"its training graph needs a free compute slot.{(slots.Count == 0 ? $" {NoSlot}" : "")}"
                 );
 
-        var package = await Packages.BuildAsync(
-            spec.Name, request, cancellationToken
-        );
+        var package = await Packages.BuildAsync(spec.Name, request, cancellationToken);
         return (package, package.Notes);
     }
 
@@ -131,12 +128,20 @@ internal sealed class TrainingGraphs(
             ]
         );
 
-    private static PackageRequest RequestOf(FederatedSpec spec, FederatedStatistics? statistics = null) =>
+    private static PackageRequest RequestOf(
+        FederatedSpec spec,
+        FederatedStatistics? statistics = null
+    ) =>
         new(spec.Model.Start, StatisticsRules.Apply(spec).ToJson(), spec.Seed)
         {
             Newton = Newton.VariantOf(spec),
-            Declared = spec.Model.Start is null && statistics is not null
-                ? DeclaredModels.Create(TableFeatures.Of(spec.Model)!, statistics, spec.Cohort.Quorum)
-                : null,
+            Declared =
+                spec.Model.Start is null && statistics is not null
+                    ? DeclaredModels.Create(
+                        TableFeatures.Of(spec.Model)!,
+                        statistics,
+                        spec.Cohort.Quorum
+                    )
+                    : null,
         };
 }

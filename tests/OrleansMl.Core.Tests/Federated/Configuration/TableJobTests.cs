@@ -74,7 +74,9 @@ public sealed class TableJobTests
         var spec = Resolve(Features, "");
 
         FederatedRules.Check(spec);
-        Assert.Throws<InvalidInputException>(() => FederatedRules.Check(spec with { Work = new() }));
+        Assert.Throws<InvalidInputException>(() =>
+            FederatedRules.Check(spec with { Work = new() })
+        );
     }
 
     private static string Rejection(string model, string keys) =>

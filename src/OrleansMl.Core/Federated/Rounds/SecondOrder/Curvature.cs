@@ -106,7 +106,9 @@ internal sealed class Curvature(
     {
         var numbers = blocks.Select(Describe).ToList();
         var features = blocks
-            .SelectMany((block, number) => Enumerable.Range(0, block.Count).Select(i => (number, i)))
+            .SelectMany(
+                (block, number) => Enumerable.Range(0, block.Count).Select(i => (number, i))
+            )
             .ToList();
         var priors = blocks.Select(PriorOf).ToList();
         var hessian = new double[features.Count, features.Count];
@@ -144,7 +146,8 @@ internal sealed class Curvature(
         double RankCovariance(int a, int b) =>
             a == b
                 ? numbers[a].RankVariance
-                : pairs[(a * numbers.Count) + b] - (numbers[a].RankSum * numbers[b].RankSum / _total);
+                : pairs[(a * numbers.Count) + b]
+                    - (numbers[a].RankSum * numbers[b].RankSum / _total);
     }
 
     /// <summary>Returns the centered products of a block's ramps, and their regression on the number's rank.</summary>
