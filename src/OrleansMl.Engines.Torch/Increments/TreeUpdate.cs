@@ -34,6 +34,9 @@ internal sealed class TreeUpdate(
     /// <summary>The stable model grows to this many rounds, unless it was larger from the start.</summary>
     private const int MaxStableRounds = 180;
 
+    /// <summary>A large table's trees are full, so its many small updates need a lower limit to stay within 2.5 times the first size.</summary>
+    private const int MaxKeptRounds = 160;
+
     private readonly TreeStages _stages = new(plan, trainer);
     private readonly TreeParts?[] _earlier = ReadParts(plan, carried);
     private TreeGrowth? _growth;
@@ -145,7 +148,8 @@ internal sealed class TreeUpdate(
         var factor =
             rows.With(RowRoles.Sample).Length == 0 ? 1 : Math.Pow(Shrinkage, _growth!.Strength);
         var rounds = _growth!.Rounds;
-        var kept = Math.Max(Math.Max(MaxStableRounds, trees.Rounds), 2 * rounds) - rounds;
+        var limit = Math.Min(MaxStableRounds, MaxKeptRounds + rounds);
+        var kept = Math.Max(Math.Max(limit, trees.Rounds), 2 * rounds) - rounds;
         return NewClasses.Initialize(
             rounds == 0 ? trees : trees.Shrink(factor, kept),
             sample,

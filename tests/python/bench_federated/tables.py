@@ -2,6 +2,7 @@
 
 import zlib
 from dataclasses import dataclass
+from itertools import chain
 from pathlib import Path
 
 import numpy as np
@@ -56,7 +57,7 @@ class Table:
 
 def pick(name, rows, user, target, numbers, categories="", texts="") -> Table:
     kinds = [names.split() for names in (numbers, categories, texts)]
-    picked = rows[sum(kinds, [])].assign(**{USER: user.astype(str), TARGET: target})[target.notna() & user.notna()]
+    picked = rows[list(chain(*kinds))].assign(**{USER: user.astype(str), TARGET: target})[target.notna() & user.notna()]
     picked = picked.assign(**{column: "c" + picked[column].astype(str) for column in kinds[1]})
     picked = picked.astype(dict.fromkeys(kinds[0], float)).rename(columns=plain)
     return Table(name, picked.reset_index(drop=True), *[[plain(column) for column in kind] for kind in kinds])
@@ -93,7 +94,12 @@ DESIGN = {
     "wages": (
         "sampleSelection/nlswork",
         lambda r: pick(
-            "wages", r, r.idcode, r.ln_wage, "year age grade ttl_exp tenure hours wks_ue south", "race ind_code occ_code"
+            "wages",
+            r,
+            r.idcode,
+            r.ln_wage,
+            "year age grade ttl_exp tenure hours wks_ue south",
+            "race ind_code occ_code",
         ),
     ),
     "doctors": (
@@ -135,7 +141,9 @@ HELD_OUT = {
     ),
     "tuna": (
         "Ecdat/Tuna",
-        lambda r: pick("tuna", r, r["Tuna.hid"], r["Tuna.choice"], "price.skw price.cosw price.sko price.coso price.pw"),
+        lambda r: pick(
+            "tuna", r, r["Tuna.hid"], r["Tuna.choice"], "price.skw price.cosw price.sko price.coso price.pw"
+        ),
     ),
 }
 

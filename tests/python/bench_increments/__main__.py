@@ -1,6 +1,7 @@
 """`scripts/bench increments`: replays real tables batch by batch, beside six references and River's forest."""
 
 import argparse
+import dataclasses
 import json
 import subprocess
 import sys
@@ -16,7 +17,7 @@ import orleansml
 
 from . import large, references
 from .replay import OVERFITTED, replay
-from .tables import DESIGN, HELD_OUT, POSITION, TABLES, Table, read
+from .tables import DESIGN, HELD_OUT, PERIODS, POSITION, TABLES, Table, read
 
 PARTS = ["drift", "shuffled", "worse", "large"]
 KINDS = ["trees", "linear"]
@@ -26,6 +27,9 @@ MAX_CHAMPION = 1.03
 MAX_SHUFFLED_MEAN = 1.05
 WORSE = 1.1
 MIN_JUDGING_ROWS = 500
+# A fifth of a period judges an update.
+JUDGING_PERIOD_ROWS = 2_700
+MIN_PERIODS = 4
 MIN_REJECTED = 0.95
 
 
@@ -98,6 +102,9 @@ def worse(client, tables: list[Table], _) -> tuple[list[dict], bool]:
     """Promotes overfitted updates. The rows are shuffled, so that the following period shows how much worse each really is."""
     rows = []
     for table in map(Table.shuffled, tables):
+        table = dataclasses.replace(table, period_count=min(PERIODS, len(table.rows) // JUDGING_PERIOD_ROWS))
+        if table.period_count < MIN_PERIODS:
+            continue
         for rate in (0.1, 0.5):
             keys = {"trees": OVERFITTED | {"learning_rate": rate}}
             rows += [
@@ -108,7 +115,7 @@ def worse(client, tables: list[Table], _) -> tuple[list[dict], bool]:
     judged = frame[frame.rows >= MIN_JUDGING_ROWS]
     report({"worse": len(frame), "passed": int(frame.promoted.sum())})
     report({f"worse on {MIN_JUDGING_ROWS} rows": len(judged), "passed": int(judged.promoted.sum())})
-    return rows, judged.promoted.sum() <= (1 - MIN_REJECTED) * len(judged)
+    return rows, len(judged) > 0 and judged.promoted.sum() <= (1 - MIN_REJECTED) * len(judged)
 
 
 def main() -> int:

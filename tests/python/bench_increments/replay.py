@@ -11,7 +11,7 @@ import pandas as pd
 
 import orleansml
 
-from .tables import PERIODS, POSITION, TARGET, Table
+from .tables import POSITION, TARGET, Table
 
 # Trees that memorize their rows.
 OVERFITTED = {"num_leaves": 255, "min_data_in_leaf": 1, "learning_rate": 0.5, "lambda_l2": 0, "num_iterations": 40}
@@ -88,7 +88,7 @@ def replay(client: orleansml.Client, table: Table, kind: str, by_time: bool, spo
     client.set_alias(champion)
 
     of_latest, of_champion, decisions = [], [], []
-    for learned, following in itertools.pairwise(periods[1:PERIODS]):
+    for learned, following in itertools.pairwise(periods[1:]):
         client.append_dataset(subject.dataset, learned)
         start, latest = latest, subject.update(latest)
         candidate = subject.update(start, **spoil) if spoil else latest

@@ -18,6 +18,7 @@ class Table:
 
     name: str
     rows: pd.DataFrame
+    period_count: int = PERIODS
 
     @property
     def classes(self) -> list[str] | None:
@@ -29,7 +30,7 @@ class Table:
         return [column for column in self.rows if column not in (TARGET, POSITION)]
 
     def periods(self) -> list[pd.DataFrame]:
-        return [self.rows.iloc[part] for part in np.array_split(np.arange(len(self.rows)), PERIODS)]
+        return [self.rows.iloc[part] for part in np.array_split(np.arange(len(self.rows)), self.period_count)]
 
     def shuffled(self) -> "Table":
         return numbered(self.name, self.rows.sample(frac=1, random_state=0))

@@ -134,10 +134,11 @@ internal sealed class DeviceComparisons(
         {
             return await weights.BuildAsync(spec, version, start.Package!, timeout.Token);
         }
-        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        catch (OperationCanceledException error) when (timeout.IsCancellationRequested)
         {
             throw new InvalidInputException(
-                $"No compute slot packaged {version} within {limit.TotalSeconds:N0} s."
+                $"No compute slot packaged {version} within {limit.TotalSeconds:N0} s.",
+                error
             );
         }
     }

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Core.Federated.Rounds.SecondOrder;
 using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Operations;
@@ -32,6 +33,13 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
         var sets = await FindSetsAsync(job, cancellationToken);
 
         var population = await devices.CountAsync(sets, cancellationToken);
+
+        // A Newton step depends on the number of devices, and the cached count lacks those that have just registered.
+        if (
+            Newton.VariantOf(job) is NewtonVariant.Plain
+            && population < (long)Newton.MaxRememberedRounds * spec.Size
+        )
+            population = await CountAvailableAsync(job, [], cancellationToken);
         if (spec.Selection is CohortSelection.Arrival)
             return new(sets, null, population);
 

@@ -40,7 +40,7 @@ internal static class FlaggedExamples
             );
     }
 
-    private static IEnumerable<KeyValuePair<string, long>> ByColumn(
+    private static List<KeyValuePair<string, long>> ByColumn(
         IReadOnlyList<LeafResult> leaves,
         string reason
     ) =>

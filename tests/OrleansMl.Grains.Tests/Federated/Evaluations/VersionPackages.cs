@@ -12,19 +12,16 @@ internal sealed class VersionPackages : IDevicePackages
     public ConcurrentQueue<int> Built { get; } = new();
 
     public Task CheckAsync(
-        ModelVersionId start,
-        string? tuning,
+        PackageRequest request,
         int batch,
         CancellationToken cancellationToken
     ) => Task.CompletedTask;
 
     public Task<DevicePackage> BuildAsync(
         string job,
-        ModelVersionId start,
-        string? tuning,
-        long seed,
+        PackageRequest request,
         CancellationToken cancellationToken
-    ) => BuildAsync(start, cancellationToken);
+    ) => BuildAsync(request.Start!.Value, cancellationToken);
 
     public Task<DevicePackage> BuildAsync(
         ModelVersionId version,
@@ -35,6 +32,5 @@ internal sealed class VersionPackages : IDevicePackages
         return Task.FromResult(Known[version]);
     }
 
-    public Task CancelAsync(string job, ModelVersionId start, string? tuning, long seed) =>
-        Task.CompletedTask;
+    public Task CancelAsync(string job, PackageRequest request) => Task.CompletedTask;
 }

@@ -15,6 +15,9 @@ public class Newton(int maxExamples) : MeanStrategy(maxExamples)
     /// <summary>No value of an update is larger, which is the range of a masked value.</summary>
     public const int ValueRange = 1_024;
 
+    /// <summary>The limit of the memory. Once a pass over the devices takes this many rounds, their exact number has no effect.</summary>
+    public const int MaxRememberedRounds = 50;
+
     /// <inheritdoc/>
     public override string Name => Type;
 

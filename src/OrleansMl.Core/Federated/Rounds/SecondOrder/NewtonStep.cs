@@ -16,7 +16,6 @@ internal sealed class NewtonStep(FederatedSpec spec, NewtonLayout layout, Tensor
     /// <summary>The memory is at most this many passes over the devices, within limits, so that a long job follows a drift.</summary>
     private const double RememberedPasses = 2;
     private const double MinRememberedRounds = 5;
-    private const double MaxRememberedRounds = 50;
 
     /// <summary>By this round, the memory has reached its limit.</summary>
     private const int SteadyRound = 1_000;
