@@ -3,6 +3,7 @@ using OrleansMl.Core.Federated.Rounds.SecondOrder;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Engines.Torch.Export;
 using static OrleansMl.Core.Graphs.GraphWriter;
 using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;

@@ -29,7 +29,7 @@ internal sealed record LearningCase(
     /// Rounds that a device skips after participating, like <c>cohort.sit_out_rounds</c>. On non-IID data this covers all classes sooner:
     /// FedAdam needed 49 rounds instead of 64, five-epoch FedAvg 46 instead of 74.
     /// </summary>
-    public int SitOut => Sharded ? 5 : 0;
+    public int SitOut { get; init; } = Sharded ? 5 : 0;
 
     /// <summary>The aggregation rule; null for the mean.</summary>
     public IRobustRule? Rule { get; init; }
@@ -48,6 +48,10 @@ internal sealed record LearningCase(
 
     public static IReadOnlyList<LearningCase> All { get; } =
     [
+        new("Defaults, two shards", true, new() { Type = "adaptive" }, new(), 50, default)
+        {
+            SitOut = 0,
+        },
         new(GradientIid, false, Of("fedavg"), Local(1, 0.3, batch: 0), 300, (197, 262, 0)),
         new(AverageIid, false, Of("fedavg"), Local(1, 0.1), 80, (13, 19, 52)),
         new(LongAverageIid, false, Of("fedavg"), Local(5, 0.1), 30, (3, 4, 12)),

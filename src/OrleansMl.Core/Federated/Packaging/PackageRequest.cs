@@ -1,6 +1,5 @@
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Federated.Rounds.SecondOrder;
-using OrleansMl.Core.Federated.Tables;
+using OrleansMl.Core.Training.Jobs;
 
 namespace OrleansMl.Core.Federated.Packaging;
 

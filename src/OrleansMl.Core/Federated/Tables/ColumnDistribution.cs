@@ -62,7 +62,8 @@ internal sealed class ColumnDistribution
     /// <summary>Returns the piecewise-linear encoding of a number that was scaled with <see cref="Center"/> and <see cref="Scale"/>.</summary>
     public Ramps ToRamps()
     {
-        var (center, scale) = (Center, Scale);
+        var center = Center;
+        var scale = Scale;
 
         // An exact knot is the end of its bin, so that a frequent value gets one ramp and not several.
         var inner = _isNoisy

@@ -4,6 +4,7 @@ using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Jobs;
 
 namespace OrleansMl.Core.Federated.Tables;
 
@@ -154,7 +155,8 @@ public static class DeclaredModels
             return head;
 
         var values = columns[head.Column];
-        var (center, scale) = (values.Center, values.Scale);
+        var center = values.Center;
+        var scale = values.Scale;
         var hasOffset = NeedsDouble(min, max);
         return head with
         {

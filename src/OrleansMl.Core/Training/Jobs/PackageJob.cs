@@ -1,5 +1,3 @@
-using OrleansMl.Core.Federated.Rounds.SecondOrder;
-using OrleansMl.Core.Federated.Tables;
 using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Training.Jobs;

@@ -1,10 +1,20 @@
 using OrleansMl.Services.Federated.Rounds;
+using OrleansMl.Services.Federated.Submission;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>Builds the requests for a round's background work.</summary>
+/// <summary>Builds the requests for a job's background work.</summary>
 internal static class RoundRequests
 {
+    public static PreparationSpec Prepare(string job, FederatedJobState state) =>
+        new()
+        {
+            Job = job,
+            Spec = state.Spec!,
+            Previous = state.Start,
+            Statistics = state.Counted?.Statistics,
+        };
+
     public static CombineRound Combine(FederatedJobState state) =>
         new()
         {

@@ -7,7 +7,6 @@ using OrleansMl.Core.Work;
 using OrleansMl.Grains.Federated.Evaluations;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Selection;
-using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Federated.Jobs;
@@ -185,15 +184,7 @@ internal sealed partial class RoundStateMachine
         if (state.Spec!.Model is { Start: null, Features: null })
             await EndAsync(state, FederatedJobPhase.Succeeded, null);
         else
-            _services.Work.Prepare(
-                new PreparationSpec
-                {
-                    Job = _host.Job,
-                    Spec = state.Spec,
-                    Previous = state.Start,
-                    Statistics = state.Counted?.Statistics,
-                }
-            );
+            _services.Work.Prepare(RoundRequests.Prepare(_host.Job, state));
     }
 
     private async Task AdvanceRoundAsync(

@@ -7,6 +7,7 @@ using OrleansMl.Core.Federated.Tables;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Services.Training;
 
 namespace OrleansMl.Services.Federated.Packaging;

@@ -6,6 +6,7 @@ using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Rounds.SecondOrder;
 using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Services.Operations;
 using OrleansMl.Updates.Numbers;
 

@@ -68,6 +68,7 @@ internal sealed class BiasJob(JobWorld world, VersionPackages packages) : IAsync
                 name: {{name}}
                 model: { start: fashion, register_every: 1 }
                 cohort: { size: 1, quorum: 1, deadline_seconds: 86400 }
+                strategy: { type: fedavg }
                 evaluation: { {{evaluation}} }
                 stop: { rounds: {{rounds}} }
                 promotion: { when: ["{{rule}}"] }

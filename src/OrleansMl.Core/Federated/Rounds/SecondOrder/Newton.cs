@@ -2,6 +2,7 @@ using System.Diagnostics;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Rounds.Strategies;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Core.Federated.Rounds.SecondOrder;

@@ -2,6 +2,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Architectures.Numbers;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Core.Federated.Rounds.SecondOrder;
@@ -55,7 +56,8 @@ public sealed class NewtonLayout
         Paired = spread.Count > 1 ? [.. spread.Take(MaxPaired)] : [];
 
         var layer = ParameterNames.OfLayers(ParameterNames.Head(Head.Name), Head.Layers);
-        (Weights, Biases) = (layer[0].Name, layer[1].Name);
+        Weights = layer[0].Name;
+        Biases = layer[1].Name;
         ParameterSpec[] extra =
             variant is NewtonVariant.Private
                 ? [Tensor(Trends, Numbers.Count)]

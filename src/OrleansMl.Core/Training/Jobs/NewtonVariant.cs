@@ -1,4 +1,4 @@
-namespace OrleansMl.Core.Federated.Rounds.SecondOrder;
+namespace OrleansMl.Core.Training.Jobs;
 
 /// <summary>What devices send under the strategy <c>newton</c>.</summary>
 public enum NewtonVariant
