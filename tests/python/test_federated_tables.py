@@ -62,7 +62,7 @@ def test_five_rounds_beat_the_pooled_linear_model_and_give_an_ordinary_version(s
     skill = fares.federated(5, seed=1, size=30, evaluation={"dataset": "rides", "split": "train"})
     job = snapshot(silo, fares.job)
 
-    assert skill > max(0.9, fares.pooled() + 0.1)
+    assert 1 - skill < (1 - fares.pooled()) / 2
     assert "serverState" not in job["lastRound"]["result"]
     declared = {
         key: [{"name": each["name"], "type": each["type"]} for each in features]
@@ -118,12 +118,12 @@ def test_a_private_job_learns_and_an_independent_accountant_confirms_its_epsilon
 
 
 class Phones:
-    """Python devices that all take part in every round of a job."""
+    """Python devices that all take part in every round of a job. They have their own project, because a step depends on its device count."""
 
     def __init__(self, silo, folder, name, parts, rounds, **sections):
-        self.silo, self.name, self.folder = silo, f"feeds.{name}", folder
+        self.silo, self.name, self.folder = silo, f"{name}.feed", folder
         create(silo, folder, self.name, len(parts), rounds, **sections)
-        token = enrolment_token(silo, "feeds")
+        token = enrolment_token(silo, name)
         self.devices = [Device(silo.url, self.name, folder / f"{name}{i}", enrolment_token=token) for i in range(4)]
         self.give(parts)
 
@@ -139,6 +139,7 @@ class Phones:
 
         with ThreadPoolExecutor(len(self.devices)) as pool:
             list(pool.map(take_part, self.devices))
+        self.devices[0].refresh()
         return self
 
     def probabilities(self, rows):
@@ -156,7 +157,7 @@ def create(silo, folder, name, devices, rounds, **sections):
     cohort = {"size": devices, "quorum": devices, "overprovision": 1}
     job = {"name": name, "model": MODEL, "cohort": cohort, "stop": {"rounds": rounds}} | sections
     (folder / "job.json").write_text(json.dumps(job))
-    silo.oml("federated-job", "create", folder / "job.json", key=silo.project_key("feeds", "operator"))
+    silo.oml("federated-job", "create", folder / "job.json", key=silo.project_key(name.split(".")[0], "operator"))
 
 
 def test_a_masked_job_has_the_plain_jobs_model_and_survives_one_absurd_value(silo, tmp_path):
@@ -213,13 +214,13 @@ def test_four_sdks_finish_a_masked_job_together_through_a_killed_silo(three_silo
     secure = {"enabled": True}
     reference = Phones(silo, tmp_path, "reference", parts, 3, secure=secure).run(3)
 
-    create(victim, tmp_path, "feeds.mixed", 4, 3, secure=secure)
+    create(victim, tmp_path, "mixed.feed", 4, 3, secure=secure)
     drivers = [Driver(command_of(sdk)) for sdk in ("dotnet", "kotlin", "python", "typescript")]
-    options = {"urls": [each.url for each in three_silos], "enrolmentToken": enrolment_token(silo, "feeds")}
+    options = {"urls": [each.url for each in three_silos], "enrolmentToken": enrolment_token(silo, "mixed")}
     for index, (driver, part) in enumerate(zip(drivers, reversed(parts), strict=True)):
         request.addfinalizer(driver.kill)
         examples = part.to_dict("records")
-        driver.call("open", device="a", name="feeds.mixed", examples=examples, folder=tmp_path / f"{index}", **options)
+        driver.call("open", device="a", name="mixed.feed", examples=examples, folder=tmp_path / f"{index}", **options)
 
     def take_part(driver):
         while not driver.call("takePart", device="a")["ended"]:
@@ -227,7 +228,7 @@ def test_four_sdks_finish_a_masked_job_together_through_a_killed_silo(three_silo
 
     with ThreadPoolExecutor(len(drivers)) as pool:
         running = pool.map(take_part, drivers)
-        until(lambda: snapshot(silo, "feeds.mixed")["succeededRounds"] >= 1, "the first round")
+        until(lambda: snapshot(silo, "mixed.feed")["succeededRounds"] >= 1, "the first round")
         os.kill(victim.process_id, signal.SIGKILL)
         list(running)
 
