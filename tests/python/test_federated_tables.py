@@ -117,6 +117,19 @@ def test_a_private_job_learns_and_an_independent_accountant_confirms_its_epsilon
     assert deviation == pytest.approx(statistics["noise"] * math.sqrt(4 * (1 + 1 / 16 + 4 * 3) + 1), rel=0.01)
 
 
+def test_clipping_keeps_the_mean_of_a_long_tailed_target(silo):
+    random = np.random.default_rng(0)
+    careers = np.where(np.arange(600) % 4 == 0, 16, 1)
+    players = pd.Series(np.repeat(np.arange(len(careers)), careers))
+    rows = pd.DataFrame({"form": random.normal(size=len(players))})
+    pay = np.sqrt(careers[players]) * random.lognormal(rows.form / 2, 0.7)
+    subject = Subject(silo, pick("pay", rows, players, pay, "form"))
+
+    subject.private(20, seed=1)
+
+    assert subject.client.predict(subject.job, rows).prediction.mean() == pytest.approx(pay.mean(), rel=0.1)
+
+
 class Phones:
     """Python devices that all take part in every round of a job. They have their own project, because a step depends on its device count."""
 

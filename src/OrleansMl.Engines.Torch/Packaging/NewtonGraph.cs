@@ -142,12 +142,7 @@ internal sealed class NewtonGraph
         var features = Apply("Mul", centered, Row(standard.Scales));
 
         // The sum over √rows has a similar length on devices with few and with many examples.
-        var divisor = Apply(
-            "Mul",
-            Apply("Sqrt", _rows),
-            standard.ClipNorm * MathF.Sqrt(_layout.Twins)
-        );
-        var r = Apply("Div", residuals, divisor);
+        var r = Apply("Div", residuals, Apply("Sqrt", Apply("Mul", _rows, _layout.Twins)));
         Dictionary<string, string> means = [];
         if (_layout.Numbers.Count > 0)
         {
@@ -167,9 +162,37 @@ internal sealed class NewtonGraph
         }
 
         means[_layout.Weights] = SumProducts(r, features);
-        means[_layout.Biases] = Sum(r, axis: 0);
-        return means;
+        return ClipApart(Sum(r, axis: 0), means, standard.ClipNorm);
     }
+
+    /// <summary>
+    /// Clips the bias's gradient by itself, and the others to the length that it leaves. Clipped together, they would shift the mean prediction
+    /// away from a rare class, a long tail, and the devices with many rows.
+    /// </summary>
+    private Dictionary<string, string> ClipApart(
+        string bias,
+        Dictionary<string, string> others,
+        float clipNorm
+    )
+    {
+        var scaled = Apply("Mul", bias, StandardizedFeatures.BiasScale);
+        var excess = Apply("Div", LengthOf([scaled]), StandardizedFeatures.MaxBiasLength);
+        var clipped = Apply("Div", scaled, Apply("Max", excess, 1));
+
+        var remainder = Apply("Sqrt", Apply("Sub", _graph.Floats([], 1), SquaresOf(clipped)));
+        var divisor = Apply("Max", Apply("Div", LengthOf(others.Values), remainder), clipNorm);
+        var gradients = others.ToDictionary(
+            other => other.Key,
+            other => Apply("Div", other.Value, divisor)
+        );
+        gradients[_layout.Biases] = clipped;
+        return gradients;
+    }
+
+    private string LengthOf(IEnumerable<string> tensors) =>
+        Apply("Sqrt", tensors.Select(SquaresOf).Aggregate((sum, next) => Apply("Add", sum, next)));
+
+    private string SquaresOf(string x) => Apply("ReduceSum", Apply("Mul", x, x));
 
     /// <summary>Returns a weighted sum of each block's features, rows × blocks.</summary>
     private string Combine(

@@ -9,11 +9,17 @@ public sealed class StandardizedFeatures
     /// <summary>The factor of a number's scaled value in its trend.</summary>
     public const float TrendScale = 0.7f;
 
+    /// <summary>The factor of the bias's gradient. It is so small that this gradient is rarely clipped.</summary>
+    public const float BiasScale = 0.2f;
+
+    /// <summary>The most that the bias's gradient takes of an update's length, which is at most 1.</summary>
+    public const float MaxBiasLength = 0.7f;
+
     /// <summary>One category is a small part of its input's rows, so it needs longer steps than a number.</summary>
     private const float CategoryScale = 1.5f;
 
     /// <summary>The clipping norm, as a fraction of a typical row's length. An adaptive norm would cut the devices that have a rare class.</summary>
-    private const double ClippedFraction = 0.6;
+    private const double ClippedFraction = 0.75;
 
     /// <summary>Rows whose numbers have more than this multiple of the typical squared length count less.</summary>
     private const float TypicalSquares = 2;
