@@ -122,7 +122,7 @@ def test_clipping_keeps_the_mean_of_a_long_tailed_target(silo):
     careers = np.where(np.arange(600) % 4 == 0, 16, 1)
     players = pd.Series(np.repeat(np.arange(len(careers)), careers))
     rows = pd.DataFrame({"form": random.normal(size=len(players))})
-    pay = np.sqrt(careers[players]) * random.lognormal(rows.form / 2, 0.7)
+    pay = pd.Series(np.sqrt(careers[players]) * random.lognormal(rows.form / 2, 0.7))
     subject = Subject(silo, pick("pay", rows, players, pay, "form"))
 
     subject.private(20, seed=1)

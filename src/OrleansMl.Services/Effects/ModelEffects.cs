@@ -75,7 +75,7 @@ internal sealed class ModelEffects(
         if (usage.Definition is FederatedJobSummary)
             return Effect.Stays(
                 user,
-                "It keeps training its own weights, which become a later version. Apps that name the job predict with them."
+                "It keeps training its own weights, which become a later version. If it has promotion rules, it can move the alias again. Apps that name the job predict with them."
             );
         if (move.Resolve(usage.Reference) is not { } version)
             return Effect.AtRisk(

@@ -59,7 +59,10 @@ internal sealed class LearningSums : IDisposable
     public PartialSum ToPartialSum() => PartialSum.Of(_sums);
 
     public RoundTotals Totals(int round, int devices) =>
-        new(round, _updates, devices, ExactScalar.ToDouble(_a), ExactScalar.ToDouble(_b));
+        new(round, _updates, devices, ExactScalar.ToDouble(_a), ExactScalar.ToDouble(_b))
+        {
+            Step = round,
+        };
 
     public void Dispose()
     {

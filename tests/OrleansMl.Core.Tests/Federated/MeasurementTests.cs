@@ -186,10 +186,26 @@ public sealed class MeasurementTests(ITestOutputHelper output)
         Assert.Equal(2, number["rmse"], precision: 4);
     }
 
+    [Theory]
+    [InlineData(0.1, false)]
+    [InlineData(5, true)]
+    public void Noise_that_hides_the_errors_gets_a_note(double noise, bool hasNote)
+    {
+        var number = Binary with { Classes = [], Bins = 0 };
+        var sums = Sum(number, [.. Enumerable.Repeat((1.0, 3.0), 100)]) with { Noise = noise };
+
+        Assert.Equal(
+            hasNote,
+            MeasuredEvaluation.Compute(sums).Notes.Any(note => note.Contains("rmse_high"))
+        );
+    }
+
     private static Evaluation EvaluateExactly(
         DeviceScoring scoring,
         (double Target, double Output)[] rows
-    )
+    ) => MeasuredEvaluation.Compute(Sum(scoring, rows)).Own;
+
+    private static MeasuredSums Sum(DeviceScoring scoring, (double Target, double Output)[] rows)
     {
         var spec = FederatedDocument
             .Parse(
@@ -207,7 +223,7 @@ public sealed class MeasurementTests(ITestOutputHelper output)
             );
 
         var values = Array.ConvertAll(sums.ToValues(), value => (double)value);
-        return MeasuredEvaluation.Compute(new(plan, values, Devices: 1, Noise: 0)).Own;
+        return new(plan, values, Devices: 1, Noise: 0);
     }
 
     private static FederatedSpec Job(string sections) =>

@@ -170,7 +170,9 @@ public sealed record MeasuredEvaluation(
             && sums.Values[model.At + Outcomes] is var outside
             && sums.IsEvident(outside)
         )
-            yield return $"{outside:N0} targets or errors exceed the range of evaluation.target_min and target_max, so the errors are understated. Widen the range.";
+            yield return $"{outside:N0} targets or errors exceed the range of evaluation.target_min and target_max, so the errors are understated. Widen the range, or correct faulty targets, which also distort the comparison with a constant.";
+        if (model.Classes == 0 && sums.Noise > 0 && !sums.IsEvident(sums.Values[model.At + Loss]))
+            yield return "The privacy noise is larger than the errors, so rmse may be far too low and r2 is unreliable. Use rmse_high in conditions, and narrow the target's range or raise cohort.size.";
         if (
             model.Classes == 2
             && sums.Noise == 0

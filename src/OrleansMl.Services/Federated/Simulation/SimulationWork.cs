@@ -278,6 +278,7 @@ internal sealed class SimulationWork(
                 ?? throw new NotFoundException(
                     $"Federated job '{work.Document.Job}' was not found."
                 );
+            slots.SetPreparing(job.Phase is FederatedJobPhase.Preparing);
             await work.ReportAsync(
                 new WorkProgress
                 {

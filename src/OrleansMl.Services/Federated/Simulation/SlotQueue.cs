@@ -19,6 +19,7 @@ internal sealed class SlotQueue(TimeProvider time)
     private readonly List<Waiter> _waiting = [];
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _users;
+    private volatile bool _isPreparing;
 
     /// <summary>The number of slots that are ready.</summary>
     public int Count
@@ -40,21 +41,24 @@ internal sealed class SlotQueue(TimeProvider time)
                 _slots[task] = new ReadySlot(task, state);
         });
 
+    /// <summary>Records whether the job is preparing its model, for which it needs a slot itself.</summary>
+    public void SetPreparing(bool isPreparing) => Change(() => _isPreparing = isPreparing);
+
     /// <summary>Waits until a slot is needed.</summary>
     public Task WaitForDemandAsync(CancellationToken cancellationToken) =>
         WaitAsync(() => _users > 0, cancellationToken);
 
-    /// <summary>Waits until no slot has been needed for some time.</summary>
+    /// <summary>Waits until no slot has been needed for some time, or the job needs one.</summary>
     public async Task WaitUntilIdleAsync(TimeSpan period, CancellationToken cancellationToken)
     {
         do await WaitAsync(() => _users == 0, cancellationToken);
         while (
             await TimedWait.ForAsync(
-                WaitForDemandAsync(cancellationToken),
+                WaitAsync(() => _users > 0 || _isPreparing, cancellationToken),
                 period,
                 time,
                 cancellationToken
-            )
+            ) && !_isPreparing
         );
     }
 
