@@ -200,6 +200,38 @@ public sealed class MeasurementTests(ITestOutputHelper output)
         );
     }
 
+    [Fact]
+    public void A_gain_whose_variance_is_rounded_away_is_not_significant()
+    {
+        const double Step = 1.0 / (1 << 16);
+        var spec = Job("evaluation: {source: devices}\nmodel: {start: churn}\nstop: {rounds: 0}");
+        var compared = new DeviceFile { Sha256 = default, Bytes = 0 };
+        var plan = MeasurementPlans.ForEvaluation(
+            spec,
+            Binary with
+            {
+                Classes = [],
+                Bins = 0,
+                Compared = compared,
+            }
+        );
+        var sums = new MeasurementSums(plan, examples: 3);
+        foreach (var error in (double[])[1.001, 0.999, 1.001])
+            sums.AddOutputs(
+                0,
+                [
+                    [1],
+                    [error],
+                ]
+            );
+        var rounded = Array.ConvertAll(sums.ToValues(), sum => Step * Math.Round(sum / Step));
+
+        var scores = MeasuredEvaluation.Compute(new(plan, rounded, 1, 0) { Resolution = Step }).Own;
+
+        Assert.True(scores.Metrics["mae_gain"] > 0);
+        Assert.True(scores.ConfidenceIntervals["mae_gain"].Low < 0);
+    }
+
     private static Evaluation EvaluateExactly(
         DeviceScoring scoring,
         (double Target, double Output)[] rows

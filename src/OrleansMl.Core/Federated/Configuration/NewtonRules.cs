@@ -33,17 +33,15 @@ public static class NewtonRules
     /// <param name="plan">The plan of its start version, if that has one.</param>
     public static IEnumerable<string> Suggest(FederatedSpec spec, ModelPlan? plan)
     {
+        var isLinear = TableFeatures.Of(spec.Model) is { } features
+            ? features.Hidden.Count == 0
+            : AdditiveModels.FindObstacle(plan) is null;
         if (
-            spec
-                is {
-                    Stop.Rounds: > 0,
-                    Model.Start: not null,
-                    Strategy.Type: FedAvg.Type or AveragedAdaptive.Type
-                }
-            && AdditiveModels.FindObstacle(plan) is null
+            isLinear
+            && spec is { Stop.Rounds: > 0, Strategy.Type: FedAvg.Type or AveragedAdaptive.Type }
             && !FindConflicts(spec).Any()
         )
-            yield return $"{spec.Model.Start} is a linear model. A job with 'strategy: {{ type: {Newton.Type} }}' would learn it in far fewer rounds, and needs no learning rate.";
+            yield return $"The job trains a linear model with {spec.Strategy.Type}. A job with 'strategy: {{ type: {Newton.Type} }}' would learn it in far fewer rounds, and needs no learning rate.";
     }
 
     /// <summary>Makes devices take one full-batch step with the rate 1, which turns the training graph's outputs into their update.</summary>

@@ -143,8 +143,8 @@ public sealed record MeasuredEvaluation(
             new MetricUncertainty(sums, model).DesignEffect,
             new MetricUncertainty(sums, other).DesignEffect
         );
-        // Classifiers that agree on a few examples may still differ on the next one.
-        var minVariance = model.Classes > 0 ? 1 : 0;
+        // Classifiers that agree on a few examples may still differ on the next one, and the squares of small differences are rounded away.
+        var minVariance = model.Classes > 0 ? 1 : sums.Devices * sums.Resolution;
         var sampling =
             effect
             * Math.Max(minVariance, sums.Values[^1] - (sums.Examples * difference * difference));

@@ -20,6 +20,9 @@ public sealed record MeasuredSums(
 
     private const int MinSignalToNoise = 10;
 
+    /// <summary>The step to which each device's sums are rounded.</summary>
+    public double Resolution { get; init; }
+
     public double Examples => Values[MeasurementLayout.Examples];
 
     internal static ConfidenceInterval Interval(

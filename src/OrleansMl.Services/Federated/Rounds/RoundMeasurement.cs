@@ -32,7 +32,10 @@ internal sealed class RoundMeasurement(RoundFiles files)
             Array.ConvertAll(totals, total => Math.ScaleB(total, -round.ScaleBits)),
             updates,
             Math.ScaleB(privacy?.MeasuredDeviation(updates) ?? 0, -round.ScaleBits)
-        );
+        )
+        {
+            Resolution = Math.ScaleB(1, -round.ScaleBits),
+        };
 
         var result = new CombinedRound
         {
