@@ -18,9 +18,6 @@ internal static class FeatureRules
     /// <summary>The plan travels in a task's document, which holds 256 KiB.</summary>
     private const int MaxPlanBytes = 200_000;
 
-    private const string Range =
-        "expected a number's 'min' and a higher 'max'. Devices count its values in that range, and a value outside it counts as the nearest end.";
-
     /// <summary>Checks the declarations, without which no statistics can be planned.</summary>
     public static IEnumerable<FederatedProblem> Find(TableFeatures features)
     {
@@ -53,7 +50,10 @@ internal static class FeatureRules
             ) is
             { } name
         )
-            yield return new("model.input_features", $"'{name}' is listed twice.");
+            yield return new(
+                "model.input_features",
+                $"'{name}' is listed twice among the inputs and the output."
+            );
     }
 
     /// <summary>Checks the size of the model that valid declarations give.</summary>
@@ -111,7 +111,7 @@ internal static class FeatureRules
                 "expected a name of 1 to 64 ASCII letters, digits and '_', beginning with a letter or '_'. Put the column's own name into 'column'.",
             { Shape.Count: > 0 } or { Type: FeatureType.Image or FeatureType.Vector } =>
                 "expected the type number, category, binary or text, without a shape. For images and vectors, start from a version.",
-            { Type: FeatureType.Number } => input.Min < input.Max ? null : Range,
+            { Type: FeatureType.Number } => FindRangeProblem(input.Min, input.Max),
             { Type: FeatureType.Category, Values: { } values } => FindRepeatedValue(values),
             { Type: FeatureType.Category } =>
                 "expected the category's 'values', because discovering them would reveal single examples. To hash unknown values, use 'type: text'.",
@@ -122,7 +122,7 @@ internal static class FeatureRules
     private static string? FindProblem(DeclaredOutput output) =>
         output switch
         {
-            { Type: FeatureType.Number } => output.Min < output.Max ? null : Range,
+            { Type: FeatureType.Number } => FindRangeProblem(output.Min, output.Max),
             { Type: FeatureType.Category, Classes.Count: >= 2 and <= MaxClasses } =>
                 FindRepeatedValue(output.Classes),
             { Type: FeatureType.Category } =>
@@ -130,6 +130,11 @@ internal static class FeatureRules
             { Type: FeatureType.Binary } => null,
             _ => "expected the type number, category or binary.",
         };
+
+    private static string? FindRangeProblem(double? min, double? max) =>
+        min < max
+            ? null
+            : $"expected a number's 'min' and a higher 'max', got {(object?)min ?? "none"} and {(object?)max ?? "none"}. Devices count its values in that range, and a value outside it counts as the nearest end.";
 
     private static string? FindRepeatedValue(IEnumerable<string> values) =>
         Repeated(values.Select(MeasurementPlans.Normalize).Append("")) switch

@@ -154,6 +154,7 @@ internal sealed class RoundFinalizer(
             var totals = LeafTotals.Totals(round.Round, request.Population, request.Leaves) with
             {
                 Step = request.Step,
+                IsLast = request.Step == request.Spec.Stop.Rounds,
             };
             var template = form.Strategy is Newton ? await PathAsync(request.Template!.Onnx) : null;
             var input = new RoundInput

@@ -18,12 +18,20 @@ public sealed class AveragedAdaptive(int maxExamples) : MeanStrategy(maxExamples
     /// <summary>The average forgets old rounds, so that a long job follows a drift.</summary>
     private const double MinAverageWeight = 0.1;
 
+    /// <summary>Devices that trained on smoothed weights in every round would get delayed feedback, and oscillate.</summary>
+    private const int SmoothingInterval = 5;
+
+    /// <summary>The first rounds improve faster than they swing, so smoothing begins after them.</summary>
+    private const double UnsmoothedRounds = 6;
+
+    private const double MinSmoothingWeight = 0.2;
+
     /// <inheritdoc/>
     public override string Name => Type;
 
     /// <inheritdoc/>
     public override IReadOnlyList<StrategySlot> Slots { get; } =
-    [.. WeightAverage.Slots, new("second")];
+    [.. WeightAverage.Slots, new("second"), new("smoothed")];
 
     /// <inheritdoc/>
     public override void Apply(in StrategyWindow window)
@@ -49,5 +57,20 @@ public sealed class AveragedAdaptive(int maxExamples) : MeanStrategy(maxExamples
         }
 
         WeightAverage.Take(window, step, MinAverageWeight);
+        Smooth(window);
+    }
+
+    /// <summary>A round's weights lean towards the classes of its cohort. Every fifth round and the last therefore get the recent rounds' average.</summary>
+    private static void Smooth(in StrategyWindow window)
+    {
+        var smoothed = window.Slots[WeightAverage.Slots.Count + 1];
+        var weight = Math.Clamp(UnsmoothedRounds / window.Totals.Step, MinSmoothingWeight, 1);
+        var isDue = window.Totals.IsLast || window.Totals.Step % SmoothingInterval == 0;
+        for (var i = 0; i < smoothed.Length; i++)
+        {
+            smoothed[i] += weight * (window.Weights[i] - smoothed[i]);
+            if (isDue)
+                window.Weights[i] = (float)smoothed[i];
+        }
     }
 }

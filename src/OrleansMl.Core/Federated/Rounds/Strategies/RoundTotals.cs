@@ -10,4 +10,7 @@ public sealed record RoundTotals(int Round, int Updates, long Population, double
 {
     /// <summary>The number of successful training rounds, including this one.</summary>
     public int Step { get; init; } = 1;
+
+    /// <summary>Whether this is the job's last training round according to <c>stop.rounds</c>.</summary>
+    public bool IsLast { get; init; }
 }

@@ -62,6 +62,8 @@ internal sealed class RoundWorld : IDisposable
 
     public bool IsNoisy { get; init; }
 
+    public int LastRound { get; init; }
+
     /// <summary>Models in the layout.</summary>
     public int Clusters { get; init; } = 1;
 
@@ -144,7 +146,11 @@ internal sealed class RoundWorld : IDisposable
                     Population,
                     ExactScalar.ToDouble(a),
                     ExactScalar.ToDouble(b)
-                ),
+                )
+                {
+                    Step = _round,
+                    IsLast = _round == LastRound,
+                },
                 Shares =
                     Clusters == 1
                         ? []

@@ -25,6 +25,29 @@ public sealed class ServerStrategyTests
             }
         );
 
+    [Theory]
+    [InlineData(38, false)]
+    [InlineData(40, true)]
+    [InlineData(43, true)]
+    public void Adaptive_steps_average_the_cohorts_out_in_every_fifth_round_and_the_last(
+        int round,
+        bool isSmoothed
+    )
+    {
+        var random = new Random(1);
+        var weights = Enumerable.Repeat(1f, 1_000).ToArray();
+        using var world = new RoundWorld(RoundWorld.Strategy("adaptive"), weights)
+        {
+            LastRound = 43,
+        };
+
+        // Each cohort converges to its own optimum, which is uniform in ±0.5 and has the variance 1/12.
+        for (var done = 0; done < round; done++)
+            weights = world.Run(new Sent([.. weights.Select(w => random.NextSingle() - 0.5f - w)]));
+
+        Assert.Equal(isSmoothed, weights.Average(w => w * w) < 1f / 12 / 3);
+    }
+
     [Fact]
     public void FedAvgM_follows_the_velocity()
     {
