@@ -117,17 +117,50 @@ def test_a_private_job_learns_and_an_independent_accountant_confirms_its_epsilon
     assert deviation == pytest.approx(statistics["noise"] * math.sqrt(4 * (1 + 1 / 16 + 4 * 3) + 1), rel=0.01)
 
 
-def test_clipping_keeps_the_mean_of_a_long_tailed_target(silo):
+def test_a_private_graph_clips_everything_but_the_bias(silo, fares):
+    fares.private(1, seed=1)
+    graph = Graph(silo, fares.job)
+    row = fares.table.train.dropna().head(1)
+
+    low, middle, high = (graph.run(graph.zeros, row, np.float32([fare])) for fare in (20, 30, 40))
+
+    (bias,) = [name for name in high if name.endswith("bias")]
+    assert high[bias] - middle[bias] == pytest.approx(middle[bias] - low[bias], rel=1e-3)
+    assert np.linalg.norm(flatten(high)) == pytest.approx(1, rel=1e-3)
+
+
+def test_a_network_learns_from_features_at_the_low_end_of_their_ranges(silo):
     random = np.random.default_rng(0)
-    careers = np.where(np.arange(600) % 4 == 0, 16, 1)
-    players = pd.Series(np.repeat(np.arange(len(careers)), careers))
-    rows = pd.DataFrame({"form": random.normal(size=len(players))})
-    pay = pd.Series(np.sqrt(careers[players]) * random.lognormal(rows.form / 2, 0.7))
-    subject = Subject(silo, pick("pay", rows, players, pay, "form"))
+    rows = pd.DataFrame({"km": random.exponential(size=3000), "crashes": random.poisson(0.1, 3000)})
+    claims = Subject(silo, pick("claims", rows, pd.Series(rows.index // 20), rows.km + rows.crashes, "km crashes"))
 
-    subject.private(20, seed=1)
+    assert claims.federated(20, seed=1, size=10, model=declare(claims.table) | {"hidden": [8]}) > 0.3
 
-    assert subject.client.predict(subject.job, rows).prediction.mean() == pytest.approx(pay.mean(), rel=0.1)
+
+class Graph:
+    """A job's training graph and latest weights, as a device downloads them."""
+
+    def __init__(self, silo, name):
+        def download(file):
+            return silo.http("GET", f"/api/v1/artifacts/{file['sha256']}")[1]
+
+        job = snapshot(silo, name)
+        self.manifest = json.loads(download(job["graph"]["manifest"]))
+        self.session = onnxruntime.InferenceSession(download(self.manifest["training"]))
+        self.trained = safetensors.numpy.load(download({"sha256": job["base"]}))
+        self.zeros = {name: np.zeros_like(values) for name, values in self.trained.items()}
+
+    def run(self, weights, rows, targets):
+        types = {"FP32": np.float32, "BYTES": object}
+        feed = {i["tensor"]: rows[[i["name"]]].to_numpy(types[i["datatype"]]) for i in self.manifest["inputs"]}
+        feed |= weights | {self.manifest["targets"][0]["tensor"]: targets}
+        names = [f"gradient/{name}" for name in self.manifest["parameters"]]
+        values = self.session.run(names, {each.name: feed[each.name] for each in self.session.get_inputs()})
+        return dict(zip(names, values, strict=True))
+
+
+def flatten(tensors):
+    return np.concatenate([values.ravel() for values in tensors.values()])
 
 
 class Phones:
@@ -162,9 +195,6 @@ class Phones:
     def accuracy(self, rows):
         return np.mean((self.probabilities(rows) > 0.5) == rows.opened)
 
-    def download(self, file):
-        return self.silo.http("GET", f"/api/v1/artifacts/{file['sha256']}")[1]
-
 
 def create(silo, folder, name, devices, rounds, **sections):
     cohort = {"size": devices, "quorum": devices, "overprovision": 1}
@@ -195,27 +225,18 @@ def test_a_long_job_follows_a_reversed_habit(silo, tmp_path):
 
 def test_a_cohorts_sum_does_not_give_away_the_only_row_of_a_category(silo, tmp_path):
     phones = Phones(silo, tmp_path, "secret", [habits(seed) for seed in range(4)], 2).run(2)
-    job = snapshot(silo, phones.name)
-    manifest = json.loads(phones.download(job["graph"]["manifest"]))
-    session = onnxruntime.InferenceSession(phones.download(manifest["training"]))
-    trained = safetensors.numpy.load(phones.download({"sha256": job["base"]}))
-    rows = habits(5).assign(opened=True)
+    graph = Graph(silo, phones.name)
+    rows = habits(5)
 
-    def sums(weights, column, value, row):
+    def sums(column, value, row):
         changed = rows.assign(**{column: np.where(rows.index == row, value, rows[column])})
-        types = {"FP32": np.float32, "BYTES": object}
-        feed = {i["tensor"]: changed[[i["name"]]].to_numpy(types[i["datatype"]]) for i in manifest["inputs"]}
-        feed |= weights | {manifest["targets"][0]["tensor"]: changed.opened.to_numpy(np.int64)}
-        names = [f"gradient/{name}" for name in manifest["parameters"]]
-        values = session.run(names, {each.name: feed[each.name] for each in session.get_inputs()})
-        return np.concatenate([value.ravel() for value in values])
+        return flatten(graph.run(graph.zeros, changed, np.ones(len(rows), np.int64)))
 
     # With equal scores, nothing may show which of two rows it is, although all their other inputs differ.
-    flat = {name: np.zeros_like(values) for name, values in trained.items()}
     for column, value in [("kind", "video"), ("claims", 3)]:
-        np.testing.assert_allclose(sums(flat, column, value, 0), sums(flat, column, value, 1), atol=1e-6)
-        assert np.abs(sums(flat, column, value, 0) - sums(flat, column, value, None)).max() > 1e-3
-    assert {name for name, values in trained.items() if not values.any()} == {
+        np.testing.assert_allclose(sums(column, value, 0), sums(column, value, 1), atol=1e-6)
+        assert np.abs(sums(column, value, 0) - sums(column, value, None)).max() > 1e-3
+    assert {name for name, values in graph.trained.items() if not values.any()} == {
         f"newton.{name}" for name in ("total", "sums", "squares", "pairs")
     }
 

@@ -107,9 +107,12 @@ public sealed class SampleExamples(PackagePlan plan, int rows, int tokens)
         var values = Each(
             row =>
                 Round(
-                    (first.TargetOffset ?? 0)
-                        + first.TargetShift
-                        + (2 * Math.Sin(1 + (2 * row)) * first.TargetScale),
+                    Within(
+                        target.Range,
+                        (first.TargetOffset ?? 0)
+                            + first.TargetShift
+                            + (2 * Math.Sin(1 + (2 * row)) * first.TargetScale)
+                    ),
                     datatype
                 ),
             head.TargetWidth()
@@ -257,7 +260,9 @@ public sealed class SampleExamples(PackagePlan plan, int rows, int tokens)
 
     private SampleColumn Numbers(DeviceInput input, NumberTransform number, Random random)
     {
-        var values = Each(_ => Round(Around(number.Shift, number.Scale, random), input.Datatype));
+        var values = Each(_ =>
+            Round(Within(input.Range, Around(number.Shift, number.Scale, random)), input.Datatype)
+        );
         return new(
             [Tensor(input.Tensor!, input.Datatype, [1], values)],
             [.. values.SelectMany(FeaturesOf)]
@@ -373,6 +378,10 @@ public sealed class SampleExamples(PackagePlan plan, int rows, int tokens)
 
     private static double Around(double shift, double scale, Random random) =>
         double.IsFinite(scale) ? shift + (scale * ((2 * random.NextDouble()) - 1)) : shift;
+
+    // The training graph gives an example outside the range less weight than central training does.
+    private static double Within(DeviceRange? range, double value) =>
+        range is null ? value : Math.Clamp(value, range.Min, range.Max);
 
     private static double Round(double value, string datatype) =>
         datatype switch
