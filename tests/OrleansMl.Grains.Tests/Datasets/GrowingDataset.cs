@@ -71,11 +71,18 @@ internal sealed class GrowingDataset(GrainCluster cluster, string name, int keys
     public async Task AssertStoredAsync()
     {
         await cluster.DeactivateAsync(Grain);
-        Assert.Equal(Expected.Keys, (await Grain.GetAsync(GrainCluster.Cancel))!.Versions);
+
+        // A version's grain whose write has failed rejects calls until it has deactivated.
+        var snapshot = await GrainCluster.RetryAsync(() => Grain.GetAsync(GrainCluster.Cancel));
+        Assert.Equal(Expected.Keys, snapshot!.Versions);
         foreach (var (version, expected) in Expected)
             Assert.Equal(
                 ToJson(expected),
-                ToJson(await Grain.GetVersionAsync(version, GrainCluster.Cancel))
+                ToJson(
+                    await GrainCluster.RetryAsync(() =>
+                        Grain.GetVersionAsync(version, GrainCluster.Cancel)
+                    )
+                )
             );
     }
 
