@@ -352,6 +352,20 @@ public sealed class DeviceSelectorTests
     }
 
     [Fact]
+    public async Task A_check_in_stops_waiting_for_quota_when_its_round_ends()
+    {
+        var token = TestContext.Current.CancellationToken;
+        Open(Offer("a", share: 9) with { Share = 0 });
+        var waiting = _selector.CheckInOrWaitAsync(Ask(1), token).AsTask();
+        Assert.Equal(1, _selector.Waiting);
+
+        Open(Offer("a", round: 2, members: [2]));
+
+        Assert.Equal(0, _selector.Waiting);
+        Assert.False((await waiting).IsAccepted);
+    }
+
+    [Fact]
     public async Task An_exhausted_quota_is_reported_once()
     {
         Open(Offer("a", share: 1));

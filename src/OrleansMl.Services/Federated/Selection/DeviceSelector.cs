@@ -163,14 +163,14 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
     )
     {
         var response = CheckIn(request);
-        if (response.IsAccepted || response.Unmet is not null)
+        if (response.Reason != Full)
             return new(response);
 
         var wait = TimeSpan.FromTicks(
             Volatile.Read(ref _quotaDueTicks) - _time.GetUtcNow().UtcTicks
         );
-        return wait > TimeSpan.Zero && wait <= QuotaDelay && CouldTakePlace(request)
-            ? new(_waiting.WaitAsync(request, wait, cancellationToken))
+        return wait > TimeSpan.Zero && wait <= QuotaDelay
+            ? new(_waiting.WaitAsync(request, wait, onlyReason: Full, cancellationToken))
             : new(response);
     }
 
@@ -188,7 +188,7 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
         var isDeclined = response.Unmet is not null && request.Job is not null;
         return response.IsAccepted || isDeclined || timeout <= TimeSpan.Zero
             ? new(response)
-            : new(_waiting.WaitAsync(request, timeout, cancellationToken));
+            : new(_waiting.WaitAsync(request, timeout, onlyReason: null, cancellationToken));
     }
 
     /// <summary>Waits until a job has an open round with at least this number.</summary>
@@ -304,13 +304,6 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
     /// <summary>Returns the update accepted for a task through this silo; null if this silo knows of none.</summary>
     public AcceptedUpdate? FindAcceptedUpdate(in TaskClaims task) =>
         Book.Find(task.Job, task.Round)?.FindAcceptedUpdate(task.Device);
-
-    private bool CouldTakePlace(DeviceRequest request) =>
-        Book.Open.Any(round =>
-            (request.Job is null || request.Job == round.Plan.Job)
-            && round.IsEligible(request)
-            && round.FindAcceptedUpdate(request.Device.Number) is null
-        );
 
     private SelectionResult Admit(SelectorSnapshot book, OpenRound round, in DeviceRequest request)
     {

@@ -28,20 +28,23 @@ internal sealed class WaitingDevices(
     }
 
     /// <summary>Waits for a task or the timeout.</summary>
+    /// <param name="onlyReason">If set, a rejection for any other reason ends the wait.</param>
     public async Task<SelectionResult> WaitAsync(
         DeviceRequest request,
         TimeSpan longest,
+        string? onlyReason,
         CancellationToken cancellationToken
     )
     {
+        var device = new WaitingDevice(request, onlyReason);
         LinkedListNode<WaitingDevice> place;
         lock (_gate)
         {
             // Retry first: a book that arrived since the rejection woke only devices already queued.
             var response = select(request);
-            if (response.IsAccepted || _line.Count >= max)
+            if (device.IsAnsweredBy(response) || _line.Count >= max)
                 return response;
-            place = _line.AddLast(new WaitingDevice(request));
+            place = _line.AddLast(device);
         }
         await using var timer = time.CreateTimer(
             _ => Leave(place, isGone: false),
@@ -67,7 +70,7 @@ internal sealed class WaitingDevices(
             {
                 var next = node.Next;
                 var response = select(node.Value.Ask);
-                if (response.IsAccepted)
+                if (node.Value.IsAnsweredBy(response))
                 {
                     _line.Remove(node);
                     node.Value.SetResult(response);
