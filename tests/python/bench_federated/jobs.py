@@ -72,6 +72,7 @@ class Subject:
         size: int | None = COHORT,
         start: str | None = None,
         drop_out: float = 0,
+        may_fail: bool = False,
         **sections,
     ) -> float:
         """Runs a job that starts from a version or from its features. Each job has its own devices, which a label selects."""
@@ -94,7 +95,7 @@ class Subject:
         with tempfile.TemporaryDirectory() as folder:
             for file, content in (("job.json", job), ("simulation.json", simulation)):
                 Path(folder, file).write_text(json.dumps(content))
-            self.silo.oml("federated-job", "simulate", Path(folder, "simulation.json"))
+            self.silo.oml("federated-job", "simulate", Path(folder, "simulation.json"), check=not may_fail)
         return self.skill(name)
 
     def private(self, rounds: int, seed: int) -> float:
@@ -108,5 +109,11 @@ class Subject:
 
     def tuned_fedavg(self, rounds: int, seed: int, rates: tuple[float, ...]) -> float:
         """Returns the best skill among the learning rates, chosen with hindsight."""
-        fedavg = {"type": "fedavg"}
-        return float(np.max([self.federated(rounds, seed, strategy=fedavg, work={"learning_rate": r}) for r in rates]))
+        # Devices whose training has diverged send no update, and the job would wait for them indefinitely.
+        sections = {
+            "strategy": {"type": "fedavg"},
+            "cohort": {"deadline_seconds": 60},
+            "stop": {"rounds": rounds, "failed_rounds": 1},
+        }
+        skills = [self.federated(rounds, seed, may_fail=True, work={"learning_rate": r}, **sections) for r in rates]
+        return float(np.nanmax(skills))
