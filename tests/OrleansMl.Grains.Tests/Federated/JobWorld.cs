@@ -78,10 +78,7 @@ internal sealed class JobWorld : IAsyncDisposable
                 services.AddSingleton<ISecureMessages>(parts.Messages);
                 services.AddSingleton<IRoundHistory>(parts.History);
                 services.AddSingleton<IDeviceRegistry>(provider =>
-                    parts.Devices ??= new MemoryDeviceRegistry(
-                        parts.Faults,
-                        provider.GetRequiredService<TimeProvider>()
-                    )
+                    parts.GetOrCreateDevices(provider.GetRequiredService<TimeProvider>())
                 );
                 services.AddSingleton<IArtifactStore>(parts.Files);
                 services.AddSingleton<ILocalArtifacts>(parts.Files);
@@ -337,6 +334,8 @@ internal sealed class JobWorld : IAsyncDisposable
 
     private sealed class Parts
     {
+        private readonly Lock _lock = new();
+
         public Parts()
         {
             Ledger = new MemoryUpdateLedger(Faults);
@@ -357,5 +356,12 @@ internal sealed class JobWorld : IAsyncDisposable
         public FolderArtifacts Files { get; } = new();
 
         public ScriptedWork? Work { get; set; }
+
+        /// <summary>Silos start concurrently, and must share one registry.</summary>
+        public MemoryDeviceRegistry GetOrCreateDevices(TimeProvider time)
+        {
+            lock (_lock)
+                return Devices ??= new MemoryDeviceRegistry(Faults, time);
+        }
     }
 }
