@@ -40,6 +40,7 @@ public sealed class PersonalWeightsTests(ClusterFixture cluster)
             name: {{Job}}
             model: { start: {{ClusterFixture.Model}}@{{cluster.UndisturbedVersion}}, register_as: {{Job}}, personal: ["heads.*"] }
             cohort: { labels: { fleet: [{{Job}}] }, selection: sample, size: {{Devices}}, quorum: {{Devices}} }
+            strategy: { type: fedavg }
             stop: { rounds: {{Rounds}} }
             """,
             Token
