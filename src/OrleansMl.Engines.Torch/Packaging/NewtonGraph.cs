@@ -162,14 +162,14 @@ internal sealed class NewtonGraph
         }
 
         means[_layout.Weights] = SumProducts(r, features);
-        return ClipApart(Sum(r, axis: 0), means, standard.ClipNorm);
+        return ClipSeparately(Sum(r, axis: 0), means, standard.ClipNorm);
     }
 
     /// <summary>
     /// Clips the bias's gradient by itself, and the others to the length that it leaves. Clipped together, they would shift the mean prediction
-    /// away from a rare class, a long tail, and the devices with many rows.
+    /// away from a rare class or a long tail.
     /// </summary>
-    private Dictionary<string, string> ClipApart(
+    private Dictionary<string, string> ClipSeparately(
         string bias,
         Dictionary<string, string> others,
         float clipNorm
