@@ -127,13 +127,14 @@ public sealed class CombinationTests(CasesSilo silo) : IClassFixture<CasesSilo>
         ("cross-validation", TrainingConsumers.CrossValidationAsync, true),
         ("search", TrainingConsumers.SearchAsync, true),
         ("rows: new", TrainingConsumers.NewRowsAsync, false),
+        ("default update", TrainingConsumers.UpdateAsync, false),
         ("flow from-run", TrainingConsumers.FlowAsync, true),
     ];
 
     // docs/reference/model-inputs.md lists the unsupported cells. The photos exceed one request's explanations, and SQL has none.
     private static readonly Dictionary<string, string> Rejected = new()
     {
-        ["ensemble × rows: new"] = "model_type: ensemble",
+        ["ensemble × rows: new"] = "an ensemble can only be updated",
         ["kernel × rows: new"] = "kernel model",
         ["photos × explanations"] = "Use fewer rows",
         ["photos × synced rows"] = "has no matching column",
@@ -141,6 +142,8 @@ public sealed class CombinationTests(CasesSilo silo) : IClassFixture<CasesSilo>
         ["imported × predict --file --explain"] = "watch.reference",
         ["converted-classifier × rows: new"] = "because the operator",
         ["converted-batch-of-one × rows: new"] = "because the operator",
+        ["converted-classifier × default update"] = "because the operator",
+        ["converted-batch-of-one × default update"] = "because the operator",
     };
 
     private readonly CombinationSession _session = new(silo);

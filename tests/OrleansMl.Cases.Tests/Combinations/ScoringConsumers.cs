@@ -148,18 +148,21 @@ internal static class ScoringConsumers
     public static Task<Outcome> EvaluateCheckAsync(CombinationSession session, ModelKind kind) =>
         EvaluateAsync(session, kind, "--dataset", "mix@1", "--check");
 
+    public static Task<Outcome> EvaluateTaskAsync(CombinationSession session, ModelKind kind) =>
+        EvaluateTaskAsync(session, kind, VersionOf(kind));
+
     public static async Task<Outcome> EvaluateTaskAsync(
         CombinationSession session,
-        ModelKind kind
+        ModelKind kind,
+        string version
     ) =>
         OutcomeOf(
             kind,
-            await SubmitAsync(
-                session,
-                "evaluate",
-                $"{{ model: {VersionOf(kind)}, dataset: mix@1 }}"
-            )
-        );
+            await SubmitAsync(session, "evaluate", $"{{ model: {version}, dataset: mix@1 }}")
+        ) with
+        {
+            Version = version,
+        };
 
     // Without a dataset it scores the training's own rows, which for a model with features are already joined.
     public static async Task<Outcome> PromoteTaskAsync(CombinationSession session, ModelKind kind)

@@ -49,7 +49,7 @@ internal static class TrainingConsumers
             kind.Configuration(
                 kind.Model,
                 datasetVersion: 2,
-                $"start_from: {kind.Model}@1, rows: new, replay: 0"
+                $"start_from: {kind.Model}@1, rows: new, replay: 0, refit: false"
             )
         );
 
@@ -67,6 +67,21 @@ internal static class TrainingConsumers
             metric => metric.EndsWith("forgetting", StringComparison.Ordinal)
         );
         return Tested(kind, version);
+    }
+
+    /// <summary>Runs an update with the default settings, which may hold out the newest rows for its scores.</summary>
+    public static async Task<Outcome> UpdateAsync(CombinationSession session, ModelKind kind)
+    {
+        var run = await session.TrainAsync(
+            kind.Configuration(
+                kind.Model,
+                datasetVersion: 2,
+                $"start_from: {kind.Model}@1, rows: new"
+            )
+        );
+
+        // Its own scores describe other rows than the test split, so the version is evaluated again.
+        return await ScoringConsumers.EvaluateTaskAsync(session, kind, $"{run.Version}");
     }
 
     public static async Task<Outcome> FlowAsync(CombinationSession session, ModelKind kind)
