@@ -308,6 +308,9 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<QualityReader>();
         services.AddSingleton<QualityGauges>();
         services.AddSingleton<QualityMonitor>();
+        services.AddSingleton<InputMonitor>();
+        services.AddSingleton<InputReferences>();
+        services.AddSingleton(p => new Lazy<ScoringCalls>(p.GetRequiredService<ScoringCalls>));
         services.AddSingleton<AlertNotices>();
         services.AddSingleton<DistanceDetectors>();
         services.AddSingleton(p => new Lazy<DistanceDetectors>(

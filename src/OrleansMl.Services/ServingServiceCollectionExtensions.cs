@@ -40,6 +40,7 @@ public static class ServingServiceCollectionExtensions
             .AddSingleton<VersionWarmUp>()
             .AddSingleton<ResponseCache>()
             .AddSingleton<PredictionMetrics>()
+            .AddSingleton<IInferenceObserver, RejectionMetrics>()
             .AddSingleton<ModelPredictor>()
             .AddSingleton<PipelinePlans>()
             .AddSingleton<SubscriptionVersions>()

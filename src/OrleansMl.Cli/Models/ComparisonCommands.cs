@@ -176,6 +176,18 @@ internal static class ComparisonCommands
             "--min-requests N",
             "The number of requests that the canary serves in each step. Default: 200."
         );
+        var drop = command.Option<double?>(
+            "--max-quality-drop DROP",
+            "Also roll the canary back if its outcomes are worse by more than this. Default: outcomes decide nothing."
+        );
+        var metric = command.Option<string?>(
+            "--quality-metric METRIC",
+            "The metric that --max-quality-drop limits, such as accuracy. Default: the task's main metric."
+        );
+        var feedback = command.Option<long?>(
+            "--min-feedback N",
+            "The fewest outcomes of each version that a canary step waits for. Default: 100."
+        );
         command.Validates(result =>
         {
             if (
@@ -183,6 +195,13 @@ internal static class ComparisonCommands
                 && (result.GetResult(hold) ?? result.GetResult(requests)) is not null
             )
                 result.AddError("--hold and --min-requests require --canary.");
+            if (result.GetResult(steps) is null && result.GetResult(drop) is not null)
+                result.AddError("--max-quality-drop requires --canary.");
+            if (
+                result.GetResult(drop) is null
+                && (result.GetResult(metric) ?? result.GetResult(feedback)) is not null
+            )
+                result.AddError("--quality-metric and --min-feedback require --max-quality-drop.");
         });
 
         return session =>
@@ -193,6 +212,9 @@ internal static class ComparisonCommands
                         ["steps"] = Array.ConvertAll(fractions.Split(','), ReadFraction),
                         ["hold"] = session.Get(hold),
                         ["min_requests"] = session.Get(requests),
+                        ["max_quality_drop"] = session.Get(drop),
+                        ["quality_metric"] = session.Get(metric),
+                        ["min_feedback"] = session.Get(feedback),
                     }
                 )
                 : null;

@@ -80,6 +80,12 @@ internal static class ModelWatchCommands
             if (total.Outliers is { } outliers)
                 session.Line($"Outlier rows: {outliers}");
             OutOfDistribution(session, version);
+            foreach (var rejection in total.Rejections ?? [])
+                session.Line(
+                    $"Rejected because {Rejections.Describe(rejection)}: {Plurals.Count(rejection.Requests, "request")}, {Plurals.Count(rejection.Rows, "table row")}"
+                );
+            foreach (var change in version.Changes ?? [])
+                session.Line($"No alert: {change}");
             foreach (var problem in version.Problems)
                 session.Line(problem);
         }
@@ -89,7 +95,11 @@ internal static class ModelWatchCommands
             Quality(session, watch);
         if (watch.Alerts.Count > 0)
         {
-            foreach (var alerts in watch.Alerts.GroupBy(alert => alert.Version))
+            foreach (
+                var alerts in watch
+                    .Alerts.Where(alert => alert.Kind is null)
+                    .GroupBy(alert => alert.Version)
+            )
                 session.Line($"{watch.Model}@{alerts.Key}: {AlertText.Summarize(alerts)}");
             Table(session, watch.Alerts);
         }
@@ -132,6 +142,10 @@ internal static class ModelWatchCommands
         );
         foreach (var quality in watch.Quality.Where(q => q.Version is not null))
         {
+            if (QualityText.DescribeOutcomes(quality) is { } outcomes)
+                session.Line(
+                    $"{watch.Model}@{quality.Version}: {outcomes}{(quality.TestScore is { } test ? $" Test score: {test.Name} {QualityText.FormatValue(test)}." : "")}"
+                );
             foreach (var steps in QualityText.ListSteps(quality.Total))
                 session.Line($"{watch.Model}@{quality.Version}, {steps}");
         }
@@ -149,7 +163,33 @@ internal static class ModelWatchCommands
             );
     }
 
-    private static void Table(CliSession session, IReadOnlyList<AlertSnapshot> alerts) =>
+    private static void Table(CliSession session, IReadOnlyList<AlertSnapshot> alerts)
+    {
+        foreach (var alert in alerts.Where(alert => alert.Kind is not null))
+        {
+            string[] facts =
+            [
+                alert.ClearedAt is { } cleared ? $"cleared {TextFormat.Time(cleared)}" : "active",
+                $"{alert.Severity}",
+                $"since {TextFormat.Time(alert.Since!.Value)}",
+                AlertText.DescribeEffect(alert),
+            ];
+            session.Line(
+                $"{alert.Model}@{alert.Version}, {AlertText.DescribeCause(alert)}: {string.Join(", ", facts.Where(fact => fact.Length > 0))}"
+            );
+            session.Line($"  {alert.Message} {alert.Reason}".TrimEnd());
+        }
+
+        var ofRules = alerts.Where(alert => alert.Kind is null).ToList();
+        if (ofRules.Count > 0 || alerts.Count == 0)
+            RuleTable(session, ofRules);
+        foreach (
+            var alert in ofRules.Where(alert => alert is { Message: not null, ClearedAt: null })
+        )
+            session.Line($"note on {alert.Rule}: {alert.Message}");
+    }
+
+    private static void RuleTable(CliSession session, IReadOnlyList<AlertSnapshot> alerts) =>
         session.Table(
             alerts,
             ("alert", a => a.Rule),

@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Serving;
 
 namespace OrleansMl.Cli.Models;
 
@@ -9,12 +10,23 @@ namespace OrleansMl.Cli.Models;
 internal static class PolicyFile
 {
     /// <summary>Reads a policy from a file, or from standard input for <c>-</c>.</summary>
+    /// <param name="kept">The policy that supplies the sections which the file omits; null if they are unset.</param>
     /// <exception cref="InvalidInputException">The text is not a valid policy.</exception>
-    public static async Task<ServingPolicy> ReadAsync(CliSession session, string path)
+    public static async Task<ServingPolicy> ReadAsync(
+        CliSession session,
+        string path,
+        ServingPolicy? kept = null
+    )
     {
         var text = await TextFiles.ReadAsync(session, path);
         return TextFiles.ReadJson(
-            () => DocumentJson.Read<ServingPolicy>(Policy(text)),
+            () =>
+                kept is null
+                    ? DocumentJson.Read<ServingPolicy>(Policy(text))
+                    : ServingPolicySections.Replace(
+                        kept,
+                        DocumentJson.Read<Dictionary<string, JsonElement>>(Policy(text)) ?? []
+                    ),
             $"'{path}' is not a valid serving policy (see examples/serving/serving-canary.json)"
         );
     }

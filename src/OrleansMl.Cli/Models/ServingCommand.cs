@@ -28,9 +28,14 @@ internal static class ServingCommand
             "--force",
             "Replace the policy even if a serving silo can't load one of the policy's model versions."
         );
+        var merge = command.Option<bool>(
+            "--merge",
+            "Replace only the sections that the file has, and keep the others, such as a running canary. A section that is null is removed."
+        );
         command.Examples(
             "oml model serving fashion > policy.json",
-            "oml model serving fashion policy.json --expected 3"
+            "oml model serving fashion policy.json --expected 3",
+            "oml model serving fashion watch.json --merge"
         );
         return command.Runs(async session =>
         {
@@ -43,12 +48,15 @@ internal static class ServingCommand
                 return ExitCodes.Done;
             }
 
-            var policy = await PolicyFile.ReadAsync(session, path);
-            var previous = await FindPolicyAsync(session, name);
+            var current = session.Get(merge)
+                ? await session.Client.Models.GetServingAsync(name, session.Stopping)
+                : null;
+            var policy = await PolicyFile.ReadAsync(session, path, current?.Policy);
+            var previous = current is null ? await FindPolicyAsync(session, name) : null;
             var set = await session.Client.Models.SetServingAsync(
                 name,
                 policy,
-                session.Get(expected),
+                session.Get(expected) ?? current?.Revision,
                 session.Get(force),
                 session.Stopping
             );
@@ -57,7 +65,7 @@ internal static class ServingCommand
                 session.Note($"warning: {warning}");
             foreach (var section in LiveSections(previous).Except(LiveSections(policy)))
                 session.Note(
-                    $"warning: '{section}' is now turned off, because the file omits it and replaces the whole serving policy."
+                    $"warning: '{section}' is now turned off, because the file omits it and replaces the whole serving policy. To keep other sections, use --merge."
                 );
             return ExitCodes.Done;
         });

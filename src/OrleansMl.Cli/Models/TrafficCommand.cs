@@ -123,7 +123,7 @@ internal static class TrafficCommand
                 };
             }
 
-            // Quality monitoring needs prediction IDs, which only a model with a traffic section issues.
+            // Quality monitoring still uses the feedback window and the aliases.
             if (traffic is null && now.Policy is { Watch.Quality: not null, Traffic: { } kept })
                 traffic = kept with { Split = [], Canary = null, Bandit = null, Shadow = null };
 

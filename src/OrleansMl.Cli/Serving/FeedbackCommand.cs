@@ -13,7 +13,7 @@ internal static class FeedbackCommand
     {
         var command = new Command(
             "feedback",
-            "Report the actual outcomes of predictions. Only one outcome is recorded per prediction."
+            "Report the actual outcomes of predictions. Only the first outcome of a prediction counts, unless it is corrected."
         );
         var model = command.Argument<string>("MODEL", "The model's name.");
         var prediction = command.Option<string?>(
@@ -27,6 +27,10 @@ internal static class FeedbackCommand
         var file = command.Option<string?>(
             "--file FILE",
             "A file with a JSON array of outcomes. Use '-' to read standard input. Each outcome is an object with the prediction ID in 'prediction'. As ground truth, add 'label' (the true class), 'actual' (the true number or grade) or 'spans' (the true entities). If the request had several rows, give the row's index in 'row' (default 0). As a reward for traffic experiments, add 'value' (higher is better). If you report only a 'value', you can omit the prediction ID. In that case, set 'version' to the model version and 'id' to any unique string."
+        );
+        var correct = command.Option<bool>(
+            "--correct",
+            "Replace the outcomes that were reported earlier for the same rows."
         );
         command.Examples(
             "oml model feedback fashion --prediction 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7 --value 1",
@@ -54,7 +58,18 @@ internal static class FeedbackCommand
                     },
                 ];
             var total = new FeedbackResult();
-            foreach (var batch in outcomes.Chunk(Batch))
+            foreach (
+                var batch in outcomes
+                    .Select(outcome =>
+                        session.Get(correct) && outcome is not null
+                            ? outcome with
+                            {
+                                Correction = true,
+                            }
+                            : outcome!
+                    )
+                    .Chunk(Batch)
+            )
             {
                 var response = await session.Client.Models.SendFeedbackAsync(
                     session.Get(model),
@@ -66,6 +81,7 @@ internal static class FeedbackCommand
                     Counted = total.Counted + response.Counted,
                     Repeated = total.Repeated + response.Repeated,
                     Late = total.Late + response.Late,
+                    Corrected = total.Corrected + response.Corrected,
                     Quality = Add(total.Quality, response.Quality),
                 };
             }
@@ -92,6 +108,7 @@ internal static class FeedbackCommand
                 Joined = first.Joined + second.Joined,
                 Repeated = first.Repeated + second.Repeated,
                 Unknown = first.Unknown + second.Unknown,
+                Corrected = first.Corrected + second.Corrected,
                 Warning = first.Warning ?? second.Warning,
             };
 
@@ -105,6 +122,8 @@ internal static class FeedbackCommand
             session.Line(
                 $"ground truth: {quality.Joined} joined with predictions, {quality.Repeated} already reported, {quality.Unknown} without a stored prediction"
             );
+        if (Math.Max(total.Corrected, total.Quality?.Corrected ?? 0) is > 0 and var corrected)
+            session.Line($"{corrected} corrected");
     }
 
     private static async Task<IReadOnlyList<OutcomeReport>> ReadAsync(

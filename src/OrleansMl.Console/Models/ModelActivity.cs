@@ -24,6 +24,12 @@ public sealed record ModelActivity(
     /// <summary>Whether more requests fail than is normal.</summary>
     public bool IsFailing => FailedShare >= FailureRateThreshold;
 
+    /// <summary>Whether so many requests are invalid that their callers need attention.</summary>
+    public bool IsRejecting =>
+        Calls.Rejected
+        >= Math.Max(Rejections.MinCount, Rejections.AlertFraction * (Count + Calls.Rejected));
+
     /// <summary>Whether the model needs attention.</summary>
-    public bool HasProblems => Alerts is not null || Problem is not null || IsFailing;
+    public bool HasProblems =>
+        Alerts is not null || Problem is not null || IsFailing || IsRejecting;
 }

@@ -42,7 +42,20 @@ public sealed record ModelHealth(string Kind, string Label, string Sentence)
                 "requests failing",
                 $"{DisplayFormat.Share(activity.FailedShare)} of {requests} failed. {alerts}".TrimEnd()
             ),
-            { Alerts: { } raised } => new("warn", LabelOf(raised), alerts),
+            { IsRejecting: true }
+                when activity.Alerts?.Newest.Any(alert => alert.Kind is AlertKinds.Rejections)
+                    != true => new(
+                "bad",
+                "requests rejected",
+                $"{DisplayFormat.Count(activity.Calls.Rejected)} of {DisplayFormat.Count(activity.Count + activity.Calls.Rejected)} requests in the last five minutes were rejected, the latest because {activity.Calls.LastRejection}. {alerts}".TrimEnd()
+            ),
+            { Alerts: { } raised } => new(
+                raised.Newest.Any(alert => alert.Severity == AlertSeverities.Critical)
+                    ? "bad"
+                    : "warn",
+                LabelOf(raised),
+                alerts
+            ),
             { Count: 0 } => Idle,
             _ => new("good", "healthy", $"{requests}, and no alerts."),
         };
@@ -50,10 +63,21 @@ public sealed record ModelHealth(string Kind, string Label, string Sentence)
 
     private static string LabelOf(ActiveAlerts alerts)
     {
+        if (
+            alerts.Newest.MaxBy(AlertText.RankOf) is
+            { Kind: { } kind, Measure: not WatchMeasure.MissingDifference }
+        )
+            return kind switch
+            {
+                AlertKinds.Input => "broken input",
+                AlertKinds.Rejections => "requests rejected",
+                AlertKinds.Labels => "suspect labels",
+                _ => "poor quality",
+            };
         if (alerts.Newest.Any(alert => alert.Measure is WatchMeasure.MissingDifference))
             return "missing inputs";
 
-        // Only the newest alerts are listed, and the others may be of any kind.
+        // Only some alerts are listed, and the others may be of any kind.
         if (alerts.Newest.Count(alert => DefaultAlerts.IsDrift(alert.Measure)) == alerts.Count)
             return "drift";
         return alerts.Count == 1 ? "1 alert" : $"{DisplayFormat.Count(alerts.Count)} alerts";

@@ -44,19 +44,23 @@ public sealed record DataReport
     /// </summary>
     public IReadOnlyList<string> UncheckedRelations { get; init; } = [];
 
-    /// <summary>
-    /// A note that explains why some columns were not checked. It names up to ten of the <see cref="UncheckedColumns"/> and up to ten of
-    /// the <see cref="UncheckedRelations"/>. The note is null if both lists are empty.
-    /// </summary>
-    public string? Note =>
-        string.Join("; ", DescribeUnchecked()) is { Length: > 0 } note ? note : null;
+    /// <summary>The columns of data in time order that have drifted without the signature of a fault. Such drift is no anomaly.</summary>
+    public IReadOnlyList<string> DriftedColumns { get; init; } = [];
 
-    private IEnumerable<string> DescribeUnchecked()
+    /// <summary>
+    /// A note that names up to ten each of the <see cref="UncheckedColumns"/>, the <see cref="UncheckedRelations"/> and the
+    /// <see cref="DriftedColumns"/>. The note is null if these lists are empty.
+    /// </summary>
+    public string? Note => string.Join("; ", DescribeLists()) is { Length: > 0 } note ? note : null;
+
+    private IEnumerable<string> DescribeLists()
     {
         if (UncheckedColumns.Count > 0)
             yield return $"not checked for drift: {Quote(UncheckedColumns)} (free text or identifiers, whose values rarely repeat)";
         if (UncheckedRelations.Count > 0)
             yield return $"not checked for relations to other columns: {Quote(UncheckedRelations)} (too different from the earlier rows)";
+        if (DriftedColumns.Count > 0)
+            yield return $"drifted without a sign of a fault: {Quote(DriftedColumns)}";
     }
 
     private static string Quote(IReadOnlyList<string> names) =>

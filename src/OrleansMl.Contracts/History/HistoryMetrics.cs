@@ -9,6 +9,9 @@ public static class HistoryMetrics
     /// <summary>The number of prediction requests that failed because of an error in the cluster. Invalid requests are not counted.</summary>
     public const string Errors = "errors";
 
+    /// <summary>The number of requests that were rejected as invalid. <see cref="Requests"/> leaves them out.</summary>
+    public const string Rejections = "rejections";
+
     /// <summary>Requests per second.</summary>
     public const string RequestRate = "request_rate";
 

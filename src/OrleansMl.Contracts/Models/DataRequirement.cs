@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Contracts.Models;
@@ -24,4 +25,9 @@ public sealed record DataRequirement
     /// <summary>The dataset column or feature that supplies each of the model's inputs.</summary>
     [Id(2)]
     public required IReadOnlyList<InputSource> Inputs { get; init; }
+
+    /// <summary>The columns that <c>input_features: all</c> or <c>except</c> left out. A JSON row may contain them. Null if there are none.</summary>
+    [Id(3)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? IgnoredColumns { get; init; }
 }

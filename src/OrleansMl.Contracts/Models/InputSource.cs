@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Contracts.Models;
@@ -18,4 +19,9 @@ public sealed record InputSource
     /// <summary>The feature that the feature store supplies for this column; null if the column comes directly from the input data.</summary>
     [Id(2)]
     public FeatureOrigin? Feature { get; init; }
+
+    /// <summary>Null unless the input is a number. Versions with a privacy guarantee, and those of release 0.7.0 or earlier, have none.</summary>
+    [Id(3)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PlausibleRange? Plausible { get; init; }
 }

@@ -71,6 +71,11 @@ public sealed record ModelSignature
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TimeStep { get; init; }
 
+    /// <inheritdoc cref="DataRequirement.IgnoredColumns"/>
+    [Id(24)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? IgnoredColumns { get; init; }
+
     /// <summary>Returns the class label that corresponds to a value of the output <see cref="LabelOutput"/>.</summary>
     public string LabelOf(string value)
     {

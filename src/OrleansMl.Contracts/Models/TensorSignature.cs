@@ -130,4 +130,9 @@ public sealed record TensorSignature
     [Id(46)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ContinuesTime { get; init; }
+
+    /// <summary>The values beyond which a prediction gets a note. Set only in the signature that a served version describes to its callers.</summary>
+    [Id(47)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PlausibleRange? Plausible { get; init; }
 }

@@ -12,13 +12,25 @@ public readonly record struct RecentCalls(
     [property: Id(2)] long SlowestNanoseconds
 )
 {
+    /// <summary>The number of requests that were rejected as invalid.</summary>
+    [Id(3)]
+    public long Rejected { get; init; }
+
+    /// <summary>The reason of a recent rejection, in words; null if there is none.</summary>
+    [Id(4)]
+    public string? LastRejection { get; init; }
+
     /// <summary>Combines the statistics of two silos or versions.</summary>
     public static RecentCalls operator +(RecentCalls a, RecentCalls b) =>
         new(
             a.Answered + b.Answered,
             a.Failed + b.Failed,
             Math.Max(a.SlowestNanoseconds, b.SlowestNanoseconds)
-        );
+        )
+        {
+            Rejected = a.Rejected + b.Rejected,
+            LastRejection = a.Rejected >= b.Rejected ? a.LastRejection : b.LastRejection,
+        };
 
     /// <summary>Combines the statistics of two silos or versions.</summary>
     public static RecentCalls Add(RecentCalls a, RecentCalls b) => a + b;

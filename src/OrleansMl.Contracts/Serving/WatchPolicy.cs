@@ -83,10 +83,17 @@ public sealed record WatchPolicy
     public OutOfDistributionPolicy? OutOfDistribution { get; init; }
 
     /// <summary>
-    /// Whether to enable the built-in alerts on missing values and input drift. A rule in <see cref="Alerts"/> replaces the
-    /// corresponding built-in alert. The built-in alerts are enabled if the setting is null.
+    /// Whether to enable the built-in alerts on broken inputs, rejected requests, quality and labels. They are enabled if the setting is null.
     /// </summary>
     [Id(12)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? DefaultAlerts { get; init; }
+
+    /// <summary>
+    /// Whether the built-in alerts are those of release 0.7.0 instead: any large drift of an input, and any large increase in its missing
+    /// values. Null means false.
+    /// </summary>
+    [Id(13)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? LegacyAlerts { get; init; }
 }

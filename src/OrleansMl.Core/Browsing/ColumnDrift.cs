@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Incidents;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Validation;
 

@@ -83,6 +83,14 @@ public sealed record ColumnBatch
         return joined;
     }
 
+    /// <summary>Reads a row's value as a number; NaN if it is missing or of another kind.</summary>
+    public double NumberAt(int row) =>
+        Missing?[row] == true ? double.NaN
+        : Numbers is { } numbers ? numbers[row]
+        : Integers is { } integers ? integers[row]
+        : Booleans is { } flags ? (flags[row] ? 1 : 0)
+        : double.NaN;
+
     /// <summary>Marks a row as missing, if the batch can represent that.</summary>
     public void SetMissing(int row)
     {

@@ -69,6 +69,8 @@ public sealed partial class FlowPlan
                     $"triggers[{i}]",
                     "expected exactly one of the keys 'dataset', 'flow', 'alert' or 'topic'; use a separate trigger for each."
                 );
+            else if (document.Triggers[i] is { Kinds: not null, Alert: null })
+                reading.ReportKey($"triggers[{i}]", "'kinds' applies only to the key 'alert'.");
         }
         if (document.Parameters is { IsMapping: false })
             reading.ReportKey(Parameters, "expected a mapping of names to values.");

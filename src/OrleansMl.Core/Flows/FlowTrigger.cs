@@ -23,9 +23,14 @@ public sealed record FlowTrigger : IUsesResources
     public string? Flow { get; init; }
 
     /// <summary>An alert of a model.</summary>
-    [Key("Start the flow when an alert is raised for this model.", Unset = "none")]
+    [Key("Start the flow when this model gets an alert of one of the 'kinds'.", Unset = "none")]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? Alert { get; init; }
+
+    /// <summary>The kinds of alerts that count.</summary>
+    [Key("The kinds of alerts that start the flow.", Unset = "rule and drift")]
+    [Count(1, 6)]
+    public IReadOnlyList<AlertTriggerKind>? Kinds { get; init; }
 
     /// <summary>An event of a topic.</summary>
     [Key(
@@ -41,6 +46,9 @@ public sealed record FlowTrigger : IUsesResources
         : Flow is not null ? Notices.Flow(Flow)
         : Topic is not null ? Notices.Topic(Topic)
         : Notices.Alert(Alert!);
+
+    /// <summary>The key under which a flow remembers how far it has followed the trigger.</summary>
+    public string Key => Kinds is null ? Subject : $"{Subject}/{string.Join(',', Kinds.Order())}";
 
     internal int Count => new[] { Dataset, Flow, Alert, Topic }.Count(key => key is not null);
 

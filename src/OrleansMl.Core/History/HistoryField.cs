@@ -62,4 +62,7 @@ public enum HistoryField
 
     /// <summary>The size of stored artifacts.</summary>
     StoredBytes = 19,
+
+    /// <summary>A count of requests that were rejected as invalid.</summary>
+    Rejections = 20,
 }

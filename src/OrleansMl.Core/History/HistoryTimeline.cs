@@ -163,6 +163,7 @@ public sealed class HistoryTimeline
         [
             requests,
             errors,
+            Counts(HistoryMetrics.Rejections, HistoryField.Rejections),
             Rate(HistoryMetrics.RequestRate, requests),
             Rate(HistoryMetrics.ErrorRate, errors),
             new HistorySeries

@@ -10,10 +10,50 @@ public static class AlertText
 {
     private const int MaxNamed = 3;
     private const int MaxRules = 3;
+    private const int MaxDiagnoses = 2;
     private const int MaxNameLength = 60;
 
-    /// <summary>Describes one or more active alerts in a sentence, missing values first.</summary>
+    /// <summary>Describes one or more active alerts in a few sentences, the most severe first.</summary>
     public static string Summarize(IEnumerable<AlertSnapshot> alerts)
+    {
+        var byDiagnosis = alerts.ToLookup(alert => alert.Kind is not null);
+        var diagnoses = byDiagnosis[true].OrderByDescending(RankOf).ToList();
+        string[] sentences =
+        [
+            .. diagnoses.Take(MaxDiagnoses).Select(alert => alert.Message!),
+            diagnoses.Count > MaxDiagnoses
+                ? $"More alerts are active: {diagnoses.Count - MaxDiagnoses}."
+                : "",
+            SummarizeRules(byDiagnosis[false]),
+        ];
+        return string.Join(' ', sentences.Where(sentence => sentence.Length > 0));
+    }
+
+    /// <summary>Returns how urgent an alert is. That of a user's rule counts as a warning.</summary>
+    public static int RankOf(AlertSnapshot alert) =>
+        alert.Severity switch
+        {
+            AlertSeverities.Critical => 2,
+            AlertSeverities.Low => 0,
+            _ => 1,
+        };
+
+    /// <summary>Describes an alert's effect, such as <c>loss +16% (estimated)</c>; empty if it has none.</summary>
+    public static string DescribeEffect(AlertSnapshot alert) =>
+        alert switch
+        {
+            { Kind: AlertKinds.Rejections } => "no prediction (measured)",
+            { Effect: { } effect } => string.Create(
+                CultureInfo.InvariantCulture,
+                $"loss {100 * effect:+#,0;-#,0;+0}% ({(alert.IsEffectMeasured == true ? "measured" : "estimated")})"
+            ),
+            _ => "",
+        };
+
+    /// <summary>Returns a diagnosed cause as a few words; null for the alert of a rule.</summary>
+    public static string? DescribeCause(AlertSnapshot alert) => alert.Cause?.Replace('_', ' ');
+
+    private static string SummarizeRules(IEnumerable<AlertSnapshot> alerts)
     {
         var rules = alerts
             .GroupBy(alert => alert.Rule)

@@ -4,8 +4,8 @@ using OrleansMl.Contracts.Serving.Watching;
 namespace OrleansMl.Core.Monitoring;
 
 /// <summary>
-/// The alerts that a monitored model has without configuration. Each threshold is a difference that matters in practice, raised
-/// by what sampling noise can cause with the rows at hand, so requests that resemble the reference raise none.
+/// The default rules on drift and missing values. Each threshold is a difference that matters in practice, raised by what sampling noise can
+/// cause with the rows at hand. For an input that is checked for incidents, they are silent: they start flows, but raise no alert.
 /// </summary>
 public static class DefaultAlerts
 {
@@ -18,6 +18,7 @@ public static class DefaultAlerts
     /// <summary>The PSI that conventionally marks a large shift.</summary>
     public const double LargePsi = 0.25;
 
+    private const string NoSeverity = "none";
     private const double LargeMissingDifference = 0.1;
     private const double AllMissing = 0.999;
 
@@ -37,6 +38,15 @@ public static class DefaultAlerts
         ArgumentNullException.ThrowIfNull(alert);
         return alert.Rule is MissingValues or InputDrift;
     }
+
+    /// <summary>Returns whether an alert only starts flows.</summary>
+    public static bool IsSilent(AlertSnapshot alert) => alert.Severity == NoSeverity;
+
+    public static AlertSnapshot Silence(AlertSnapshot alert) =>
+        alert with
+        {
+            Severity = NoSeverity,
+        };
 
     /// <summary>Checks the inputs for which the policy has no rule on missing values.</summary>
     internal static void CheckMissingValues(

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Incidents;
 using static System.FormattableString;
 
 namespace OrleansMl.Core.Monitoring;
@@ -60,6 +61,9 @@ public sealed record FeatureProfile
     /// <summary>The bin of each of the reference's categories.</summary>
     public FrozenDictionary<string, int> CategoryBins { get; init; } =
         FrozenDictionary<string, int>.Empty;
+
+    /// <summary>The individually counted categories, without their case and punctuation.</summary>
+    internal FrozenSet<string> FoldedCategories { get; init; } = [];
 
     /// <summary>Whether all reference categories are known, so that an unknown one counts as unseen rather than other.</summary>
     public bool CategoriesComplete { get; init; }
@@ -140,9 +144,45 @@ public sealed record FeatureProfile
         : Categories.Count - 2;
 
     /// <summary>Returns a bin's display label.</summary>
-    public string Label(int bin) =>
-        IsCategory ? Categories[bin]
-        : bin == 0 ? Invariant($"(-∞, {Edges[0]:G6}]")
-        : bin == Edges.Count ? Invariant($"({Edges[^1]:G6}, ∞)")
-        : Invariant($"({Edges[bin - 1]:G6}, {Edges[bin]:G6}]");
+    public string Label(int bin)
+    {
+        if (IsCategory)
+            return Categories[bin];
+
+        var lower = bin == 0 ? "(-∞" : FormatEdge(Edges[bin - 1], "(", "[", isUpper: false);
+        var upper = bin == Edges.Count ? "∞)" : FormatEdge(Edges[bin], "]", ")", isUpper: true);
+        var isOneValue =
+            bin > 0 && bin < Edges.Count && Math.BitIncrement(Edges[bin - 1]) == Edges[bin];
+        return isOneValue ? Invariant($"[{Edges[bin]:G6}]") : $"{lower}, {upper}";
+    }
+
+    /// <summary>Returns the column as the incident detector sees it.</summary>
+    /// <param name="isOpaque">Whether its values say nothing, even if they are neither identifiers nor free text.</param>
+    internal SampledColumn ToSampled(bool isOpaque)
+    {
+        var name = Column ?? Name;
+        return
+            isOpaque
+            || IsFreeText()
+            || (IsCategory ? Categories.Count <= 2 : ColumnNameHints.IsIdentifier(name))
+            ? new(name) { IsOpaque = true }
+            : new(name) { Categories = IsCategory ? [.. Categories.SkipLast(2)] : [] };
+    }
+
+    /// <summary>Returns a category's code in <see cref="ToSampled"/>.</summary>
+    internal int CodeOf(string category) =>
+        !CategoryBins.ContainsKey(category)
+        && FoldedCategories.Contains(SampledColumn.Fold(category))
+            ? Categories.Count
+            : BinOf(category);
+
+    // An edge just below a value stands for "less than" that value.
+    private static string FormatEdge(double edge, string exact, string below, bool isUpper)
+    {
+        var next = Math.BitIncrement(edge);
+        var isBelow = Invariant($"{next:R}").Length < Invariant($"{edge:R}").Length - 2;
+        var number = Invariant($"{(isBelow ? next + 0 : edge):G6}");
+        var bracket = isBelow ? below : exact;
+        return isUpper ? number + bracket : bracket + number;
+    }
 }

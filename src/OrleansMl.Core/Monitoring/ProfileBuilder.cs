@@ -8,9 +8,11 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Incidents;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Monitoring.Descriptors;
 using OrleansMl.Core.Monitoring.Distance;
+using OrleansMl.Core.Monitoring.Inputs;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Tasks;
 
@@ -93,6 +95,7 @@ public static class ProfileBuilder
         {
             Packed = ReferenceEquals(signature, version.Signature) ? null : version.Signature,
             Distance = distance,
+            Sampling = SamplePlan.Of(version.Signature, signature, features, columns, reference),
             Described = [.. signature.Inputs.Where(DescriptorPlan.Covers)],
             Descriptors = descriptors,
         };
@@ -332,6 +335,11 @@ public static class ProfileBuilder
             IsCategory = true,
             Categories = [.. own.Select(v => v.Value), FeatureProfile.Other, FeatureProfile.Unseen],
             CategoryBins = bins.ToFrozenDictionary(),
+            FoldedCategories =
+            [
+                .. own.Select(v => SampledColumn.Fold(v.Value))
+                    .Where(folded => folded.Any(char.IsLetter)),
+            ],
             CategoriesComplete = isComplete,
             Singletons = values.Count(value => value.Count == 1),
             Expected = rows == 0 ? [] : [.. own.Select(v => v.Count), others, 0],

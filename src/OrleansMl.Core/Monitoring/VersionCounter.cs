@@ -48,15 +48,7 @@ public sealed class VersionCounter(
             call = Describe(call);
         lock (_gate)
         {
-            // A window closed elsewhere is final, so a late call counts in the next one.
-            var number = Math.Max(profile.WindowOf(call.At), _durable + 1);
-            if (!_windows.TryGetValue(number, out var window))
-            {
-                window = new WindowCounter(profile, number);
-                _windows[number] = window;
-                while (_windows.Count > limit)
-                    _windows.Remove(_windows.First().Key);
-            }
+            var window = WindowAt(call.At);
             var rows = window.Add(call, outliers, _scores);
             if (distant is not null)
             {
@@ -65,6 +57,12 @@ public sealed class VersionCounter(
             }
             return outliers is null ? 0 : AddOutliers(call, outliers, rows, window);
         }
+    }
+
+    public void Add(RejectionCount rejection, DateTimeOffset at)
+    {
+        lock (_gate)
+            WindowAt(at).Add(rejection);
     }
 
     /// <summary>Returns the current counts of all unpersisted windows, or null if there are none.</summary>
@@ -103,6 +101,20 @@ public sealed class VersionCounter(
             while (_windows.Count > 0 && _windows.First().Key <= window)
                 _windows.Remove(_windows.First().Key);
         }
+    }
+
+    private WindowCounter WindowAt(DateTimeOffset at)
+    {
+        // A window closed elsewhere is final, so a late call counts in the next one.
+        var number = Math.Max(profile.WindowOf(at), _durable + 1);
+        if (_windows.TryGetValue(number, out var window))
+            return window;
+
+        window = new WindowCounter(profile, number);
+        _windows[number] = window;
+        while (_windows.Count > limit)
+            _windows.Remove(_windows.First().Key);
+        return window;
     }
 
     private WatchedCall Describe(WatchedCall call)

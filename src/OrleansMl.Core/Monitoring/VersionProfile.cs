@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Monitoring.Descriptors;
 using OrleansMl.Core.Monitoring.Distance;
+using OrleansMl.Core.Monitoring.Inputs;
 using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Monitoring;
@@ -30,6 +31,9 @@ public sealed record VersionProfile(
 
     /// <summary>How rows far from the reference are detected; null if the policy does not ask for it, or if it is impossible.</summary>
     public DistancePlan? Distance { get; init; }
+
+    /// <summary>The inputs that are checked for incidents; null if none has a history.</summary>
+    public SamplePlan? Sampling { get; init; }
 
     /// <summary>The inputs that take image files or tokenized text. Their own features count only sizes and missing values.</summary>
     public IReadOnlyList<TensorSignature> Described { get; init; } = [];

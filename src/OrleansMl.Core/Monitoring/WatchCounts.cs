@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Monitoring;
 /// <summary>Merges counts across silos and windows. Order-independent, except for rounding in sums of values.</summary>
 public static class WatchCounts
 {
-    /// <summary>Adds two counts of the same profile. The result has the later window's number.</summary>
+    /// <summary>Adds two counts of the same profile. The result has the later window's number, and no sample.</summary>
     public static WindowCounts Add(WindowCounts a, WindowCounts b)
     {
         ArgumentNullException.ThrowIfNull(a);
@@ -25,6 +25,7 @@ public static class WatchCounts
             MeasuredRows = a.MeasuredRows + b.MeasuredRows,
             OutOfDistribution = a.OutOfDistribution + b.OutOfDistribution,
             Features = [.. a.Features.Zip(b.Features, Add)],
+            Rejections = Rejections.Add(a.Rejections, b.Rejections),
         };
     }
 

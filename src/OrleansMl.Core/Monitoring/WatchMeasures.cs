@@ -82,6 +82,7 @@ public static class WatchMeasures
             OutOfDistribution = counts.MeasuredRows > 0 ? counts.OutOfDistribution : null,
             OutOfDistributionShare = OutOfDistributionShare(counts),
             AnomalyRate = AnomalyRate(profile, counts),
+            Rejections = counts.Rejections,
             Features =
             [
                 .. profile.Features.Zip(

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Monitoring;
@@ -30,4 +31,7 @@ public sealed record WatchedCall
     public IReadOnlyList<CellNote>? Imputed { get; init; }
 
     public required IReadOnlyList<InferenceTensor> Outputs { get; init; }
+
+    /// <summary>Why the call, or some rows of a table, got no prediction. Such a call has no tensors.</summary>
+    public RejectionCount? Rejection { get; init; }
 }

@@ -1,6 +1,7 @@
 using System.Numerics;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Monitoring.Inputs;
 using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Monitoring;
@@ -18,6 +19,8 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
 
     // Callers rarely change the order of their tensors, so a search starts where the feature was last found.
     private readonly int[] _positions = new int[profile.Features.Count];
+    private InputSampler? _sampler;
+    private IReadOnlyList<RejectionCount>? _rejections;
     private long _calls;
     private long _rows;
     private long _outliers;
@@ -45,8 +48,21 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
                     feature.IsOutput ? null : imputed
                 );
         }
+
+        if (profile.Sampling is { } plan)
+        {
+            _sampler ??= new InputSampler(
+                plan,
+                BitConverter.DoubleToUInt64Bits(CallSampling.Draw(call.CallId))
+                    ^ (ulong)call.At.UtcTicks
+            );
+            _sampler.Add(call, rows, imputed);
+        }
         return rows;
     }
+
+    public void Add(RejectionCount rejection) =>
+        _rejections = Rejections.Add(_rejections, [rejection]);
 
     public void AddOutlier() => _outliers++;
 
@@ -65,6 +81,8 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
             Outliers = _outliers,
             MeasuredRows = _measured,
             OutOfDistribution = _distant,
+            Sample = _sampler?.ToSample(),
+            Rejections = _rejections,
             Features = [.. _features.Select(f => f.ToCounts())],
         };
 

@@ -61,6 +61,29 @@ public readonly record struct LossComparison(double Gain, double StandardError, 
     public bool IsWorse(double confidence, double tolerance = 0) =>
         -Gain > tolerance && Reaches(confidence);
 
+    /// <summary>
+    /// Like <see cref="IsWorse"/>, but valid however often it is asked while rows arrive. It averages the likelihood ratios of some drops
+    /// against none, and by Ville's inequality, an equal candidate ever exceeds 1 / (1 − confidence) with at most the remaining probability.
+    /// </summary>
+    /// <param name="drops">The increases of the loss to look for.</param>
+    public bool IsWorseAtAnyLook(double confidence, double tolerance, IEnumerable<double> drops)
+    {
+        var self = this;
+        return -Gain > tolerance
+            && (
+                StandardError == 0
+                || drops.Average(drop => Math.Exp(self.LogLikelihoodRatio(drop))) * (1 - confidence)
+                    >= 1
+            );
+    }
+
+    /// <summary>Checks by Wald's sequential test that the loss has not risen by as much as a given drop. It is valid at any look too.</summary>
+    public bool RulesOut(double drop, double confidence) =>
+        LogLikelihoodRatio(drop) <= Math.Log(1 - confidence);
+
+    private double LogLikelihoodRatio(double drop) =>
+        drop * (-Gain - (drop / 2)) / (StandardError * StandardError);
+
     private bool Reaches(double confidence)
     {
         if (confidence <= FaceValue)

@@ -14,4 +14,13 @@ public static class ErrorCauses
 
     /// <summary>A native library is not published for this platform.</summary>
     public const string UnsupportedPlatform = "unsupported_platform";
+
+    /// <summary>A request has no value for an input that needs one.</summary>
+    public const string MissingValue = "missing_value";
+
+    /// <summary>A request has a value of the wrong type or shape.</summary>
+    public const string InvalidValue = "invalid_value";
+
+    /// <summary>The model returned NaN or overflowed.</summary>
+    public const string NonFinitePrediction = "non_finite_prediction";
 }

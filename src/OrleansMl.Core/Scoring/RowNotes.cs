@@ -24,6 +24,8 @@ public static class RowNotes
             UnansweredRows = first.UnansweredRows + second.UnansweredRows,
             Unanswered = [.. first.Unanswered.Concat(second.Unanswered).Take(JobNotes.MaxNamed)],
             Imputed = Imputations.Combine(first.Imputed, second.Imputed),
+            ImplausibleValues = first.ImplausibleValues + second.ImplausibleValues,
+            FirstImplausible = first.FirstImplausible ?? second.FirstImplausible,
             UnseenValues = first.UnseenValues + second.UnseenValues,
             Unseen =
             [
@@ -55,6 +57,8 @@ public static class RowNotes
             yield return $"{Count(notes.UnansweredRows, "row has", "rows have")} no prediction{More(notes.UnansweredRows, notes.Unanswered.Count)}: {string.Join("; ", notes.Unanswered)}.";
         if (Imputations.Summarize(notes.Imputed) is { } imputed)
             yield return imputed;
+        if (notes.ImplausibleValues > 0)
+            yield return $"{Count(notes.ImplausibleValues, "value was", "values were")} scored but implausible. For example, {notes.FirstImplausible}.";
         if (notes.UnseenValues > 0)
             yield return $"{Count(notes.UnseenValues, "value was", "values were")} scored but never seen in training{More(notes.UnseenValues, notes.Unseen.Sum(u => u.Rows))}: {string.Join("; ", notes.Unseen)}.";
     }

@@ -27,7 +27,7 @@ public static class ClassScores
         return [.. requested.Union(scores.Select(output => output.Name))];
     }
 
-    /// <summary>Describes the first NaN among a model's class scores; null if there is none, or if the model is not a classifier.</summary>
+    /// <summary>Describes the first NaN among a classifier's scores, or the first overflow of a regression; null if there is none.</summary>
     public static string? FindNaN(ModelSignature signature, IReadOnlyList<InferenceTensor> outputs)
     {
         ArgumentNullException.ThrowIfNull(signature);
@@ -37,6 +37,12 @@ public static class ClassScores
             var output = outputs[i];
             if (HasNaN(output) && IsScore(output.Name, output.Datatype, signature))
                 return Describe(output);
+            if (
+                signature.Task == "regression"
+                && !IsFinite(output)
+                && signature.Outputs.Any(each => each.Name == output.Name && !each.Auxiliary)
+            )
+                return $"the prediction in '{output.Name}' is not a finite number. Check for input values that are far outside the training data.";
         }
         return null;
     }
@@ -59,6 +65,19 @@ public static class ClassScores
             "FP64" => TensorPrimitives.IsNaNAny(MemoryMarshal.Cast<byte, double>(tensor.Data.Span)),
             "FP16" => TensorPrimitives.IsNaNAny(MemoryMarshal.Cast<byte, Half>(tensor.Data.Span)),
             _ => false,
+        };
+
+    private static bool IsFinite(InferenceTensor tensor) =>
+        tensor.Data.IsEmpty
+        || tensor.Datatype switch
+        {
+            "FP32" => TensorPrimitives.IsFiniteAll(
+                MemoryMarshal.Cast<byte, float>(tensor.Data.Span)
+            ),
+            "FP64" => TensorPrimitives.IsFiniteAll(
+                MemoryMarshal.Cast<byte, double>(tensor.Data.Span)
+            ),
+            _ => true,
         };
 
     private static bool IsScore(string name, string datatype, ModelSignature signature)

@@ -85,7 +85,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
     /// <param name="values">The column.</param>
     /// <param name="rows">Which rows to read.</param>
     /// <param name="rejected">Receives the cells that the input cannot take.</param>
-    /// <param name="unseen">Receives the categories that training never saw.</param>
+    /// <param name="unseen">Receives the categories that training never saw, and the implausible numbers.</param>
     /// <param name="imputed">Receives the missing cells that were imputed; null: none are imputed.</param>
     /// <param name="images">The files of an image column.</param>
     public InferenceTensor Read(
@@ -132,12 +132,13 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
             : RowShapes.Fit([.. inner], column.Shape.Aggregate(1L, (product, d) => product * d))!;
     }
 
-    /// <summary>Converts numbers for an FP32 input. Returns null for another input, or if a cell must be rejected or imputed.</summary>
+    /// <summary>Converts numbers for an FP32 input. Returns null for another input, or if a cell must be rejected, imputed or noted.</summary>
     private byte[]? TryReadSingles(ColumnBatch values, ReadOnlySpan<int> rows)
     {
         if (input.Signature.Datatype != "FP32")
             return null;
 
+        var plausible = input.Signature.Plausible;
         var takesMissing = input.Signature.AllowsMissing && _imputed is null;
         var numbers = column.Kind is ColumnKind.Number ? values.Numbers : null;
         var data = new byte[rows.Length * sizeof(float)];
@@ -147,6 +148,8 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
             var row = rows[i];
             singles[i] = (float)(numbers is null ? IntegerOrNaN(values, row) : numbers[row]);
             if (!float.IsFinite(singles[i]) && !(takesMissing && float.IsNaN(singles[i])))
+                return null;
+            if (plausible?.Excludes(singles[i]) == true)
                 return null;
         }
         return data;
@@ -199,11 +202,20 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
                 )
             )
             {
-                rejected.Add(new CellNote(row, column.Name, Reason(values, row, isMissing)));
+                rejected.Add(
+                    new CellNote(row, column.Name, Reason(values, row, isMissing))
+                    {
+                        IsMissing = isMissing,
+                    }
+                );
                 continue;
             }
             if (input.IsUnseen(target[..written]))
                 unseen.Add(new CellNote(row, column.Name, Show(values, row)));
+            else if (input.IsImplausible(target[..written]))
+                unseen.Add(
+                    new CellNote(row, column.Name, Show(values, row)) { IsImplausible = true }
+                );
             else if (cell is not null)
                 repeat = (cell, data.WrittenCount, written);
             data.Advance(written);

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Tensors;
 /// <param name="Rows">The batch indices of the rows that can be scored.</param>
 /// <param name="Tensors">The inputs for those rows; empty if there are none.</param>
 /// <param name="Refused">The first rejection reason for each other row.</param>
-/// <param name="Unseen">Categories not seen in training. Their rows are still scored.</param>
+/// <param name="Unseen">Categories not seen in training, and implausible numbers. Their rows are still scored.</param>
 public sealed record InputRows(
     int[] Rows,
     IReadOnlyList<InferenceTensor> Tensors,

@@ -83,6 +83,11 @@ public sealed class ModelInput
             && !known.Contains(text[..length]);
     }
 
+    /// <summary>Checks whether an encoded number is beyond the input's plausible range.</summary>
+    public bool IsImplausible(ReadOnlySpan<byte> element) =>
+        Signature.Plausible is { } range
+        && range.Excludes(TensorElement.Number(Signature.Datatype, element, 0));
+
     /// <summary>Writes the missing-value marker. Returns false if the input does not allow missing values.</summary>
     public bool TryWriteMissing(Span<byte> target, out int written)
     {

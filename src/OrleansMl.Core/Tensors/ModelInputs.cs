@@ -19,8 +19,12 @@ public sealed class ModelInputs
     private readonly Dictionary<byte[], int> _shadowed = new(Utf8Names.Comparer);
     private readonly List<string> _inputOnlyNames = [];
 
+    private readonly HashSet<string> _ignored;
+
     private ModelInputs(ModelSignature signature)
     {
+        _ignored = [.. signature.IgnoredColumns ?? []];
+
         // Optional inputs apply per request, not per row, and are listed last.
         _inputs =
         [
@@ -77,6 +81,9 @@ public sealed class ModelInputs
     /// <param name="known">A copy of the name that the caller may retain but must not modify.</param>
     public int Find(ReadOnlySpan<byte> name, out byte[]? known) =>
         _places.TryGetValue(name, out known, out var place) ? place : -1;
+
+    /// <summary>Returns whether a name is that of a training column which the model does not use.</summary>
+    public bool Ignores(string column) => _ignored.Contains(column);
 
     /// <summary>Finds an input like <see cref="Find"/>, but prefers an input's own name to another input's column.</summary>
     public int FindByInputName(ReadOnlySpan<byte> name) =>

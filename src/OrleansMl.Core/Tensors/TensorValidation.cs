@@ -41,7 +41,8 @@ public static class TensorValidation
                 throw Error(
                     model,
                     $"unknown input '{tensor.Name}'; expected {Names(signature.Inputs)}.",
-                    ErrorCauses.UnknownInput
+                    ErrorCauses.UnknownInput,
+                    tensor.Name
                 );
             if (ordered[index] is not null)
                 throw Error(model, $"input '{tensor.Name}' was given twice.");
@@ -58,7 +59,9 @@ public static class TensorValidation
             if (ordered[i] is null && !signature.Inputs[i].Optional)
                 throw Error(
                     model,
-                    $"input '{signature.Inputs[i].Name}' is missing; expected {Names(signature.Inputs)}."
+                    $"input '{signature.Inputs[i].Name}' is missing; expected {Names(signature.Inputs)}.",
+                    ErrorCauses.MissingValue,
+                    signature.Inputs[i].Name
                 );
         }
         CheckBatch(model, expected, ordered);
@@ -76,7 +79,9 @@ public static class TensorValidation
         if (tensor.Datatype != expected.Datatype)
             throw Error(
                 model,
-                $"input '{tensor.Name}': expected datatype {expected.Datatype}, got {tensor.Datatype}; send {expected.Datatype}."
+                $"input '{tensor.Name}': expected datatype {expected.Datatype}, got {tensor.Datatype}; send {expected.Datatype}.",
+                ErrorCauses.InvalidValue,
+                tensor.Name
             );
         var shape = tensor.Shape as long[] ?? [.. tensor.Shape ?? []];
         if (shape.Length != input.Shape.Length && !expected.AnyRank)
@@ -136,7 +141,9 @@ public static class TensorValidation
         if (bad is { } found)
             throw Error(
                 model,
-                $"input '{tensor.Name}': expected {found.Expected} values, got {found.Value} at element {found.Index}."
+                $"input '{tensor.Name}': expected {found.Expected} values, got {found.Value} at element {found.Index}.",
+                found.Value is "NaN" ? ErrorCauses.MissingValue : ErrorCauses.InvalidValue,
+                tensor.Name
             );
     }
 
@@ -287,6 +294,7 @@ public static class TensorValidation
     private static InvalidInputException Error(
         ModelVersionId model,
         string message,
-        string? cause = null
-    ) => new($"model {model}: {message}") { Cause = cause };
+        string? cause = null,
+        string? input = null
+    ) => new($"model {model}: {message}") { Cause = cause, Input = input };
 }

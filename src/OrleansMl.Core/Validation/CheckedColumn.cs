@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Incidents;
 using OrleansMl.Core.Monitoring;
 using static System.FormattableString;
 
@@ -9,15 +10,6 @@ namespace OrleansMl.Core.Validation;
 internal sealed class CheckedColumn
 {
     private const int Bins = 10;
-    private const int MinSampleSize = 50;
-
-    /// <summary>A value this many range widths outside the reference range is not sampling noise.</summary>
-    private const double FarRanges = 10;
-
-    /// <summary>The typical range of a few thousand normal samples, in standard deviations.</summary>
-    private const double UsualDeviations = 7;
-
-    private const double MicrosecondsPerYear = 366 * 24 * 3600 * 1e6;
 
     private readonly HashSet<string>? _known;
 
@@ -45,30 +37,17 @@ internal sealed class CheckedColumn
                     .. profile.Edges.Prepend(Math.BitDecrement(least)).Append(most).Distinct(),
                 ],
             };
-            var range = Math.Max(most - least, double.Epsilon);
             Least = expected.Least ?? least;
             Most = expected.Most ?? most;
-            // Heavy-tailed data, such as incomes or town sizes, naturally exceeds the reference range by a lot.
-            var tail = statistics.StandardDeviation is > 0 and var deviation
-                ? range / deviation / UsualDeviations
-                : 1;
-            // Dates advance naturally.
-            var far = Math.Max(
-                FarRanges * range * Math.Clamp(tail * tail, 1, FarRanges),
-                column.Kind is ColumnKind.Date ? MicrosecondsPerYear : 0
-            );
-            // A non-negative column has no lower tail; a value like -999 is a missing-value sentinel.
-            var below =
-                least >= 0
-                && statistics.Count >= MinSampleSize
-                && column.Kind is not ColumnKind.Date
-                    ? Math.Min(0, least - range)
-                    : least - far;
             // Values within the configured bounds are never outliers.
-            FarBelow = Math.Min(Least, Math.Max(below, least - far));
-            FarAbove = Math.Max(Most, most + far);
+            var plausible = PlausibleRanges.Of(statistics, column.Kind is ColumnKind.Date)!;
+            FarBelow = Math.Min(Least, plausible.Low);
+            FarAbove = Math.Max(Most, plausible.High);
         }
         Profile = profile;
+        var isOpaque =
+            !IsSingle || column.Kind is ColumnKind.Date || expected.Moves || expected.Unique;
+        Sampled = profile.ToSampled(isOpaque);
         if (
             expected.Values.Count == 0
             && column.Kind is ColumnKind.Text
@@ -85,6 +64,9 @@ internal sealed class CheckedColumn
     public ColumnExpectation Expected { get; }
 
     public FeatureProfile Profile { get; }
+
+    /// <summary>The column as the incident detector sees it.</summary>
+    public SampledColumn Sampled { get; }
 
     public bool IsCategory => Profile.IsCategory;
 
@@ -117,14 +99,6 @@ internal sealed class CheckedColumn
         : IsCategory ? Profile.Label((int)value)
         : Column.Kind is ColumnKind.Date ? DatasetDates.Format((long)value)
         : Invariant($"{value}");
-
-    /// <summary>Reads a row's value as a number; NaN if missing.</summary>
-    public static double NumberOf(ColumnBatch values, int row) =>
-        values.Missing?[row] == true ? double.NaN
-        : values.Numbers is { } numbers ? numbers[row]
-        : values.Integers is { } integers ? integers[row]
-        : values.Booleans is { } flags ? (flags[row] ? 1 : 0)
-        : double.NaN;
 
     /// <summary>Reads a row's value in this column's category spelling, regardless of the source column's kind; null if missing.</summary>
     /// <param name="column">The row's column.</param>

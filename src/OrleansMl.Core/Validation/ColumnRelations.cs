@@ -1,5 +1,6 @@
 using System.Numerics.Tensors;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Incidents;
 
 namespace OrleansMl.Core.Validation;
 
@@ -116,7 +117,7 @@ internal sealed class ColumnRelations(
     }
 
     // Two time series can move together for months and then diverge. Shuffled values, unlike a time series, are not autocorrelated.
-    private bool IsUnordered(int place) => !TimeOrder.IsAutocorrelated(rows, place);
+    private bool IsUnordered(int place) => !rows.IsAutocorrelated(place);
 
     /// <summary>Measures the drop in correlation between two columns.</summary>
     private double CorrelationDrop(ColumnFeatures one, ColumnFeatures other) =>

@@ -72,7 +72,7 @@ internal sealed class ColumnViolations(CheckedColumn column)
                 values.Tensors?[row]![i]
                 ?? values.Vectors?[at]
                 ?? values.Pixels?[at]
-                ?? CheckedColumn.NumberOf(values, at);
+                ?? values.NumberAt(at);
             if (number < column.Expected.Least || number > column.Expected.Most)
                 OutOfRange.Add(
                     batch,

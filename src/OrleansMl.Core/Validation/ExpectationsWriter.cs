@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Incidents;
 
 namespace OrleansMl.Core.Validation;
 
@@ -36,7 +37,7 @@ public static class ExpectationsWriter
                 (column, i) =>
                     column.Kind is ColumnKind.Date
                     || ColumnNameHints.IsCalendar(column.Name)
-                    || TimeOrder.IsAutocorrelated(rows.Sample, i)
+                    || TimeOrder.DependsOnPosition(rows.Sample.Present(i), rows.Sample.Sorted(i))
             ),
         ];
         var columns = schema.Select(

@@ -1,3 +1,5 @@
+using OrleansMl.Core.Incidents;
+
 namespace OrleansMl.Core.Validation;
 
 /// <summary>A class of numbers whose frequency grew in a way that a ten-bin histogram hides.</summary>

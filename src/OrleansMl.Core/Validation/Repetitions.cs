@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Incidents;
 
 namespace OrleansMl.Core.Validation;
 

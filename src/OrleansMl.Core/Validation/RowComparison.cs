@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Incidents;
 using OrleansMl.Core.Monitoring;
 
 namespace OrleansMl.Core.Validation;
@@ -81,8 +82,12 @@ internal sealed class RowComparison(
         )
             _violations.Add(repeated with { Blocks = true });
 
+        var judged = new DriftSeverity(expected, columns, rows, before, _distances).Apply(
+            _differences,
+            _violations.ConvertAll(violation => violation.Column)
+        );
         var anomalies = _violations
-            .Concat(new DriftSeverity(columns, rows, before, _distances).Apply(_differences))
+            .Concat(judged.Anomalies)
             .Select(expected.WithSeverity)
             .OrderByDescending(anomaly => anomaly.Blocks);
         return new DataReport
@@ -90,6 +95,7 @@ internal sealed class RowComparison(
             Rows = rows.Rows,
             Anomalies = [.. anomalies],
             Columns = [.. _distances.Where(distance => !_unchecked.Contains(distance.Column))],
+            DriftedColumns = judged.Drifted,
             UncheckedColumns = _unchecked,
             UncheckedRelations = expected.Block.Contains(AnomalyKind.Relation)
                 ? [.. skipped.Select(index => columns[index].Column.Name)]

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Incidents;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Numerics;
 
@@ -20,6 +21,9 @@ public sealed class RowCounts
     private readonly DatasetStatistics _statistics;
     private readonly IRowProgram? _conditions;
     private readonly double[] _last;
+
+    /// <summary>The current row, as <see cref="Runs"/> stores it.</summary>
+    private readonly double[] _codes;
     private readonly DuplicateCounter<ulong>? _earlier;
     private ulong _before;
     private ulong _secondPrevious;
@@ -72,6 +76,8 @@ public sealed class RowCounts
         ];
         Broken = [.. Enumerable.Range(0, count).Select(_ => new RowExamples())];
         Sample = new RowSample(columns, rows);
+        Runs = new RunSample(columns.Count, rows);
+        _codes = new double[columns.Count];
         _earlier = earlier;
     }
 
@@ -109,6 +115,8 @@ public sealed class RowCounts
 
     internal RowSample Sample { get; }
 
+    internal RunSample Runs { get; }
+
     internal DuplicateCounter<ulong> Repeated { get; } = new(MaxDistinctRows);
 
     /// <summary>Runs of three consecutive rows, which reveal a duplicated block even where single duplicates are common.</summary>
@@ -141,15 +149,19 @@ public sealed class RowCounts
             for (var i = 0; i < _columns.Count; i++)
             {
                 values[i] = double.NaN;
+                _codes[i] = 0;
                 if (_places[i] >= 0 && _columns[i].Column.Kind is ColumnKind.ImageFile)
                     hash = Mix(hash, AddImageFile(i, batch, row));
                 if (_places[i] < 0 || !_columns[i].IsSingle)
                     continue;
                 (values[i], var own) = Add(i, batch, batch.Columns[_places[i]], row);
                 hash = Mix(hash, own);
+                if (!_columns[i].IsCategory || double.IsNaN(values[i]))
+                    _codes[i] = values[i];
             }
             Rows++;
             Sample.Offer(batch, row, values);
+            Runs.Offer(_codes);
             if (_earlier?.Contains(hash) == true)
                 Known.Add(batch, row, null);
             if (Repeated.Add(hash))
@@ -219,12 +231,13 @@ public sealed class RowCounts
                 Unknown[(index, text)] = RowExamples.Show(batch, row, text);
             var category = column.Profile.BinOf(text);
             Binned[index][category].Add(batch, row, text);
+            _codes[index] = column.Profile.CodeOf(text);
             return (
                 category,
                 ((ulong)text.Length << 32) | (uint)text.GetHashCode(StringComparison.Ordinal)
             );
         }
-        var number = CheckedColumn.NumberOf(values, row);
+        var number = values.NumberAt(row);
         if (double.IsNaN(number))
         {
             counter.AddMissing();

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Incidents;
 
 namespace OrleansMl.Core.Validation;
 
@@ -49,6 +50,10 @@ internal sealed class RowSample
 
     /// <summary>A column's values in ascending order, without the missing ones.</summary>
     public double[] Sorted(int column) => [.. Present(column).Order()];
+
+    /// <inheritdoc cref="TimeOrder.IsAutocorrelated"/>
+    public bool IsAutocorrelated(int column) =>
+        TimeOrder.IsAutocorrelated(Present(column), Sorted(column));
 
     /// <summary>Formats the first few of the given rows with their location and a column's value.</summary>
     public IReadOnlyList<string> Show(int column, IEnumerable<int> rows) =>

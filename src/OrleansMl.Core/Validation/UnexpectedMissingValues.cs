@@ -1,3 +1,5 @@
+using OrleansMl.Core.Incidents;
+
 namespace OrleansMl.Core.Validation;
 
 /// <summary>

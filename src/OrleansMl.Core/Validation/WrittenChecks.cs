@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Incidents;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Validation;

@@ -3,6 +3,7 @@ using Orleans;
 using OrleansMl.Contracts.History;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Gateway.History;
@@ -66,9 +67,11 @@ internal sealed class ModelMarks(IGrainFactory grains, ICatalog catalog)
             $"{(alert.Feature is null ? "" : $"{alert.Feature} of ")}version {alert.Version}"
         );
         yield return new(
-            alert.RaisedAt,
+            alert.Since ?? alert.RaisedAt,
             HistoryMarkKind.Alert,
-            $"Alert {alert.Rule} raised for {subject}"
+            alert.Cause is null
+                ? $"Alert {alert.Rule} raised for {subject}"
+                : $"Alert on {AlertText.DescribeCause(alert)} for {subject}"
         );
         if (alert.ClearedAt is { } cleared)
             yield return new(

@@ -66,6 +66,7 @@ internal sealed class InferenceService(
         ParsedInferenceRequest? parsed = null;
         InferenceResponse response;
         IReadOnlyList<string> labels;
+        InferenceRoute? routed = null;
         var isRunning = false;
         try
         {
@@ -84,6 +85,7 @@ internal sealed class InferenceService(
             if (head != 0)
                 parsed = InferenceRequestReader.Read(json.Span, body[json.Length..], memory);
             var route = await RouteAsync(model, reference, context);
+            routed = route;
             var version = route.Version;
             var signature = await signatures.GetAsync(version, aborted);
             parsed ??= isMedia
@@ -121,6 +123,12 @@ internal sealed class InferenceService(
         catch (Exception error) when (!isRunning || IsRejection(error))
         {
             memory.Release();
+            if (
+                !isRunning
+                && error is InvalidInputException invalid
+                && (routed ?? await FindRouteAsync(model, reference, context)) is { } rejected
+            )
+                RecordRejection(rejected, invalid, context);
             throw;
         }
         memory.Release();
@@ -149,7 +157,15 @@ internal sealed class InferenceService(
     )
     {
         var route = await RouteAsync(model, reference, context);
-        await signatures.CheckDatesAsync(route.Version, request, cancellationToken);
+        try
+        {
+            await signatures.CheckDatesAsync(route.Version, request, cancellationToken);
+        }
+        catch (InvalidInputException error)
+        {
+            RecordRejection(route, error, context);
+            throw;
+        }
         var labels = await LabelsAsync(route.Version, outputs, cancellationToken);
         await limits.ChargeAsync(context, route, request, bytes: -1);
         var response = await PredictAsync(route, request, context, cancellationToken);
@@ -235,6 +251,8 @@ internal sealed class InferenceService(
         catch (Exception error) when (!isRunning || IsRejection(error))
         {
             memory.Release();
+            if (!isRunning && error is InvalidInputException invalid)
+                RecordRejection(route, invalid, context);
             throw;
         }
         memory.Release();
@@ -305,6 +323,29 @@ internal sealed class InferenceService(
                 context.RequestAborted
             )
             : throw RequestException.Invalid($"'{model}' is not a model name.");
+
+    private void RecordRejection(
+        in InferenceRoute route,
+        InvalidInputException error,
+        HttpContext context
+    ) => models.RecordRejection(route with { Served = context.Feature<ServedCall>() }, error);
+
+    // A tensor request is parsed before it is routed, so a malformed one may name no model that exists.
+    private async ValueTask<InferenceRoute?> FindRouteAsync(
+        string model,
+        string reference,
+        HttpContext context
+    )
+    {
+        try
+        {
+            return await RouteAsync(model, reference, context);
+        }
+        catch (Exception error) when (IsRejection(error) || error is UnavailableException)
+        {
+            return null;
+        }
+    }
 
     // The response has no prediction ID, because an ID refers to the rows of a single call.
     private async Task PredictGroupsAsync(

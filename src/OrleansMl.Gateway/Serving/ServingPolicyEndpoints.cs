@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Trust;
@@ -30,6 +31,12 @@ internal static class ServingPolicyEndpoints
             .Audited("model.serving.set", "model", "model")
             .WithSummary("Replace the model's serving policy")
             .Accepts<ServingPolicyRequest>("application/json");
+        models
+            .MapPatch("/{model}/serving", PatchAsync)
+            .Needs(OperationAccess.SetServingPolicy)
+            .Audited("model.serving.set", "model", "model")
+            .WithSummary("Replace some sections of the model's serving policy, and keep the others")
+            .Accepts<ServingPolicyPatch>("application/json");
     }
 
     private static async Task<ServingPolicySnapshot> GetAsync(string model, HttpContext context)
@@ -46,7 +53,49 @@ internal static class ServingPolicyEndpoints
     )
     {
         QueryReading.Name(model, "model");
-        var request = await RequestBodies.ReadJsonAsync<ServingPolicyRequest>(context);
+        return await StoreAsync(
+            model,
+            await RequestBodies.ReadJsonAsync<ServingPolicyRequest>(context),
+            modelRoutes,
+            warmUp,
+            context
+        );
+    }
+
+    private static async Task<ServingPolicySnapshot> PatchAsync(
+        string model,
+        ModelRoutes modelRoutes,
+        VersionWarmUp warmUp,
+        HttpContext context
+    )
+    {
+        var patch = await RequestBodies.ReadJsonAsync<ServingPolicyPatch>(context);
+        var current = await GetAsync(model, context);
+        var request = new ServingPolicyRequest
+        {
+            Policy = ServingPolicySections.Replace(
+                current.Policy,
+                patch.Policy
+                    ?? throw RequestException.Invalid("policy: expected an object, got null.")
+            ),
+            // A concurrent change of another section must not be undone.
+            Expected = patch.Expected ?? current.Revision,
+            CommandId = patch.CommandId,
+            Force =
+                patch.Force
+                || !patch.Policy.Keys.Contains("traffic", StringComparer.OrdinalIgnoreCase),
+        };
+        return await StoreAsync(model, request, modelRoutes, warmUp, context);
+    }
+
+    private static async Task<ServingPolicySnapshot> StoreAsync(
+        string model,
+        ServingPolicyRequest request,
+        ModelRoutes modelRoutes,
+        VersionWarmUp warmUp,
+        HttpContext context
+    )
+    {
         if (!request.Force && request.Policy?.Traffic is { } traffic)
             await WarmAsync(model, traffic, warmUp, context.RequestAborted);
         var grain = context.Grain<IModelServingGrain>(model);

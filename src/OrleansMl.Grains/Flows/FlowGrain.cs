@@ -115,7 +115,10 @@ internal sealed partial class FlowGrain(
         if (previousPlan is not null)
             await causes.ForgetAsync(
                 Name,
-                previousPlan.Document.Triggers.Except(plan.Document.Triggers),
+                previousPlan.Document.Triggers.ExceptBy(
+                    plan.Document.Triggers.Select(trigger => trigger.Subject),
+                    trigger => trigger.Subject
+                ),
                 cancellationToken
             );
         return Snapshot();

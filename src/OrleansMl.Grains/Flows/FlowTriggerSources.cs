@@ -5,12 +5,13 @@ using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Flows;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Grains.Flows;
 
 /// <summary>Handles a flow's triggers other than its schedule: subscribes to their sources and checks them for changes.</summary>
-internal sealed class FlowTriggerSources(IGrainFactory grains)
+internal sealed class FlowTriggerSources(IGrainFactory grains, IClusterUpgrade? upgrade = null)
 {
     /// <summary>Records the current value of each newly added trigger, so that existing data does not start a run.</summary>
     public async Task<IReadOnlyDictionary<string, string>> InitializeLastSeenAsync(
@@ -21,8 +22,8 @@ internal sealed class FlowTriggerSources(IGrainFactory grains)
     {
         var values = new Dictionary<string, string>();
         foreach (var trigger in plan.Document.Triggers)
-            values[trigger.Subject] =
-                seen.GetValueOrDefault(trigger.Subject)
+            values[trigger.Key] =
+                seen.GetValueOrDefault(trigger.Key)
                 ?? (await FindAsync(trigger, "", cancellationToken))?.Seen
                 ?? "";
         return values;
@@ -37,12 +38,9 @@ internal sealed class FlowTriggerSources(IGrainFactory grains)
     {
         foreach (var trigger in triggers)
         {
-            var lastSeen = seen.GetValueOrDefault(trigger.Subject, "");
+            var lastSeen = seen.GetValueOrDefault(trigger.Key, "");
             if (await FindAsync(trigger, lastSeen, cancellationToken) is var (cause, current))
-                return (
-                    cause,
-                    new Dictionary<string, string>(seen) { [trigger.Subject] = current }
-                );
+                return (cause, new Dictionary<string, string>(seen) { [trigger.Key] = current });
         }
         return null;
     }
@@ -165,8 +163,16 @@ internal sealed class FlowTriggerSources(IGrainFactory grains)
             { Dataset: { } dataset } => $"a version of the dataset {dataset}",
             { Topic: { } topic } => $"an event of the topic {topic}",
             { Flow: { } flow } => $"a run of the flow {flow} that succeeds",
+            { Kinds: { } kinds } =>
+                $"an alert of the model {trigger.Alert} ({string.Join(", ", kinds).ToLowerInvariant()})",
             _ => $"an alert of the model {trigger.Alert}",
         };
+
+    private static bool IsOf(AlertTriggerKind kind, AlertSnapshot alert) =>
+        alert.Kind is not null
+            ? alert.Kind.Equals($"{kind}", StringComparison.OrdinalIgnoreCase)
+            : kind
+                == (DefaultAlerts.Includes(alert) ? AlertTriggerKind.Drift : AlertTriggerKind.Rule);
 
     private INoticeBoardGrain Board(FlowTrigger trigger) =>
         grains.GetGrain<INoticeBoardGrain>(trigger.Subject);
@@ -204,10 +210,16 @@ internal sealed class FlowTriggerSources(IGrainFactory grains)
         if (trigger.Topic is not null)
             return null;
 
-        var alerts = await grains
-            .GetGrain<IModelWatchGrain>(trigger.Alert!)
-            .GetAlertsAsync(cancellationToken);
-        var newest = alerts.MaxBy(alert => alert.RaisedAt);
+        // During an upgrade, the monitor may run on the previous release, and silences nothing.
+        var monitor = grains.GetGrain<IModelWatchGrain>(trigger.Alert!);
+        var alerts =
+            upgrade is not null && await upgrade.IsOpenAsync(cancellationToken)
+                ? await monitor.GetAlertsAsync(cancellationToken)
+                : await monitor.GetTriggersAsync(cancellationToken);
+        var kinds = trigger.Kinds ?? [AlertTriggerKind.Rule, AlertTriggerKind.Drift];
+        var newest = alerts
+            .Where(alert => kinds.Any(kind => IsOf(kind, alert)))
+            .MaxBy(alert => alert.RaisedAt);
         return newest is not null && string.CompareOrdinal($"{newest.RaisedAt:u}", seen) > 0
             ? ($"{trigger.Subject}/{newest.Rule}@{newest.RaisedAt:u}", $"{newest.RaisedAt:u}")
             : null;

@@ -31,13 +31,15 @@ internal sealed partial class ModelWatchGrain(
     ModelRoutes routes,
     WatchProfiles profiles,
     QualityMonitor outcomes,
+    InputMonitor inputs,
     QualityGauges gauges,
     IOptions<WatchOptions> options,
     TimeProvider time,
     IGrainContext context,
     ILogger<ModelWatchGrain> logger,
     HistoryRecorder? history = null,
-    Suppressions? suppressions = null
+    Suppressions? suppressions = null,
+    IClusterUpgrade? upgrade = null
 ) : Grain, IModelWatchGrain
 {
     // Keeps the catalog row small.
@@ -54,9 +56,14 @@ internal sealed partial class ModelWatchGrain(
 
     private string Model => this.GetPrimaryKeyString();
 
+    /// <summary>The alerts that users see, newest first.</summary>
+    private IEnumerable<AlertSnapshot> Alerts =>
+        _state.Current.Alerts.Where(alert => !DefaultAlerts.IsSilent(alert)).Reverse();
+
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        if (_state.Current.Unpublished.Count > 0)
+        // Outcomes may have arrived just before a crash.
+        if (_state.Exists)
             EnsureClosingTimer();
         return _state.Current.Alerts.Count > 0 ? _catalog.PublishAsync(Row) : Task.CompletedTask;
     }
@@ -88,6 +95,7 @@ internal sealed partial class ModelWatchGrain(
     public Task OutcomesAsync(CancellationToken cancellationToken)
     {
         _exportedIn = null;
+        _hasUndiagnosedOutcomes = true;
         EnsureClosingTimer();
         return Task.CompletedTask;
     }
@@ -122,20 +130,25 @@ internal sealed partial class ModelWatchGrain(
             Model = Model,
             Versions = versions,
             Quality = QualityPolicies.Of(route.Serving.Policy) is { } quality
-                ? await outcomes.ReadAsync(
+                ? await outcomes.ReadInFullAsync(
                     Model,
+                    route.Serving.Policy,
                     quality,
                     route.Model.Aliases,
                     now,
                     cancellationToken
                 )
                 : [],
-            Alerts = [.. _state.Current.Alerts.Where(a => a.ClearedAt is null).Reverse()],
+            Alerts = [.. Alerts.Where(a => a.ClearedAt is null)],
         };
     }
 
     public Task<IReadOnlyList<AlertSnapshot>> GetAlertsAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<AlertSnapshot>>([.. _state.Current.Alerts.Reverse()]);
+        Task.FromResult<IReadOnlyList<AlertSnapshot>>([.. Alerts]);
+
+    public Task<IReadOnlyList<AlertSnapshot>> GetTriggersAsync(
+        CancellationToken cancellationToken
+    ) => Task.FromResult(_state.Current.Alerts);
 
     private WatchedVersion? Describe(
         VersionProfile profile,
@@ -174,7 +187,13 @@ internal sealed partial class ModelWatchGrain(
                     .Order(StringComparer.Ordinal),
             ],
             Reference = profile.Reference,
-            Problems = [.. profile.Problems, .. current?.Problems ?? stored?.Problems ?? []],
+            Problems =
+            [
+                .. profile.Problems,
+                .. current?.Problems ?? stored?.Problems ?? [],
+                .. new[] { current?.Unreadable }.OfType<string>(),
+            ],
+            Changes = ListChanges(number, stored) is { Count: > 0 } changes ? changes : null,
             Total = Report(total, stored?.Since ?? profile.BeginOf(windows[0].Window), true),
             Windows =
             [
@@ -185,6 +204,18 @@ internal sealed partial class ModelWatchGrain(
                 ? current?.OutOfDistribution(distant.Examples) ?? []
                 : null,
         };
+    }
+
+    private List<string> ListChanges(int version, VersionWatchState? stored)
+    {
+        var active = _state
+            .Current.Alerts.Where(alert => alert.Version == version && alert.ClearedAt is null)
+            .ToList();
+        var broken = active.SelectMany(alert => alert.Inputs ?? []).ToHashSet();
+        var drift = AlertText.Summarize(
+            active.Where(alert => DefaultAlerts.IsSilent(alert) && !broken.Contains(alert.Feature!))
+        );
+        return [.. (stored?.Inputs?.Harmless ?? []).Append(drift).Where(text => text.Length > 0)];
     }
 
     private VersionWatchState? Find(int version, string profile) =>
@@ -216,139 +247,6 @@ internal sealed partial class ModelWatchGrain(
         }
     }
 
-    private void EnsureClosingTimer() =>
-        _closingTimer ??= this.RegisterGrainTimer(
-            CloseAsync,
-            new GrainTimerCreationOptions(_options.ReportPeriod, _options.ReportPeriod)
-            {
-                KeepAlive = true,
-            }
-        );
-
-    /// <summary>Closes the windows that are due and publishes pending notifications.</summary>
-    private async Task CloseAsync(CancellationToken cancellationToken)
-    {
-        var exists = false;
-        try
-        {
-            var route = await routes.GetAsync(Model, cancellationToken);
-            exists = true;
-            _hasPendingOutcomes = false;
-            if (route.Serving.Policy.Watch is { } watch)
-            {
-                await CloseAsync(watch, route.Model);
-                await RaiseEarlyAsync(watch);
-                if (watch.Quality is not null)
-                    await EvaluateQualityAsync(watch, route.Model.Aliases, cancellationToken);
-            }
-            else
-                _open.Clear();
-            await PublishAsync(cancellationToken);
-            await ExportQualityAsync(route, cancellationToken);
-        }
-        catch (NotFoundException) when (!exists)
-        {
-            // The model was deleted, so its open windows can never close.
-            DeactivateOnIdle();
-            return;
-        }
-        catch (Exception error)
-        {
-            LogFailed(error, Model);
-            return;
-        }
-
-        if (
-            _open.Values.All(o => o.IsEmpty)
-            && _state.Current.Unpublished.Count == 0
-            && !_hasPendingOutcomes
-            && _exported.Count == 0
-        )
-        {
-            _closingTimer?.Dispose();
-            _closingTimer = null;
-        }
-    }
-
-    private async Task CloseAsync(WatchPolicy watch, ModelSnapshot model)
-    {
-        var now = time.GetUtcNow();
-        var next = _state.Current;
-        var done = new List<(OpenWindows Open, long Through)>();
-        foreach (var (version, open) in _open)
-        {
-            var through = open.Profile.WindowOf(now - _options.ClosingGrace) - 1;
-            var closed = open.Through(through);
-            if (closed.Count == 0)
-                continue;
-            next = MonitoringWindowClosing.Close(
-                next,
-                open.Profile,
-                watch,
-                version,
-                closed,
-                now,
-                _options,
-                open.Problems
-            );
-            done.Add((open, through));
-        }
-
-        if (done.Count == 0)
-            return;
-
-        await _state.CommitAsync(next);
-        foreach (var (open, through) in done)
-        {
-            // The last window of a deleted model can close after a successor has taken its name.
-            if (model.IsServable(open.Profile.Version.Version))
-                history?.Add(open.Profile, open.Through(through));
-            open.DropThrough(through);
-        }
-    }
-
-    private async Task RaiseEarlyAsync(WatchPolicy watch)
-    {
-        var next = _state.Current;
-        foreach (var open in _open.Values)
-        {
-            // Only the next window to close: its closing would clear an alert that a later window had raised.
-            if (open.Through(long.MaxValue) is [var window, ..])
-                next = MonitoringWindowClosing.RaiseEarly(
-                    next,
-                    open.Profile,
-                    watch,
-                    window,
-                    time.GetUtcNow(),
-                    _options
-                );
-        }
-
-        if (!ReferenceEquals(next, _state.Current))
-            await _state.CommitAsync(next);
-    }
-
-    /// <summary>Evaluates the quality alerts for the outcome windows that have closed.</summary>
-    private async Task EvaluateQualityAsync(
-        WatchPolicy watch,
-        IReadOnlyDictionary<string, int> aliases,
-        CancellationToken cancellationToken
-    )
-    {
-        var before = _state.Current;
-        (var next, _hasPendingOutcomes) = await outcomes.CloseAsync(
-            Model,
-            before,
-            watch,
-            aliases,
-            time.GetUtcNow(),
-            _options,
-            cancellationToken
-        );
-        if (!ReferenceEquals(before, next))
-            await _state.CommitAsync(next);
-    }
-
     private async Task PublishAsync(CancellationToken cancellationToken)
     {
         var notices = _state.Current.Unpublished;
@@ -368,10 +266,7 @@ internal sealed partial class ModelWatchGrain(
 
     private CatalogChange Row()
     {
-        AlertSnapshot[] active =
-        [
-            .. _state.Current.Alerts.Where(alert => alert.ClearedAt is null).Reverse(),
-        ];
+        AlertSnapshot[] active = [.. Alerts.Where(alert => alert.ClearedAt is null)];
 
         return new CatalogChange(
             CatalogKinds.ActiveAlerts,
@@ -383,7 +278,11 @@ internal sealed partial class ModelWatchGrain(
                     Model,
                     "",
                     active[0].RaisedAt,
-                    new ActiveAlerts(Model, active.Length, [.. active.Take(MaxListedAlerts)])
+                    new ActiveAlerts(
+                        Model,
+                        active.Length,
+                        [.. active.OrderByDescending(AlertText.RankOf).Take(MaxListedAlerts)]
+                    )
                     {
                         Summary = AlertText.Summarize(active),
                     }

@@ -28,4 +28,8 @@ internal sealed record ModelWatchState
     [Id(4)]
     public IReadOnlyDictionary<string, int> QualityStreaks { get; init; } =
         new Dictionary<string, int>();
+
+    /// <summary>The end of the latest window whose alert has been deleted, so that it is not raised again.</summary>
+    [Id(5)]
+    public DateTimeOffset? ForgottenThrough { get; init; }
 }

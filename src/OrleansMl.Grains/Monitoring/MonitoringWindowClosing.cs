@@ -27,14 +27,21 @@ internal static class MonitoringWindowClosing
             stored = stored with
             {
                 Total = stored.Total is null ? window : WatchCounts.Add(stored.Total, window),
-                Closed = [.. stored.Closed.Append(window).TakeLast(policy.KeptWindows)],
+                Closed =
+                    window.Calls == 0
+                        ? stored.Closed
+                        : [.. stored.Closed.Append(window).TakeLast(policy.KeptWindows)],
                 ClosedThrough = window.Window,
             };
+            // The rules measure only requests that were served.
+            if (window.Calls == 0)
+                continue;
+
             List<AlertSnapshot> active =
             [
                 .. state.Alerts.Where(a =>
-                    a.Version == version
-                    && a.ClearedAt is null
+                    a is { Kind: null, ClearedAt: null }
+                    && a.Version == version
                     && !QualityMeasures.IsQuality(a.Measure)
                 ),
             ];
@@ -55,7 +62,7 @@ internal static class MonitoringWindowClosing
             .. state
                 .Versions.Where(v => v.Version != version)
                 .Append(stored with { Problems = problems })
-                .OrderBy(v => v.Closed.Count == 0 ? 0 : v.Closed[^1].Window)
+                .OrderBy(v => v.ClosedThrough)
                 .TakeLast(options.VersionsPerModel),
         ];
         var idleSince = now.AddSeconds(-(double)policy.KeptWindows * profile.WindowSeconds);
@@ -71,7 +78,7 @@ internal static class MonitoringWindowClosing
                 Versions = versions,
             },
             alert =>
-                DefaultAlerts.Includes(alert)
+                (DefaultAlerts.Includes(alert) || alert.Kind is not null)
                 && alert.RaisedAt < idleSince
                 && !recent.Contains(alert.Version),
             now,
@@ -90,13 +97,20 @@ internal static class MonitoringWindowClosing
     )
     {
         var stored = FindOrBegin(state, profile, open);
-        var raised = AlertEvaluation.RaiseEarly(
-            policy,
-            profile,
-            [.. stored.Closed, open],
-            [.. state.Alerts.Where(a => a.Version == stored.Version && a.ClearedAt is null)],
-            now
-        );
+        var raised =
+            open.Calls == 0
+                ? []
+                : AlertEvaluation.RaiseEarly(
+                    policy,
+                    profile,
+                    [.. stored.Closed, open],
+                    [
+                        .. state.Alerts.Where(a =>
+                            a.Version == stored.Version && a.ClearedAt is null
+                        ),
+                    ],
+                    now
+                );
         if (raised.Count == 0)
             return state;
 
@@ -142,7 +156,75 @@ internal static class MonitoringWindowClosing
         );
     }
 
-    private static VersionWatchState FindOrBegin(
+    /// <summary>
+    /// Silences the default rules for the inputs that are checked for incidents instead, and restores them for the others.
+    /// </summary>
+    /// <param name="isChecked">Whether one of the version's inputs is checked.</param>
+    public static ModelWatchState ApplySilence(
+        ModelWatchState state,
+        int version,
+        Func<string?, bool> isChecked,
+        DateTimeOffset now
+    )
+    {
+        var unannounced = state
+            .Unpublished.Where(notice => notice.Raised)
+            .Select(notice => notice.Alert.Id)
+            .ToHashSet();
+        var wrong = state.Alerts.Where(alert =>
+            alert.Version == version
+            && DefaultAlerts.Includes(alert)
+            && (alert.ClearedAt is null || unannounced.Contains(alert.Id))
+            && DefaultAlerts.IsSilent(alert) != isChecked(alert.Feature)
+        );
+        foreach (var alert in wrong)
+        {
+            var switched = DefaultAlerts.IsSilent(alert)
+                ? alert with
+                {
+                    Severity = null,
+                }
+                : DefaultAlerts.Silence(alert);
+            List<AlertSnapshot> replacements = [switched];
+            List<AlertNotice> notices =
+            [
+                .. state.Unpublished.Select(notice =>
+                    notice.Alert.Id == alert.Id
+                        ? notice with
+                        {
+                            Alert = notice.Alert with { Severity = switched.Severity },
+                        }
+                        : notice
+                ),
+            ];
+
+            // Those who were told of the alert, or were not, need to hear of the change.
+            if (!unannounced.Contains(alert.Id) && DefaultAlerts.IsSilent(alert))
+                notices.Add(new AlertNotice { Raised = true, Alert = switched });
+            else if (!unannounced.Contains(alert.Id))
+            {
+                var cleared = alert with
+                {
+                    ClearedAt = now,
+                    Reason = "The input is now checked for incidents instead.",
+                };
+                replacements = [cleared, switched with { Id = $"{alert.Id}.silent" }];
+                notices.Add(new AlertNotice { Raised = false, Alert = cleared });
+            }
+
+            state = state with
+            {
+                Alerts =
+                [
+                    .. state.Alerts.SelectMany(each => each.Id == alert.Id ? replacements : [each]),
+                ],
+                Unpublished = notices,
+            };
+        }
+        return state;
+    }
+
+    public static VersionWatchState FindOrBegin(
         ModelWatchState state,
         VersionProfile profile,
         WindowCounts first
@@ -202,15 +284,21 @@ internal static class MonitoringWindowClosing
 
     private static ModelWatchState Trim(ModelWatchState state, WatchOptions options)
     {
-        var cleared = state.Alerts.Count(a => a.ClearedAt is not null) - options.ClearedAlerts;
-        if (cleared <= 0)
-            return state;
-
+        // Silent alerts come and go with the seasons, and must not displace the others.
         var expired = state
-            .Alerts.Where(a => a.ClearedAt is not null)
-            .Take(cleared)
-            .Select(a => a.Id)
-            .ToHashSet();
-        return state with { Alerts = [.. state.Alerts.Where(a => !expired.Contains(a.Id))] };
+            .Alerts.Where(alert => alert.ClearedAt is not null)
+            .GroupBy(DefaultAlerts.IsSilent)
+            .SelectMany(group => group.SkipLast(options.ClearedAlerts))
+            .ToList();
+        return expired.Count == 0
+            ? state
+            : state with
+            {
+                Alerts = [.. state.Alerts.Except(expired)],
+                ForgottenThrough = expired
+                    .Select(alert => alert.Until)
+                    .Append(state.ForgottenThrough)
+                    .Max(),
+            };
     }
 }

@@ -1,5 +1,7 @@
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Monitoring.Inputs;
+using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Monitoring;
@@ -18,6 +20,12 @@ internal sealed class OpenWindows(VersionProfile profile)
 
     /// <summary>What the silos' detector of out-of-distribution rows cannot do; null before the first report.</summary>
     public IReadOnlyList<string>? Problems { get; private set; }
+
+    /// <summary>The reference rows, once they have been read.</summary>
+    public InputReference? Reference { get; set; }
+
+    /// <summary>Why they can never be read; null if that is not known.</summary>
+    public string? Unreadable { get; set; }
 
     public bool IsEmpty => _windows.Count == 0;
 
@@ -45,8 +53,14 @@ internal sealed class OpenWindows(VersionProfile profile)
         [
             .. _windows
                 .Where(pair => pair.Key <= window)
-                .Select(pair => WatchCounts.Sum(pair.Value.Values)!),
+                .Select(pair => WatchCounts.Sum(pair.Value.Values)! with { Sample = null }),
         ];
+
+    /// <summary>Returns a sample of a window's rows from all silos; null if it has none.</summary>
+    public InputSample? SampleOf(long window) =>
+        profile.Sampling is { } plan
+            ? InputSamples.Merge(plan, _windows[window].Values.Select(counts => counts.Sample))
+            : null;
 
     public void DropThrough(long window)
     {

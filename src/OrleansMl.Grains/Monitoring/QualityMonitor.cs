@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Serving;
@@ -24,6 +25,90 @@ internal sealed class QualityMonitor(QualityReader reader)
             cancellationToken
         );
         return QualityReports.Of(windows, evaluators, aliases);
+    }
+
+    /// <summary>Adds each version's quality by the time of its predictions to the result of <see cref="ReadAsync"/>.</summary>
+    public async Task<IReadOnlyList<WatchedQuality>> ReadInFullAsync(
+        string model,
+        ServingPolicy serving,
+        QualityPolicy quality,
+        IReadOnlyDictionary<string, int> aliases,
+        DateTimeOffset now,
+        CancellationToken cancellationToken
+    )
+    {
+        var (windows, tasks) = await reader.ReadByPredictionAsync(
+            model,
+            serving,
+            quality,
+            now,
+            cancellationToken
+        );
+        return QualityReports.AddPredictions(
+            await ReadAsync(model, quality, aliases, now, cancellationToken),
+            windows,
+            tasks,
+            aliases
+        );
+    }
+
+    /// <summary>Evaluates the default alerts on all retained windows of predictions.</summary>
+    /// <returns>The new state (the same instance if unchanged), the number of windows, and whether one with outcomes is so recent that time alone can change its verdict.</returns>
+    public async Task<(ModelWatchState State, int Windows, bool HasOpen)> DiagnoseAsync(
+        string model,
+        ModelWatchState state,
+        ServingPolicy serving,
+        DateTimeOffset closedThrough,
+        DateTimeOffset now,
+        WatchOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        var quality = serving.Watch!.Quality!;
+        var (windows, tasks) = await reader.ReadByPredictionAsync(
+            model,
+            serving,
+            quality,
+            now,
+            cancellationToken
+        );
+        var changes = new DefaultQualityAlerts(state.Alerts, state.ForgottenThrough, now).Evaluate(
+            tasks,
+            windows,
+            closedThrough,
+            QualityPolicies.FeedbackPeriodOf(serving)
+        );
+
+        // A user's rule cannot know that one class has arrived alone.
+        var caveats = ActiveAlerts(state)
+            .Select(alert =>
+                alert with
+                {
+                    Message = QualityText.FindCaveat(
+                        windows.Where(window => window.Version == alert.Version)
+                    ),
+                }
+            );
+        changes = changes with { Standing = [.. changes.Standing, .. caveats] };
+        var isSame =
+            changes is { Raised.Count: 0, Cleared.Count: 0 }
+            && changes.Standing.All(state.Alerts.Contains);
+        return (
+            isSame
+                ? state
+                : MonitoringWindowClosing.Apply(
+                    state,
+                    changes,
+                    [.. changes.Standing, .. changes.Cleared],
+                    options
+                ),
+            windows.Count,
+            windows.Exists(window =>
+                window.Tally.Rows > 0
+                && window.Begin + (QualityClock.OneClassWindows * (long)window.Seconds)
+                    > closedThrough.ToUnixTimeSeconds()
+            )
+        );
     }
 
     /// <summary>Evaluates the windows that have closed since the last evaluation.</summary>
@@ -99,7 +184,7 @@ internal sealed class QualityMonitor(QualityReader reader)
     private static IReadOnlyList<AlertSnapshot> ActiveAlerts(ModelWatchState state) =>
         [
             .. state.Alerts.Where(alert =>
-                alert.ClearedAt is null && QualityMeasures.IsQuality(alert.Measure)
+                alert is { Kind: null, ClearedAt: null } && QualityMeasures.IsQuality(alert.Measure)
             ),
         ];
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Monitoring.Inputs;
 using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Monitoring;
@@ -38,4 +39,8 @@ internal sealed record VersionWatchState
     /// <summary>What the detector of out-of-distribution rows cannot do; null without a detector.</summary>
     [Id(7)]
     public IReadOnlyList<string>? Problems { get; init; }
+
+    /// <summary>What the checks for incidents and rejections remember; null before their first window.</summary>
+    [Id(8)]
+    public InputWatchState? Inputs { get; init; }
 }

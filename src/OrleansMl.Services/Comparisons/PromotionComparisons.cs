@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Operations;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Comparisons;
 
@@ -15,19 +16,6 @@ internal sealed class PromotionComparisons(
     public const string NoRegression = "no_regression";
     public const string PrivateRows = "its rows are private";
 
-    /// <summary>Rejects <c>no_regression</c> while a silo that cannot read it may get the task.</summary>
-    /// <exception cref="ConflictException">An upgrade is unfinished.</exception>
-    public static async Task RequireFinishedUpgradeAsync(
-        IClusterUpgrade? upgrade,
-        CancellationToken cancellationToken
-    )
-    {
-        if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
-            throw new ConflictException(
-                $"if: silos of the previous release cannot read '{NoRegression}'. Upgrade every silo, and then run 'oml upgrade finish'."
-            );
-    }
-
     /// <inheritdoc cref="ComparedVersions.FindAsync"/>
     public async Task<IReadOnlyList<string>> FindInputsAsync(
         PromoteDocument request,
@@ -36,7 +24,7 @@ internal sealed class PromotionComparisons(
     {
         if (request.If is PromotionRequirement.NoRegression)
         {
-            await RequireFinishedUpgradeAsync(upgrade, cancellationToken);
+            await upgrade.RequireFinishedAsync("if", NoRegression, cancellationToken);
             var named = await FindAsync(request with { If = PromotionRequirement.Any });
             var candidate = await GetAsync(
                 ComparedVersions.ModelsOf(named).First(),

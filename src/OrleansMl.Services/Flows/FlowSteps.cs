@@ -10,6 +10,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Search;
 using OrleansMl.Services.Work;
 
@@ -65,10 +66,13 @@ public sealed class FlowSteps(
     }
 
     /// <summary>Rejects a flow that a silo of the previous release could not run, while the upgrade is unfinished.</summary>
-    /// <exception cref="ConflictException">A step promotes with <c>no_regression</c>.</exception>
+    /// <exception cref="ConflictException">A trigger has <c>kinds</c>, or a step promotes with <c>no_regression</c>.</exception>
     public async Task RequireReadableAsync(FlowPlan plan, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(plan);
+        if (plan.Document.Triggers.Any(trigger => trigger.Kinds is not null))
+            await upgrade.RequireFinishedAsync("triggers", "kinds", cancellationToken);
+
         var known = StepValues.Of(plan);
         var promotions = plan
             .Steps.Where(step => step.Document.Do == PromoteWork.Kind)
@@ -78,7 +82,11 @@ public sealed class FlowSteps(
                 draft.Contains(PromotionComparisons.NoRegression, StringComparison.Ordinal)
             )
         )
-            await PromotionComparisons.RequireFinishedUpgradeAsync(upgrade, cancellationToken);
+            await upgrade.RequireFinishedAsync(
+                "if",
+                PromotionComparisons.NoRegression,
+                cancellationToken
+            );
     }
 
     /// <summary>

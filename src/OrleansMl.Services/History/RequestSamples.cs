@@ -47,5 +47,6 @@ public sealed class RequestSamples(ServingCounters counters, IProjects projects)
     private static HistoryValues Totals(RequestCounts counts) =>
         new HistoryValues()
             .Count(HistoryField.Requests, counts.Latencies.Sum() + counts.Failed)
-            .Count(HistoryField.Errors, counts.Failed);
+            .Count(HistoryField.Errors, counts.Failed)
+            .Count(HistoryField.Rejections, counts.Rejected);
 }

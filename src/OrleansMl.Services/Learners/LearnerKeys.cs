@@ -195,13 +195,15 @@ internal sealed class LearnerKeys(
         response.Release();
 
         var predictions = stage.Predictions;
-        foreach (var (row, column, text) in read.Unseen)
-            predictions[row] = predictions[row] with
+        foreach (var note in read.Unseen)
+            predictions[note.Row] = predictions[note.Row] with
             {
                 Warnings = (string[])
                     [
-                        .. predictions[row].Warnings ?? [],
-                        $"Training never saw '{text}' in '{column}'.",
+                        .. predictions[note.Row].Warnings ?? [],
+                        note.IsImplausible
+                            ? $"{note.DescribeUnseen()}."
+                            : $"Training never saw '{note.Text}' in '{note.Column}'.",
                     ],
             };
         return new() { Predictions = predictions, PredictionId = response.PredictionId };

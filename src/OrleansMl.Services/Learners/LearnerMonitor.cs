@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring.Quality;
@@ -43,7 +44,7 @@ internal sealed partial class LearnerMonitor(
         new("learner", group.Group),
         new("model", model.Version.Name),
     ];
-    private QualityPolicy? _policy;
+    private ServingPolicy? _policy;
     private MetricSums _sums = new();
     private long _lastWindow;
 
@@ -51,9 +52,9 @@ internal sealed partial class LearnerMonitor(
     public bool HasUnstored => _sums.Rows > 0;
 
     /// <summary>Counts the events of a batch that were learned.</summary>
-    public void Add(EventBatch batch, QualityPolicy? policy)
+    public void Add(EventBatch batch, ServingPolicy? policy)
     {
-        var isMonitored = policy is not null && model.Output.IsFirst;
+        var isMonitored = policy?.Watch?.Quality is not null && model.Output.IsFirst;
         if (isMonitored)
             _policy = policy;
 
@@ -89,7 +90,7 @@ internal sealed partial class LearnerMonitor(
         if (!HasUnstored)
             return;
 
-        var quality = _policy!;
+        var quality = _policy!.Watch!.Quality!;
         var name = model.Version.Name;
         var now = services.Time.GetUtcNow();
         var window = new QualityWindow(
@@ -107,6 +108,7 @@ internal sealed partial class LearnerMonitor(
 
             // Otherwise only stored predictions expire old windows, and a learner may have none.
             if (window.Begin != _lastWindow)
+            {
                 await services.Quality.ForgetAsync(
                     name,
                     DateTimeOffset.UnixEpoch,
@@ -114,6 +116,12 @@ internal sealed partial class LearnerMonitor(
                     QualityClock.Oldest(quality, now),
                     cancellationToken
                 );
+                await services.Quality.ForgetByPredictionAsync(
+                    name,
+                    QualityClock.OldestByPrediction(_policy, quality, now),
+                    cancellationToken
+                );
+            }
             _lastWindow = window.Begin;
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)

@@ -157,7 +157,7 @@ internal sealed partial class RangeKeys
             IsDamaged = false;
         }
 
-        _monitor?.Add(batch, route?.Serving.Policy.Watch?.Quality);
+        _monitor?.Add(batch, route?.Serving.Policy);
         if (_monitor is { HasUnstored: true })
             ScheduleCheckpoint(MonitoringDelay);
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving;
@@ -27,7 +28,8 @@ internal sealed partial class AlertNotices(
         CancellationToken cancellationToken
     )
     {
-        if (publisher is not null)
+        notices = [.. notices.Where(notice => !DefaultAlerts.IsSilent(notice.Alert))];
+        if (publisher is not null && notices.Count > 0)
         {
             try
             {
@@ -50,15 +52,23 @@ internal sealed partial class AlertNotices(
             var alert = notice.Alert;
             var change = notice.Raised ? "raised" : "cleared";
             WatchTelemetry.Alerts.Add(1, GrainTelemetry.Tag("change", change));
-            LogAlert(
-                change,
-                alert.Rule,
-                Invariant($"{alert.Model}@{alert.Version}"),
-                alert.Metric ?? alert.Measure.ToString(),
-                alert.Feature ?? "",
-                alert.Value,
-                alert.Bound
-            );
+            if (alert.Kind is not null)
+                LogDiagnosis(
+                    change,
+                    alert.Severity!,
+                    Invariant($"{alert.Model}@{alert.Version}"),
+                    $"{alert.Message} {AlertText.DescribeEffect(alert)}".TrimEnd()
+                );
+            else
+                LogAlert(
+                    change,
+                    alert.Rule,
+                    Invariant($"{alert.Model}@{alert.Version}"),
+                    alert.Metric ?? alert.Measure.ToString(),
+                    alert.Feature ?? "",
+                    alert.Value,
+                    alert.Bound
+                );
         }
         return true;
     }
@@ -89,6 +99,14 @@ internal sealed partial class AlertNotices(
         string feature,
         double value,
         double bound
+    );
+
+    [LoggerMessage(LogLevel.Warning, "Alert {Change} ({Severity}) for {Version}: {Diagnosis}")]
+    private partial void LogDiagnosis(
+        string change,
+        string severity,
+        string version,
+        string diagnosis
     );
 
     [LoggerMessage(

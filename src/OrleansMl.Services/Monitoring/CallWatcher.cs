@@ -5,6 +5,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Descriptors;
 using OrleansMl.Core.Operations;
@@ -60,9 +61,15 @@ internal sealed partial class CallWatcher(
         if (route.Call.IsUnmonitored)
             return;
         if (route.Snapshot.Serving.Policy.Watch is { } watch)
-            Copy(route, watch, request, response);
+            Copy(route, watch, request.Id, request.Inputs, response.Outputs, rejection: null);
         if (PredictionLog.FindPolicy(route) is { } quality)
             predictions.Take(route, quality, response, request);
+    }
+
+    public void OnRejection(in InferenceRoute route, RejectionCount rejection)
+    {
+        if (route.Snapshot.Serving.Policy.Watch is { } watch)
+            Copy(route, watch, requestId: null, [], [], rejection);
     }
 
     public Task WaitForCapacityAsync(in InferenceRoute route, InferenceRequest request) =>
@@ -126,17 +133,19 @@ internal sealed partial class CallWatcher(
     private void Copy(
         in InferenceRoute route,
         WatchPolicy watch,
-        InferenceRequest request,
-        InferenceResponse response
+        string? requestId,
+        IReadOnlyList<InferenceTensor> inputs,
+        IReadOnlyList<InferenceTensor> outputs,
+        RejectionCount? rejection
     )
     {
-        var id = request.Id is { Length: > 0 and <= MaxIdLength } own
+        var id = requestId is { Length: > 0 and <= MaxIdLength } own
             ? own
             : $"{_prefix}-{Interlocked.Increment(ref _calls):x}";
         var draw = CallSampling.Draw(id);
         if (draw >= watch.Sample && !(draw < watch.Payloads?.Sample))
             return;
-        var bytes = TensorCopy.SizeOf(request.Inputs) + TensorCopy.SizeOf(response.Outputs);
+        var bytes = TensorCopy.SizeOf(inputs) + TensorCopy.SizeOf(outputs);
         if (
             bytes > MaxCallBytes
             || Volatile.Read(ref _queued) >= _options.QueuedCalls
@@ -157,10 +166,11 @@ internal sealed partial class CallWatcher(
                     At = time.GetUtcNow(),
                     CallId = id,
                     Caller = route.Call.Caller,
-                    Inputs = request.Inputs,
+                    Inputs = inputs,
                     Keys = route.Call.Keys ?? [],
                     Imputed = route.Call.Imputed,
-                    Outputs = response.Outputs,
+                    Outputs = outputs,
+                    Rejection = rejection,
                 },
                 route.Snapshot.Serving,
                 draw,
@@ -265,6 +275,13 @@ internal sealed partial class CallWatcher(
         var watch = call.Serving.Policy.Watch!;
         try
         {
+            if (call.Rejection is { } rejection)
+            {
+                if (call.Draw < watch.Sample)
+                    counter.Add(rejection, call.At);
+                return;
+            }
+
             if (call.Draw < watch.Sample)
             {
                 var outliers = counter.Add(

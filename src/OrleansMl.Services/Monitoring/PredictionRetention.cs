@@ -45,9 +45,14 @@ internal sealed partial class PredictionRetention(
             {
                 await store.ForgetAsync(
                     model,
-                    now - TimeSpan.FromSeconds(policy.Traffic?.FeedbackWindowSeconds ?? 0),
+                    now - QualityPolicies.FeedbackPeriodOf(policy),
                     quality.MaxPredictions,
                     QualityClock.Oldest(quality, now),
+                    cancellationToken
+                );
+                await store.ForgetByPredictionAsync(
+                    model,
+                    QualityClock.OldestByPrediction(policy, quality, now),
                     cancellationToken
                 );
             }

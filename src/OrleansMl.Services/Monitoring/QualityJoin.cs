@@ -12,6 +12,7 @@ namespace OrleansMl.Services.Monitoring;
 /// <summary>Joins ground truth with logged predictions.</summary>
 internal sealed partial class QualityJoin(
     OutcomeMatcher matcher,
+    IQualityStore store,
     QualityReader reader,
     IGrainFactory grains,
     TimeProvider time,
@@ -70,12 +71,23 @@ internal sealed partial class QualityJoin(
             tasks.ToDictionary(task => task.Key, task => task.Value.Evaluator)
         );
         var statuses = await matcher.JoinAsync(context, usable, cancellationToken);
-        if (statuses.Contains(JoinStatus.Joined))
+        List<GroundTruthOutcome> corrections =
+        [
+            .. usable.Where(
+                (outcome, index) => outcome.IsCorrection && statuses[index] is JoinStatus.Repeated
+            ),
+        ];
+        var corrected =
+            corrections.Count == 0
+                ? 0
+                : await store.CorrectAsync(context, corrections, cancellationToken);
+        if (corrected > 0 || statuses.Contains(JoinStatus.Joined))
             await ReportAsync(model, cancellationToken);
         return new JoinResult
         {
             Joined = statuses.Count(status => status is JoinStatus.Joined),
-            Repeated = statuses.Count(status => status is JoinStatus.Repeated),
+            Repeated = statuses.Count(status => status is JoinStatus.Repeated) - corrected,
+            Corrected = corrected,
             Unknown = outcomes.Count - statuses.Count(status => status is not JoinStatus.Unknown),
             Warning =
                 problems.Find(problem => problem is not null) ?? TableQueries.FindScattered(usable),

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Routing;
@@ -62,6 +63,68 @@ internal sealed class QualityReader(IQualityStore store, IModelSource models) : 
             cancellationToken
         );
         return ([.. windows.Where(window => evaluators.ContainsKey(window.Version))], evaluators);
+    }
+
+    /// <summary>Reads the retained windows in which the predictions were made, oldest first.</summary>
+    public async Task<(
+        List<QualityWindow> Windows,
+        Dictionary<int, LiveTask> Tasks
+    )> ReadByPredictionAsync(
+        string model,
+        ServingPolicy serving,
+        QualityPolicy quality,
+        DateTimeOffset now,
+        CancellationToken cancellationToken
+    )
+    {
+        var windows = await store.ReadByPredictionAsync(
+            model,
+            QualityClock.OldestByPrediction(serving, quality, now),
+            quality.WindowSeconds,
+            cancellationToken
+        );
+        var tasks = await FindTasksAsync(
+            model,
+            windows.Select(window => window.Version),
+            cancellationToken
+        );
+        return ([.. windows.Where(window => tasks.ContainsKey(window.Version))], tasks);
+    }
+
+    /// <summary>Reads the quality of a canary's two versions in each step.</summary>
+    /// <param name="metric">Null for the task's main metric.</param>
+    public async Task<List<StepEvidence>> ReadStepsAsync(
+        string model,
+        long experiment,
+        CanaryStatus canary,
+        string? metric,
+        CancellationToken cancellationToken
+    )
+    {
+        List<StepEvidence> evidence = [];
+        foreach (
+            var step in (await store.ReadStepsAsync(model, experiment, cancellationToken)).GroupBy(
+                each => each.Step
+            )
+        )
+        {
+            var arms = await ToArmsAsync(
+                model,
+                step.ToDictionary(each => each.Version, each => each.Sums),
+                metric,
+                cancellationToken
+            );
+            evidence.AddRange(
+                arms.Where(arm => arm.Key == canary.Stable || arm.Key == canary.Candidate)
+                    .Select(arm => new StepEvidence(
+                        step.Key,
+                        arm.Key == canary.Candidate,
+                        default,
+                        arm.Value
+                    ))
+            );
+        }
+        return evidence;
     }
 
     /// <summary>Reads each version's quality in an experiment.</summary>

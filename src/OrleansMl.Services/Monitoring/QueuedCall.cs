@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 
 namespace OrleansMl.Services.Monitoring;
@@ -17,6 +18,10 @@ internal sealed class QueuedCall(
     private readonly WatchedCall _call = call with { Inputs = [], Outputs = [] };
 
     public ModelVersionId Version => _call.Version;
+
+    public DateTimeOffset At => _call.At;
+
+    public RejectionCount? Rejection => _call.Rejection;
 
     public ServingPolicySnapshot Serving => serving;
 

@@ -34,11 +34,17 @@ internal static class PredictionNotes
                     }),
             ],
             Imputed = Imputations.Add([], predicted.Imputed),
-            UnseenValues = predicted.Unseen.Count,
+            ImplausibleValues = predicted.Unseen.Count(note => note.IsImplausible),
+            FirstImplausible = predicted
+                .Unseen.Where(note => note.IsImplausible)
+                .Select(note => note.DescribeUnseen())
+                .FirstOrDefault(),
+            UnseenValues = predicted.Unseen.Count(note => !note.IsImplausible),
             Unseen =
             [
                 .. predicted
-                    .Unseen.GroupBy(note => (note.Column, note.Text))
+                    .Unseen.Where(note => !note.IsImplausible)
+                    .GroupBy(note => (note.Column, note.Text))
                     .Take(JobNotes.MaxNamed)
                     .Select(group => new UnseenCategory
                     {

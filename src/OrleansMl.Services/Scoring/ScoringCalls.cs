@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Prediction;
@@ -154,6 +155,15 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
                     ),
             hasScored
         );
+        if (predicted.Refused.Count > 0 && Model is null && !IsUnmonitored)
+        {
+            var route = await models.RouteAsync(
+                new InferenceCall(model.Name, $"{model.Version}"),
+                cancellationToken
+            );
+            foreach (var rejection in Rejections.Of(predicted.Refused))
+                models.RecordRejection(route, rejection);
+        }
         return predicted with { PredictionId = ids?.Id };
     }
 

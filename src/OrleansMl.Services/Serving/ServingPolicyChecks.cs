@@ -22,12 +22,6 @@ public static class ServingPolicyChecks
             .. DeclaredRanges.PolicyProblems(policy.Cache, "cache"),
             .. SequencePolicyChecks.Problems(policy.Sequences),
             .. WatchPolicyChecks.Problems(policy.Watch),
-            .. policy is { Watch.Quality: not null, Traffic: null }
-                ?
-                [
-                    "watch.quality: requires a traffic section in the serving policy. Without that section, predictions get no IDs for matching them to ground truth. An empty 'traffic' section is enough.",
-                ]
-                : Array.Empty<string>(),
             .. LimitPolicyChecks.ProblemsOfModel(policy.Limits),
             .. policy.Device is { } device && !Enum.IsDefined(device)
                 ? [$"device: expected auto, cpu, cuda or webgpu, got {device}."]

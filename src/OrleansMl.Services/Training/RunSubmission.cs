@@ -356,11 +356,18 @@ public sealed class RunSubmission(
             pinned,
             cancellationToken
         );
+        var signature = PlanSignature.Of(plan.Model);
         return (
             config.ToSpec(data.Rows.Id) with
             {
                 Accelerator = accelerator,
-                Data = data.RequirementOf(PlanSignature.Of(plan.Model)),
+                Data = CallerHints.AddTo(
+                    data.RequirementOf(signature),
+                    signature,
+                    data.Rows,
+                    choseInputs: config.InputsExcept is not null,
+                    isPrivate: plan.Privacy is not null || data.Rows.Policy is not null
+                ),
                 DataDecides = true,
                 Start = start,
                 Seen = TrainedRows.Of(plan, data.AsSource(), start?.Seen),

@@ -34,6 +34,7 @@ internal sealed class SqlResourceRows(Database database, ITrackingRetention trac
         "oml_quality_prediction",
         "oml_quality_window",
         "oml_quality_experiment",
+        "oml_quality_sums",
     ];
 
     public Task TrashAsync(ResourceRef resource, CancellationToken cancellationToken) =>

@@ -36,7 +36,7 @@ internal sealed record TableRule(string Resource, params string[] Redacted)
             "oml_event_dead" => new("topic", "error") { Searched = "error" },
             "oml_event_group" => new("topic", "reason"),
             "oml_feedback" or "oml_quality_prediction" => new("model") { DeletesRows = true },
-            "oml_quality_window" or "oml_quality_experiment" => new("model"),
+            "oml_quality_window" or "oml_quality_experiment" or "oml_quality_sums" => new("model"),
             "oml_metric_point" => new("run"),
             "oml_label_log" => new("labeling", "notes"),
             "oml_experiment" => new("name", "tags"),

@@ -17,10 +17,10 @@ internal sealed class PredictionRows(
 {
     private const string Row = "model = @model AND id = @id AND item = @item";
     private const string Columns =
-        "id, item, version, reference, predicted_at, value, label, actual, query_name, window_begin, window_seconds";
+        "id, item, version, reference, predicted_at, value, label, actual, query_name, window_begin, window_seconds, in_sums";
     private const int ValueColumn = 5;
     private const string JoinOnConflict =
-        "ON CONFLICT (model, id, item) DO UPDATE SET joined = 1, window_begin = @begin, window_seconds = @seconds";
+        "ON CONFLICT (model, id, item) DO UPDATE SET joined = 1, in_sums = 1, window_begin = @begin, window_seconds = @seconds";
 
     private const string UpsertPredictions = $"""
         INSERT INTO oml_quality_prediction AS kept (model, joined, id, item, version, reference, predicted_at, value)
@@ -68,6 +68,7 @@ internal sealed class PredictionRows(
         var rows = byKey.Values.OrderBy(row => (row.Id, row.Row), KeyOrder).ToArray();
 
         List<JoinedRow> claimed = [];
+        List<LoggedPrediction> stored = new(rows.Length);
         var upsert = new SqlStatement(UpsertPredictions, Scope)
         {
             Rows =
@@ -81,18 +82,22 @@ internal sealed class PredictionRows(
             ],
             OnRow = row =>
             {
-                if (row.GetInt64(0) == 0)
-                    return;
                 var prediction = byKey[(row.GetString(1), (int)row.GetInt64(2))];
-                claimed.Add(
-                    new JoinedRow(prediction, ReadOutcome(prediction, row, 3), context.Window)
-                );
+                stored.Add(prediction);
+                if (row.GetInt64(0) != 0)
+                    claimed.Add(
+                        new JoinedRow(prediction, ReadOutcome(prediction, row, 3), context.Window)
+                    );
             },
         };
         await database.RunBatchAsync(connection, [upsert], cancellationToken);
 
         var joined = await KeepScorableAsync(claimed, cancellationToken);
-        await CountAsync(joined, cancellationToken);
+        await CountAsync(
+            AsNew(joined),
+            QualityChange.OfPredictions(stored, context.Window.Seconds),
+            cancellationToken
+        );
         return joined.Count;
     }
 
@@ -116,10 +121,62 @@ internal sealed class PredictionRows(
         List<JoinedRow> joined = [];
         foreach (var pass in passes)
             joined.AddRange(await JoinDistinctAsync([.. pass], cancellationToken));
-        await CountAsync(joined, cancellationToken);
-
+        await CountAsync(AsNew(joined), [], cancellationToken);
         return [.. byRequest.Select(reports => reports.Select(report => report.Status).ToArray())];
     }
+
+    /// <summary>Replaces the outcomes of rows that have a different one, and returns their number.</summary>
+    public async Task<int> CorrectAsync(
+        IReadOnlyList<GroundTruthOutcome> outcomes,
+        CancellationToken cancellationToken
+    )
+    {
+        const string Replace =
+            $"UPDATE oml_quality_prediction SET label = @label, actual = @actual, query_name = @query WHERE {Row}";
+        List<(JoinedRow Before, JoinedRow After)> corrected = [];
+        var waiting = 0;
+        foreach (
+            var outcome in outcomes
+                .Reverse()
+                .DistinctBy(each => (each.Id, each.Row))
+                .OrderBy(each => (each.Id, each.Row), KeyOrder)
+        )
+        {
+            var key = Key(outcome.Id, outcome.Row);
+            var locked = await connection.QueryAsync(
+                $"UPDATE oml_quality_prediction SET joined = joined WHERE {Row} RETURNING {Columns}",
+                row => row.IsDBNull(ValueColumn) ? null : ReadRow(row),
+                cancellationToken,
+                key
+            );
+            if (locked is [{ } before])
+            {
+                if (before.Correct(outcome, context.Evaluators[outcome.Version]) is not { } after)
+                    continue;
+                corrected.Add((before, after));
+            }
+            else
+                // An outcome that awaits its prediction has not been counted yet.
+                waiting += locked.Count;
+
+            await connection.RunAsync(
+                Replace,
+                cancellationToken,
+                [
+                    .. key,
+                    ("label", outcome.Label),
+                    ("actual", StoredNumbers.Format(outcome.Actual)),
+                    ("query", outcome.Query),
+                ]
+            );
+        }
+
+        await CountAsync(corrected, [], cancellationToken);
+        return corrected.Count + waiting;
+    }
+
+    private static List<(JoinedRow Before, JoinedRow After)> AsNew(List<JoinedRow> joined) =>
+        joined.ConvertAll(row => (row.WithoutOutcome(), row));
 
     private async Task<List<JoinedRow>> JoinDistinctAsync(
         Report[] reports,
@@ -192,45 +249,48 @@ internal sealed class PredictionRows(
         );
         if (scorable.Contains(false))
             await connection.RunManyAsync(
-                $"UPDATE oml_quality_prediction SET joined = 0, label = NULL, actual = NULL, query_name = NULL, window_begin = NULL, window_seconds = NULL WHERE {Row}",
+                $"UPDATE oml_quality_prediction SET joined = 0, in_sums = NULL, label = NULL, actual = NULL, query_name = NULL, window_begin = NULL, window_seconds = NULL WHERE {Row}",
                 [.. scorable[false].Select(row => Key(row.Prediction.Id, row.Prediction.Row))],
                 cancellationToken
             );
         return [.. scorable[true]];
     }
 
-    private async Task CountAsync(List<JoinedRow> joined, CancellationToken cancellationToken)
+    private async Task CountAsync(
+        List<(JoinedRow Before, JoinedRow After)> changed,
+        IEnumerable<QualityChange> others,
+        CancellationToken cancellationToken
+    )
     {
-        // Experiments are locked before windows, each in a fixed order, to avoid deadlocks.
-        List<QualityChange> changes = [];
+        // Experiments are locked before all other statistics, and in a fixed order, to avoid deadlocks.
+        List<QualityChange> changes = [.. others];
         foreach (
-            var arm in joined
-                .GroupBy(row => (row.Prediction.Experiment, row.Prediction.Version))
+            var arm in changed
+                .GroupBy(row => (row.After.Prediction.Experiment, row.After.Prediction.Version))
                 .OrderBy(arm => arm.Key)
         )
         {
-            // This lock comes before the other rows of a query are read, so concurrent writers add their parts one after the other.
-            var experiment = QualitySumsRow.OfExperiment(
+            // This lock comes before the other rows of a unit are read, so concurrent writers add their parts one after the other.
+            var experiment = QualitySumsRow.Of(
                 context.Model,
-                arm.Key.Experiment,
-                arm.Key.Version
+                SumsKey.OfExperiment(arm.Key.Experiment, arm.Key.Version)
             );
             var sums = await experiment.LockAsync(connection, cancellationToken);
             var evaluator = context.Evaluators[arm.Key.Version];
-            foreach (var request in arm.GroupBy(row => row.Prediction.Id))
+            foreach (
+                var unit in arm.GroupBy(row =>
+                    row.After.Prediction.ForecastUnit ?? row.After.Prediction.Id
+                )
+            )
             {
-                var rows = QualityChange.NeedsWholeRequest(evaluator)
-                    ? await connection.QueryAsync(
-                        $"SELECT {Columns} FROM oml_quality_prediction WHERE model = @model AND id = @id AND value IS NOT NULL ORDER BY item",
-                        ReadRow,
-                        cancellationToken,
-                        ("model", context.Model),
-                        ("id", request.Key)
-                    )
-                    : [.. request];
-                foreach (var change in QualityChange.Of(evaluator, rows, request))
+                var own = unit.ToList();
+                var stored =
+                    evaluator.Unit is EvaluationUnit.Row
+                        ? []
+                        : await ReadUnitAsync(own, cancellationToken);
+                foreach (var change in QualityChange.Of(evaluator, stored, own))
                 {
-                    if (change.Window is null)
+                    if (change.Key.Kind is SumsKind.Experiment)
                         change.ApplyTo(sums);
                     else
                         changes.Add(change);
@@ -238,25 +298,46 @@ internal sealed class PredictionRows(
             }
             await experiment.WriteAsync(connection, sums, cancellationToken);
         }
+        await QualitySumsRow.ApplyAsync(connection, context.Model, changes, cancellationToken);
+    }
 
-        foreach (
-            var same in changes
-                .GroupBy(change => (Window: change.Window!, change.Version, change.Reference))
-                .OrderBy(same => (same.Key.Window.Begin, same.Key.Window.Seconds, same.Key.Version))
-                .ThenBy(same => same.Key.Reference, StringComparer.Ordinal)
-        )
-        {
-            var window = QualitySumsRow.OfWindow(
-                context.Model,
-                same.Key.Window,
-                same.Key.Version,
-                same.Key.Reference
+    /// <summary>Reads the other rows of a request or forecast. New rows that repeat a forecast are taken out of the list, and count nowhere.</summary>
+    private async Task<List<JoinedRow>> ReadUnitAsync(
+        List<(JoinedRow Before, JoinedRow After)> changed,
+        CancellationToken cancellationToken
+    )
+    {
+        var first = changed[0].After.Prediction;
+        var stored = await connection.QueryAsync(
+            $"SELECT {Columns} FROM oml_quality_prediction WHERE model = @model AND {(first.ForecastUnit is null ? "id" : "forecast_unit")} = @unit AND value IS NOT NULL ORDER BY id, item",
+            ReadRow,
+            cancellationToken,
+            ("model", context.Model),
+            ("unit", first.ForecastUnit ?? first.Id)
+        );
+        if (first.ForecastUnit is not { } unit)
+            return stored;
+
+        var repeated = QualityChange.RemoveRepeats(stored, changed);
+        if (repeated.Count > 0)
+            await connection.RunManyAsync(
+                $"UPDATE oml_quality_prediction SET window_begin = NULL, window_seconds = NULL WHERE {Row}",
+                [.. repeated.Select(row => Key(row.Id, row.Row))],
+                cancellationToken
             );
-            var sums = await window.LockAsync(connection, cancellationToken);
-            foreach (var change in same)
-                change.ApplyTo(sums);
-            await window.WriteAsync(connection, sums, cancellationToken);
-        }
+        if (changed.Count > 0)
+            await connection.RunManyAsync(
+                $"UPDATE oml_quality_prediction SET forecast_unit = @unit WHERE {Row}",
+                [
+                    .. changed.Select(row =>
+                        Key(row.After.Prediction.Id, row.After.Prediction.Row)
+                            .Append(("unit", unit))
+                            .ToArray()
+                    ),
+                ],
+                cancellationToken
+            );
+        return stored;
     }
 
     private static JoinedRow ReadRow(DbDataReader row)
@@ -276,7 +357,10 @@ internal sealed class PredictionRows(
             prediction,
             ReadOutcome(prediction, row, 6),
             new QualityPeriod(row.GetInt64(9), (int)row.GetInt64(10))
-        );
+        )
+        {
+            IsInPredictionWindow = !row.IsDBNull(11),
+        };
     }
 
     private static GroundTruthOutcome ReadOutcome(

@@ -5,30 +5,91 @@ using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Serving;
 
-/// <summary>The row that holds the statistics of a quality window or of an experiment's version.</summary>
+/// <summary>The row that holds the statistics under one <see cref="SumsKey"/>.</summary>
 internal sealed class QualitySumsRow(string table, params (string Column, object? Value)[] key)
 {
-    public static QualitySumsRow OfWindow(
-        string model,
-        QualityPeriod window,
-        int version,
-        string reference
-    ) =>
-        new(
-            "oml_quality_window",
-            ("model", model),
-            ("window_seconds", (long)window.Seconds),
-            ("window_begin", window.Begin),
-            ("version", (long)version),
-            ("reference", reference)
-        );
+    public static QualitySumsRow Of(string model, SumsKey key) =>
+        key.Kind switch
+        {
+            SumsKind.Experiment => new(
+                "oml_quality_experiment",
+                ("model", model),
+                ("experiment", key.Period),
+                ("version", (long)key.Version)
+            ),
+            SumsKind.Arrival => new(
+                "oml_quality_window",
+                ("model", model),
+                ("window_seconds", (long)key.Part),
+                ("window_begin", key.Period),
+                ("version", (long)key.Version),
+                ("reference", key.Reference)
+            ),
+            _ => new(
+                "oml_quality_sums",
+                ("model", model),
+                ("kind", NameOf(key.Kind)),
+                ("period", key.Period),
+                ("part", (long)key.Part),
+                ("version", (long)key.Version)
+            ),
+        };
 
-    public static QualitySumsRow OfExperiment(string model, long experiment, int version) =>
-        new(
-            "oml_quality_experiment",
+    /// <summary>Returns the stored name of a kind.</summary>
+    public static string NameOf(SumsKind kind) =>
+        kind switch
+        {
+            SumsKind.Step => "step",
+            SumsKind.StepValues => "step_values",
+            SumsKind.Prediction => "prediction",
+            _ => throw new ArgumentOutOfRangeException(
+                nameof(kind),
+                kind,
+                "This kind has a table of its own."
+            ),
+        };
+
+    /// <summary>Applies changes in the order of their keys, which avoids deadlocks.</summary>
+    public static async Task ApplyAsync(
+        DbConnection connection,
+        string model,
+        IEnumerable<QualityChange> changes,
+        CancellationToken cancellationToken
+    )
+    {
+        var byKey = changes
+            .GroupBy(change => change.Key)
+            .OrderBy(same => (same.Key.Kind, same.Key.Period, same.Key.Part, same.Key.Version))
+            .ThenBy(same => same.Key.Reference, StringComparer.Ordinal);
+        foreach (var same in byKey)
+        {
+            var row = Of(model, same.Key);
+            var sums = await row.LockAsync(connection, cancellationToken);
+            foreach (var change in same)
+                change.ApplyTo(sums);
+            await row.WriteAsync(connection, sums, cancellationToken);
+        }
+    }
+
+    public static async Task<IReadOnlyList<StepSums>> ReadStepsAsync(
+        Database database,
+        string model,
+        SumsKind kind,
+        long experiment,
+        CancellationToken cancellationToken
+    ) =>
+        await database.QueryAsync(
+            "read a canary's outcomes",
+            "SELECT part, version, tally FROM oml_quality_sums WHERE model = @model AND kind = @kind AND period = @experiment ORDER BY part, version",
+            row => new StepSums(
+                (int)row.GetInt64(0),
+                (int)row.GetInt64(1),
+                Parse(row.GetString(2))
+            ),
+            cancellationToken,
             ("model", model),
-            ("experiment", experiment),
-            ("version", (long)version)
+            ("kind", NameOf(kind)),
+            ("experiment", experiment)
         );
 
     public static MetricSums Parse(string json) => DatabaseText.Parse<StoredQuality>(json).ToSums();
@@ -58,7 +119,7 @@ internal sealed class QualitySumsRow(string table, params (string Column, object
     )
     {
         var where = string.Join(" AND ", key.Select(part => $"{part.Column} = @{part.Column}"));
-        return sums.Rows == 0
+        return OutcomeSums.CountPredictions(sums) == 0
             ? connection.RunAsync($"DELETE FROM {table} WHERE {where}", cancellationToken, key)
             : connection.RunAsync(
                 $"UPDATE {table} SET tally = @tally WHERE {where}",

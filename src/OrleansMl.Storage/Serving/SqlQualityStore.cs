@@ -56,6 +56,68 @@ internal sealed class SqlQualityStore(Database database, TimeProvider time) : IQ
             cancellationToken
         );
 
+    public Task<int> CorrectAsync(
+        JoinContext context,
+        IReadOnlyList<GroundTruthOutcome> outcomes,
+        CancellationToken cancellationToken
+    ) =>
+        database.TransactAsync(
+            "correct outcomes",
+            (connection, token) =>
+                new PredictionRows(database, connection, context).CorrectAsync(outcomes, token),
+            cancellationToken
+        );
+
+    public async Task<IReadOnlyList<QualityWindow>> ReadByPredictionAsync(
+        string model,
+        long from,
+        int seconds,
+        CancellationToken cancellationToken
+    ) =>
+        await database.QueryAsync(
+            "read quality metrics",
+            "SELECT version, period, tally FROM oml_quality_sums WHERE model = @model AND kind = @kind AND period >= @begin AND part = @seconds ORDER BY period, version",
+            row => new QualityWindow(
+                (int)row.GetInt64(0),
+                "",
+                row.GetInt64(1),
+                seconds,
+                QualitySumsRow.Parse(row.GetString(2))
+            ),
+            cancellationToken,
+            ("model", model),
+            ("kind", QualitySumsRow.NameOf(SumsKind.Prediction)),
+            ("seconds", (long)seconds),
+            ("begin", from)
+        );
+
+    public Task ForgetByPredictionAsync(
+        string model,
+        long before,
+        CancellationToken cancellationToken
+    ) =>
+        database.RunAsync(
+            "delete quality metrics",
+            "DELETE FROM oml_quality_sums WHERE model = @model AND kind = @kind AND period < @before",
+            cancellationToken,
+            ("model", model),
+            ("kind", QualitySumsRow.NameOf(SumsKind.Prediction)),
+            ("before", before)
+        );
+
+    public Task<IReadOnlyList<StepSums>> ReadStepsAsync(
+        string model,
+        long experiment,
+        CancellationToken cancellationToken
+    ) =>
+        QualitySumsRow.ReadStepsAsync(
+            database,
+            model,
+            SumsKind.Step,
+            experiment,
+            cancellationToken
+        );
+
     public Task CountAsync(
         string model,
         QualityWindow window,
@@ -65,15 +127,13 @@ internal sealed class SqlQualityStore(Database database, TimeProvider time) : IQ
             "count outcomes",
             async (connection, token) =>
             {
-                var row = QualitySumsRow.OfWindow(
+                await QualitySumsRow.ApplyAsync(
+                    connection,
                     model,
-                    new QualityPeriod(window.Begin, window.Seconds),
-                    window.Version,
-                    window.Reference
+                    QualityChange.OfWindow(window),
+                    token
                 );
-                var sums = await row.LockAsync(connection, token);
-                sums.Add(window.Tally);
-                return await row.WriteAsync(connection, sums, token);
+                return true;
             },
             cancellationToken
         );

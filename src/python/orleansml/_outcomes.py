@@ -25,8 +25,10 @@ _NOT_RECORDED = {
 }
 
 
-def report(transport: Transport, name: str, predictions: pd.DataFrame, fields: Mapping[str, Column]) -> dict[str, int]:
-    outcomes = _outcomes_of(predictions, fields)
+def report(
+    transport: Transport, name: str, predictions: pd.DataFrame, fields: Mapping[str, Column], correct: bool
+) -> dict[str, int]:
+    outcomes = [outcome | ({"correction": True} if correct else {}) for outcome in _outcomes_of(predictions, fields)]
     totals = dict.fromkeys(["joined", "counted", "repeated", "unknown", "late"], 0)
     totals["skipped"] = len(predictions) - len(outcomes)
 
@@ -40,6 +42,9 @@ def report(transport: Transport, name: str, predictions: pd.DataFrame, fields: M
             totals[key] += result.get(key, 0) + quality.get(key, 0)
         # An outcome with both a value and a ground truth is repeated in both counts.
         totals["repeated"] += max(result.get("repeated", 0), quality.get("repeated", 0))
+        if correct:
+            corrected = max(result.get("corrected", 0), quality.get("corrected", 0))
+            totals["corrected"] = totals.get("corrected", 0) + corrected
         ignores_truth |= not quality and not result.get("late") and any(_GROUND_TRUTH & set(o) for o in chunk)
         reason = reason or quality.get("warning")
 

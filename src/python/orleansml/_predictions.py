@@ -115,7 +115,8 @@ def key_headers(request_key: str | None) -> dict[str, str]:
 def has_traffic_policy(transport: Transport, name: str, reference: str | None) -> bool:
     if reference is not None and reference.isdecimal():
         return False
-    traffic = transport.get(api("models", name, "serving"))["policy"].get("traffic")
+    policy = transport.get(api("models", name, "serving"))["policy"]
+    traffic = policy.get("traffic") or ({"aliases": []} if (policy.get("watch") or {}).get("quality") else None)
     return traffic is not None and (reference is None or reference in traffic["aliases"])
 
 
@@ -304,8 +305,8 @@ def _score_instances(call: _Call, instances: list[Any]) -> list[Json]:
 def require_id(prediction_id: str | None) -> str:
     if not prediction_id:
         raise InvalidInputError(
-            "ids: the cluster issued no prediction IDs. The model's serving policy needs a traffic section, and the "
-            "model must be named without a version, or by an alias that is listed in traffic.aliases."
+            "ids: the cluster issued no prediction IDs. The model's serving policy needs watch.quality or traffic, "
+            "and the model must be named without a version, or by an alias that is listed in traffic.aliases."
         )
     return prediction_id
 

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Incidents;
 using OrleansMl.Core.Validation;
 
 namespace OrleansMl.Core.Tests.Validation;

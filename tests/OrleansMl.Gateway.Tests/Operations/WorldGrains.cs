@@ -413,4 +413,8 @@ internal sealed class WorldWatchGrain(ClusterWorld world) : Grain, IModelWatchGr
         await world.EnterAsync("watch", Name);
         return world.WatchedModels.GetValueOrDefault(Name)?.Alerts ?? [];
     }
+
+    public Task<IReadOnlyList<AlertSnapshot>> GetTriggersAsync(
+        CancellationToken cancellationToken
+    ) => throw new NotSupportedException("Only flows read triggers.");
 }

@@ -58,6 +58,52 @@ public sealed class MemoryFeedbackStore(FaultPlan faults) : IFeedbackStore
             ]);
     }
 
+    public Task<int> CorrectAsync(
+        string model,
+        IReadOnlyList<FeedbackEntry> outcomes,
+        CancellationToken cancellationToken
+    )
+    {
+        var corrected = 0;
+        lock (_gate)
+            foreach (var outcome in outcomes.Reverse().DistinctBy(each => each.Id))
+            {
+                var index = _counted.FindLastIndex(row =>
+                    row.Model == model && row.Entry.Id == outcome.Id
+                );
+                if (index < 0 || _counted[index].Entry.Value == outcome.Value)
+                    continue;
+                _counted[index] = (model, _counted[index].Entry with { Value = outcome.Value });
+                corrected++;
+            }
+        return Task.FromResult(corrected);
+    }
+
+    public Task<IReadOnlyList<(int Step, int Version, SampleSummary Values)>> ReadStepsAsync(
+        string model,
+        long experiment,
+        CancellationToken cancellationToken
+    )
+    {
+        lock (_gate)
+            return Task.FromResult<IReadOnlyList<(int, int, SampleSummary)>>([
+                .. _counted
+                    .Where(row =>
+                        row.Model == model
+                        && row.Entry.Experiment == experiment
+                        && row.Entry.CanaryStep is not null
+                    )
+                    .GroupBy(
+                        row => (Step: row.Entry.CanaryStep!.Value, row.Entry.Version),
+                        row => row.Entry.Value
+                    )
+                    .OrderBy(values => values.Key)
+                    .Select(values =>
+                        (values.Key.Step, values.Key.Version, SampleSummary.Of(values))
+                    ),
+            ]);
+    }
+
     public Task ForgetAsync(
         string model,
         DateTimeOffset before,

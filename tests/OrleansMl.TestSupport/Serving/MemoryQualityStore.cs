@@ -10,14 +10,7 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
     private static readonly Pair Nothing = new(null, null);
     private readonly Lock _gate = new();
     private readonly Dictionary<(string Model, string Id, int Row), Pair> _rows = [];
-    private readonly Dictionary<
-        (string Model, long Begin, int Seconds, int Version, string Reference),
-        MetricSums
-    > _windows = [];
-    private readonly Dictionary<
-        (string Model, long Experiment, int Version),
-        MetricSums
-    > _experiments = [];
+    private readonly Dictionary<(string Model, SumsKey Key), MetricSums> _sums = [];
 
     /// <summary>The ID of a prediction that fails every write that includes it.</summary>
     public string? Unwritable { get; set; }
@@ -54,6 +47,7 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
                     if (known is not null)
                         continue;
                     _rows[key] = new Pair(prediction, outcome);
+                    Apply(model, QualityChange.OfPredictions([prediction], context.Window.Seconds));
                     if (outcome is not null)
                         early.Add(_rows[key]);
                 }
@@ -77,61 +71,76 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
         return statuses;
     }
 
+    public async Task<int> CorrectAsync(
+        JoinContext context,
+        IReadOnlyList<GroundTruthOutcome> outcomes,
+        CancellationToken cancellationToken
+    )
+    {
+        var corrected = 0;
+        await ApplyAsync(
+            context.Model,
+            () =>
+                corrected = outcomes
+                    .Reverse()
+                    .DistinctBy(each => (each.Id, each.Row))
+                    .Count(outcome => Correct(context, outcome))
+        );
+        return corrected;
+    }
+
     public Task<IReadOnlyList<QualityWindow>> ReadAsync(
         string model,
         long from,
         int seconds,
         CancellationToken cancellationToken
-    )
-    {
-        lock (_gate)
-            return Task.FromResult<IReadOnlyList<QualityWindow>>([
-                .. _windows
-                    .Where(w =>
-                        w.Key.Model == model
-                        && w.Key.Seconds == seconds
-                        && w.Key.Begin >= from
-                        && w.Value.Rows > 0
-                    )
-                    .OrderBy(w => (w.Key.Begin, w.Key.Version, w.Key.Reference))
-                    .Select(w => new QualityWindow(
-                        w.Key.Version,
-                        w.Key.Reference,
-                        w.Key.Begin,
-                        seconds,
-                        w.Value.ToHistogram()
-                    )),
-            ]);
-    }
+    ) => ReadWindows(model, SumsKind.Arrival, from, seconds);
+
+    public Task<IReadOnlyList<QualityWindow>> ReadByPredictionAsync(
+        string model,
+        long from,
+        int seconds,
+        CancellationToken cancellationToken
+    ) => ReadWindows(model, SumsKind.Prediction, from, seconds);
 
     public Task<IReadOnlyDictionary<int, MetricSums>> ReadExperimentAsync(
         string model,
         long experiment,
         CancellationToken cancellationToken
-    )
-    {
-        lock (_gate)
-            return Task.FromResult<IReadOnlyDictionary<int, MetricSums>>(
-                _experiments
-                    .Where(arm => arm.Key.Model == model && arm.Key.Experiment == experiment)
-                    .ToDictionary(arm => arm.Key.Version, arm => arm.Value.ToHistogram())
-            );
-    }
+    ) =>
+        Task.FromResult<IReadOnlyDictionary<int, MetricSums>>(
+            Read(model, SumsKind.Experiment)
+                .Where(each => each.Key.Period == experiment)
+                .ToDictionary(each => each.Key.Version, each => each.Sums)
+        );
+
+    public Task<IReadOnlyList<StepSums>> ReadStepsAsync(
+        string model,
+        long experiment,
+        CancellationToken cancellationToken
+    ) =>
+        Task.FromResult<IReadOnlyList<StepSums>>([
+            .. Read(model, SumsKind.Step)
+                .Where(each => each.Key.Period == experiment)
+                .Select(each => new StepSums(each.Key.Part, each.Key.Version, each.Sums)),
+        ]);
 
     public Task CountAsync(
         string model,
         QualityWindow window,
         CancellationToken cancellationToken
-    ) =>
-        ApplyAsync(
-            model,
-            () =>
-                Change(
-                    _windows,
-                    (model, window.Begin, window.Seconds, window.Version, window.Reference),
-                    sums => sums.Add(window.Tally)
-                )
-        );
+    ) => ApplyAsync(model, () => Apply(model, QualityChange.OfWindow(window)));
+
+    public Task ForgetByPredictionAsync(
+        string model,
+        long before,
+        CancellationToken cancellationToken
+    )
+    {
+        lock (_gate)
+            Forget(model, SumsKind.Prediction, before);
+        return Task.CompletedTask;
+    }
 
     public Task ForgetAsync(
         string model,
@@ -151,9 +160,7 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
                     .ToList()
             )
                 _rows.Remove(key);
-            foreach (var key in _windows.Keys)
-                if (key.Model == model && key.Begin < windowsBefore)
-                    _windows.Remove(key);
+            Forget(model, SumsKind.Arrival, windowsBefore);
         }
         return Task.CompletedTask;
     }
@@ -191,51 +198,107 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
         if (joined.Score(evaluator) is null)
             return false;
 
-        _rows[(context.Model, prediction.Id, prediction.Row)] = new Pair(prediction, outcome)
-        {
-            Joined = joined,
-        };
-        List<JoinedRow> request = QualityChange.NeedsWholeRequest(evaluator)
-            ?
-            [
-                .. _rows
-                    .Where(row =>
-                        row.Key.Model == context.Model && row.Value.Prediction?.Id == prediction.Id
-                    )
-                    .Select(row =>
-                        row.Value.Joined ?? new JoinedRow(row.Value.Prediction!, null, null)
-                    ),
-            ]
-            : [joined];
-        foreach (var change in QualityChange.Of(evaluator, request, [joined]))
-        {
-            if (change.Window is { } window)
-                Change(
-                    _windows,
-                    (context.Model, window.Begin, window.Seconds, change.Version, change.Reference),
-                    change.ApplyTo
-                );
-            else
-                Change(
-                    _experiments,
-                    (context.Model, prediction.Experiment, change.Version),
-                    change.ApplyTo
-                );
-        }
+        Replace(context, joined.WithoutOutcome(), joined);
         return true;
     }
 
-    private static void Change<TKey>(
-        Dictionary<TKey, MetricSums> stored,
-        TKey key,
-        Action<MetricSums> change
-    )
-        where TKey : notnull
+    private bool Correct(JoinContext context, GroundTruthOutcome outcome)
     {
-        var sums = stored.GetValueOrDefault(key) ?? new MetricSums();
-        change(sums);
-        stored[key] = sums.ToHistogram();
+        var key = (context.Model, outcome.Id, outcome.Row);
+        var pair = _rows.GetValueOrDefault(key, Nothing);
+        if (pair is { Prediction: null, Outcome: not null })
+            _rows[key] = new Pair(null, outcome);
+        else if (pair.Joined?.Correct(outcome, context.Evaluators[outcome.Version]) is { } after)
+            Replace(context, pair.Joined, after);
+        else
+            return false;
+        return true;
     }
+
+    private void Replace(JoinContext context, JoinedRow before, JoinedRow after)
+    {
+        var prediction = after.Prediction;
+        var evaluator = context.Evaluators[prediction.Version];
+        List<JoinedRow> stored =
+        [
+            .. _rows
+                .Where(row =>
+                    evaluator.Unit is not EvaluationUnit.Row && row.Key.Model == context.Model
+                )
+                .Select(row => row.Value)
+                .Where(row =>
+                    prediction.ForecastUnit is { } unit
+                        ? row.Joined?.Prediction.ForecastUnit == unit
+                        : row.Prediction?.Id == prediction.Id
+                )
+                .Select(row => row.Joined ?? new JoinedRow(row.Prediction!, null, null)),
+        ];
+        List<(JoinedRow, JoinedRow)> changed = [(before, after)];
+        var isRepeat =
+            prediction.ForecastUnit is not null
+            && QualityChange.RemoveRepeats(stored, changed).Count > 0;
+        _rows[(context.Model, prediction.Id, prediction.Row)] = new Pair(prediction, after.Outcome)
+        {
+            Joined = isRepeat ? null : after,
+        };
+        Apply(context.Model, QualityChange.Of(evaluator, stored, changed));
+    }
+
+    private void Apply(string model, IEnumerable<QualityChange> changes)
+    {
+        foreach (var change in changes)
+        {
+            var sums = _sums.GetValueOrDefault((model, change.Key)) ?? new MetricSums();
+            change.ApplyTo(sums);
+            _sums[(model, change.Key)] = sums.ToHistogram();
+        }
+    }
+
+    private void Forget(string model, SumsKind kind, long before)
+    {
+        foreach (
+            var key in _sums.Keys.Where(each =>
+                each.Model == model && each.Key.Kind == kind && each.Key.Period < before
+            )
+        )
+            _sums.Remove(key);
+    }
+
+    private List<(SumsKey Key, MetricSums Sums)> Read(string model, SumsKind kind)
+    {
+        lock (_gate)
+            return
+            [
+                .. _sums
+                    .Where(each =>
+                        each.Key.Model == model
+                        && each.Key.Key.Kind == kind
+                        && OutcomeSums.CountPredictions(each.Value) > 0
+                    )
+                    .Select(each => (each.Key.Key, Sums: each.Value.ToHistogram()))
+                    .OrderBy(each =>
+                        (each.Key.Period, each.Key.Part, each.Key.Version, each.Key.Reference)
+                    ),
+            ];
+    }
+
+    private Task<IReadOnlyList<QualityWindow>> ReadWindows(
+        string model,
+        SumsKind kind,
+        long from,
+        int seconds
+    ) =>
+        Task.FromResult<IReadOnlyList<QualityWindow>>([
+            .. Read(model, kind)
+                .Where(each => each.Key.Part == seconds && each.Key.Period >= from)
+                .Select(each => new QualityWindow(
+                    each.Key.Version,
+                    each.Key.Reference,
+                    each.Key.Period,
+                    seconds,
+                    each.Sums
+                )),
+        ]);
 
     /// <summary>A prediction, its outcome, or both.</summary>
     private sealed record Pair(LoggedPrediction? Prediction, GroundTruthOutcome? Outcome)

@@ -190,6 +190,12 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
 
         if (notes is not null && _categories is not null)
             CheckCategory(Cells.ToCategory(value), member, notes, row);
+        else if (notes is not null && _input.Plausible?.Excludes(Cells.ToNumber(value)) == true)
+            notes.Add(
+                row,
+                $"implausible {member.Name}",
+                $"{member.Place} is {Cells.ToText(value)}, far outside everything that {_model} saw in training."
+            );
         return value;
     }
 

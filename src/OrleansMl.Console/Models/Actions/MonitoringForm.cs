@@ -20,7 +20,7 @@ internal static class MonitoringForm
         )
         {
             Description =
-                "Monitoring compares live requests with reference data, and raises alerts on drift and missing values.",
+                "Monitoring compares live requests with reference data, and raises alerts on broken inputs and rejected requests.",
             Fields =
             [
                 .. isOn

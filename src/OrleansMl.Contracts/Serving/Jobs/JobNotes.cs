@@ -64,4 +64,13 @@ public sealed record JobNotes
     [Id(50)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Compute { get; init; }
+
+    /// <summary>The number of scored values that are far outside everything seen in training.</summary>
+    [Id(51)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long ImplausibleValues { get; init; }
+
+    /// <summary>The note on the first of those values, or null.</summary>
+    [Id(52)]
+    public string? FirstImplausible { get; init; }
 }

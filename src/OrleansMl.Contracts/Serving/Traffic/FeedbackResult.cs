@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>The response to a request that reports prediction outcomes. It is returned after all changes are stored durably.</summary>
@@ -25,4 +27,9 @@ public sealed record FeedbackResult
     /// </summary>
     [Id(3)]
     public JoinResult? Quality { get; init; }
+
+    /// <summary>The number of corrections that replaced a different value.</summary>
+    [Id(4)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Corrected { get; init; }
 }

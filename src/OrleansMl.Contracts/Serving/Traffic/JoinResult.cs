@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>
@@ -31,4 +33,9 @@ public sealed record JoinResult
     /// <summary>Why ground truth could not be used, such as a class for a numeric prediction. It is counted in <see cref="Unknown"/>.</summary>
     [Id(3)]
     public string? Warning { get; init; }
+
+    /// <summary>The number of corrections that replaced a different ground truth.</summary>
+    [Id(4)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Corrected { get; init; }
 }

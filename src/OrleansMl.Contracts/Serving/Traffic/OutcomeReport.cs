@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>The observed outcome of a prediction.</summary>
@@ -58,4 +60,9 @@ public sealed record OutcomeReport
     /// </summary>
     [Id(8)]
     public string? Query { get; init; }
+
+    /// <summary>Whether the outcome replaces an earlier one for the same row. Otherwise, only the first counts.</summary>
+    [Id(9)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Correction { get; init; }
 }

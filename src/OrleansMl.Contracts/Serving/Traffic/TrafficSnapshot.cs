@@ -52,4 +52,8 @@ public sealed record TrafficSnapshot
     /// </summary>
     [Id(8)]
     public long? CanaryStepRequests { get; init; }
+
+    /// <summary>Why the canary's outcomes are not yet enough to judge its quality; null if it is not waiting for that.</summary>
+    [Id(9)]
+    public string? CanaryUncertainty { get; init; }
 }

@@ -56,4 +56,48 @@ public sealed record AlertSnapshot
     /// <summary>The rule's <see cref="AlertRule.Metric"/>. If it is set, it applies in place of <see cref="Measure"/>.</summary>
     [Id(11)]
     public string? Metric { get; init; }
+
+    /// <summary>One of the <see cref="AlertKinds"/> for a diagnosis; null for the alert of a rule, which has only a measure and a threshold.</summary>
+    [Id(12)]
+    public string? Kind { get; init; }
+
+    /// <summary>A stable code for the diagnosed cause, such as <c>placeholder</c> or <c>inverted_labels</c>. The monitoring reference lists them.</summary>
+    [Id(13)]
+    public string? Cause { get; init; }
+
+    /// <summary>The diagnosis in words. For the alert of a rule, it is a caveat about the measurement, or null.</summary>
+    [Id(14)]
+    public string? Message { get; init; }
+
+    /// <summary>One of the <see cref="AlertSeverities"/>; null for the alert of a rule.</summary>
+    [Id(15)]
+    public string? Severity { get; init; }
+
+    /// <summary>All inputs that the incident affects. <see cref="Feature"/> is the first.</summary>
+    [Id(16)]
+    public IReadOnlyList<string>? Inputs { get; init; }
+
+    /// <summary>The feature view that supplies all of the <see cref="Inputs"/>, or null.</summary>
+    [Id(17)]
+    public string? FeatureView { get; init; }
+
+    /// <summary>The start of the first affected window.</summary>
+    [Id(18)]
+    public DateTimeOffset? Since { get; init; }
+
+    /// <summary>The end of the last affected window so far.</summary>
+    [Id(19)]
+    public DateTimeOffset? Until { get; init; }
+
+    /// <summary>The fraction of the rows that are affected, 0 to 1. For quality and labels, these are the rows that have an outcome.</summary>
+    [Id(20)]
+    public double? Fraction { get; init; }
+
+    /// <summary>The relative increase of the model's loss, such as 0.16 for 16%; null if it is unknown.</summary>
+    [Id(21)]
+    public double? Effect { get; init; }
+
+    /// <summary>Whether the effect was measured on outcomes, or else estimated without them; null if there is neither.</summary>
+    [Id(22)]
+    public bool? IsEffectMeasured { get; init; }
 }

@@ -34,4 +34,8 @@ public interface IModelWatchGrain : IGrainWithStringKey
     [ClientAccess(Permission.Read, ClientScope.Key, OwnerOnly = true)]
     [Alias("GetAlerts")]
     Task<IReadOnlyList<AlertSnapshot>> GetAlertsAsync(CancellationToken cancellationToken);
+
+    /// <summary>Like <see cref="GetAlertsAsync"/>, but includes the drift and missing values that start flows without being alerts.</summary>
+    [Alias("GetTriggers")]
+    Task<IReadOnlyList<AlertSnapshot>> GetTriggersAsync(CancellationToken cancellationToken);
 }

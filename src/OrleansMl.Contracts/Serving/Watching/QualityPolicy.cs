@@ -4,8 +4,7 @@ namespace OrleansMl.Contracts.Serving.Watching;
 
 /// <summary>
 /// The settings for monitoring prediction quality against ground truth. The server stores predictions under their IDs. When you
-/// report the ground truth (<c>POST …/feedback</c>), it is joined with the stored prediction. Quality monitoring requires the serving
-/// policy's <c>traffic</c> section, because only predictions routed by the traffic policy get an ID.
+/// report the ground truth (<c>POST …/feedback</c>), it is joined with the stored prediction.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.QualityPolicy")]
@@ -21,13 +20,13 @@ public sealed record QualityPolicy
     public double Sample { get; init; } = 1;
 
     /// <summary>
-    /// The length of each time window for quality metrics in seconds, 60 to 604,800. Outcomes are assigned to windows by when they are
-    /// reported, not by when the prediction was made. Windows are aligned to the Unix epoch, so 3,600-second windows start on the hour
+    /// The length of each time window for quality metrics in seconds, 10 to 604,800. Rules group outcomes by when they are
+    /// reported, and the built-in alerts by when the prediction was made. Windows are aligned to the Unix epoch, so 3,600-second windows start on the hour
     /// (UTC).
     /// </summary>
     /// <value>The default is 3,600.</value>
     [Id(1)]
-    [Range(60, 604_800)]
+    [Range(10, 604_800)]
     public int WindowSeconds { get; init; } = 3_600;
 
     /// <summary>The number of completed time windows to retain, 1 to 200.</summary>

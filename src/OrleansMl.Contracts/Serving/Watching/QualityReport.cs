@@ -40,4 +40,8 @@ public sealed record QualityReport
         get => field ?? [];
         init;
     }
+
+    /// <summary>The number of rows that were predicted in the period and stored for their outcomes. Null if outcomes are grouped by arrival.</summary>
+    [Id(6)]
+    public long? Predictions { get; init; }
 }

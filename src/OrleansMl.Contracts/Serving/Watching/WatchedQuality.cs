@@ -32,4 +32,23 @@ public sealed record WatchedQuality
     /// </summary>
     [Id(4)]
     public required IReadOnlyList<QualityReport> Windows { get; init; }
+
+    /// <summary>
+    /// A version's quality by the time of its predictions, newest first. It covers twice the feedback period. Neighboring windows are merged
+    /// if there are more than 400.
+    /// </summary>
+    [Id(5)]
+    public IReadOnlyList<QualityReport>? ByPrediction { get; init; }
+
+    /// <summary>The version's main metric on its held-out rows; null if it has none.</summary>
+    [Id(6)]
+    public LiveMetric? TestScore { get; init; }
+
+    /// <summary>The fraction of the rows in <see cref="ByPrediction"/> that have an outcome, 0 to 1.</summary>
+    [Id(7)]
+    public double? OutcomeFraction { get; init; }
+
+    /// <summary>The class of all those outcomes, if they have only one.</summary>
+    [Id(8)]
+    public string? OnlyClass { get; init; }
 }

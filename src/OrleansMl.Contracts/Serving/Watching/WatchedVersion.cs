@@ -45,4 +45,8 @@ public sealed record WatchedVersion
     /// </summary>
     [Id(7)]
     public IReadOnlyList<OutlierExample>? OutOfDistribution { get; init; }
+
+    /// <summary>Descriptions of the drift and other changes in the latest rows that raise no alert; null if there are none.</summary>
+    [Id(8)]
+    public IReadOnlyList<string>? Changes { get; init; }
 }

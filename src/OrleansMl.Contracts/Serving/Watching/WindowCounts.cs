@@ -35,4 +35,12 @@ public sealed record WindowCounts
     /// <summary>The number of rows flagged as out of distribution.</summary>
     [Id(6)]
     public long OutOfDistribution { get; init; }
+
+    /// <summary>A sample of the rows, which is checked for incidents; null once the window has closed.</summary>
+    [Id(7)]
+    public InputSample? Sample { get; init; }
+
+    /// <summary>The rejected requests, which the other counts leave out; null if there are none.</summary>
+    [Id(8)]
+    public IReadOnlyList<RejectionCount>? Rejections { get; init; }
 }

@@ -42,4 +42,8 @@ public sealed record WindowReport
     /// <summary>The fraction of rows that an anomaly model flagged, 0 to 1. It needs no ground truth. Null for other models.</summary>
     [Id(8)]
     public double? AnomalyRate { get; init; }
+
+    /// <summary>The rejected requests by reason, which the other counts leave out; null if there are none.</summary>
+    [Id(9)]
+    public IReadOnlyList<RejectionCount>? Rejections { get; init; }
 }

@@ -19,6 +19,7 @@ public static class FeedbackRules
     private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(5);
 
     /// <summary>Checks outcomes; those that are too late are left out and counted.</summary>
+    /// <param name="canaryStep">The step of a running canary, in which an outcome without a prediction ID counts.</param>
     /// <exception cref="InvalidInputException">An outcome is invalid. The message gives its index.</exception>
     /// <exception cref="NotFoundException">An outcome refers to a version that does not exist.</exception>
     public static CheckedFeedback Check(
@@ -26,7 +27,8 @@ public static class FeedbackRules
         TrafficPolicy policy,
         long experiment,
         int latestVersion,
-        DateTimeOffset now
+        DateTimeOffset now,
+        int? canaryStep = null
     )
     {
         ArgumentNullException.ThrowIfNull(outcomes);
@@ -54,7 +56,15 @@ public static class FeedbackRules
                 continue;
             }
             if (outcomes[i].Value is not null)
-                entries.Add(entry);
+                entries.Add(
+                    entry with
+                    {
+                        IsCorrection = outcomes[i].Correction,
+                        CanaryStep = outcomes[i].Prediction is { IsNone: false } id
+                            ? CanarySteps.Find(id)
+                            : canaryStep,
+                    }
+                );
             if (ReadGroundTruth(outcomes[i], Invariant($"outcomes[{i}]")) is { } truth)
                 truths.Add(truth);
         }
@@ -182,6 +192,7 @@ public static class FeedbackRules
         {
             Query = outcome.Query,
             HasSpans = outcome.Spans is not null,
+            IsCorrection = outcome.Correction,
         };
     }
 

@@ -22,6 +22,9 @@ public sealed record GroundTruthOutcome(
     /// <summary>Whether <see cref="Label"/> holds the reported spans as JSON.</summary>
     public bool HasSpans { get; init; }
 
+    /// <summary>Whether the outcome replaces an earlier one.</summary>
+    public bool IsCorrection { get; init; }
+
     /// <summary>Whether a silo has yet to store the predicted row. The outcome is then held until it has.</summary>
     public bool IsEarly { get; init; }
 }

@@ -26,6 +26,32 @@ public interface IQualityStore
         CancellationToken cancellationToken
     );
 
+    /// <summary>Replaces the outcomes of joined rows, in the windows that counted them, in one transaction.</summary>
+    /// <returns>How many differed from the stored ones.</returns>
+    Task<int> CorrectAsync(
+        JoinContext context,
+        IReadOnlyList<GroundTruthOutcome> outcomes,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Like <see cref="ReadAsync"/>, for the windows in which the predictions were made. Their reference is empty.</summary>
+    Task<IReadOnlyList<QualityWindow>> ReadByPredictionAsync(
+        string model,
+        long from,
+        int seconds,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Deletes those windows if they start before a cutoff in seconds since 1970.</summary>
+    Task ForgetByPredictionAsync(string model, long before, CancellationToken cancellationToken);
+
+    /// <summary>Reads the ground truth of a canary by step and version.</summary>
+    Task<IReadOnlyList<StepSums>> ReadStepsAsync(
+        string model,
+        long experiment,
+        CancellationToken cancellationToken
+    );
+
     /// <summary>Reads the windows of a given length that start at or after a time, oldest first.</summary>
     Task<IReadOnlyList<QualityWindow>> ReadAsync(
         string model,

@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
@@ -20,6 +21,8 @@ public sealed class LiveTask(ModelVersionSnapshot version)
     /// <summary>The variance of larger squared errors would overflow.</summary>
     private const double MaxNumber = 1e70;
 
+    private static readonly string[] HeldOutSplits = ["test", "validation", "cross_validation"];
+
     public TaskEvaluator Evaluator { get; } = CreateEvaluator(version);
 
     /// <summary>Why the version has no live quality; null if it has.</summary>
@@ -34,6 +37,41 @@ public sealed class LiveTask(ModelVersionSnapshot version)
             ),
             _ => null,
         };
+
+    public ModelVersionId Version => version.Id;
+
+    /// <summary>The number of named classes; 0 for a boolean output, and for other tasks.</summary>
+    public int ClassCount => version.Signature.ClassLabels.Count;
+
+    /// <summary>The fraction of each class among the training rows; empty if they are unknown.</summary>
+    public IReadOnlyDictionary<string, double> ClassFractions =>
+        version.Signature.Outputs is [var output, ..]
+        && TrainedOutputs.Find(version, output.Name) is { } summary
+        && summary.TrainingCounts.Sum() is > 0 and var rows
+            ? summary
+                .Classes.Zip(summary.TrainingCounts)
+                .ToDictionary(each => each.First, each => (double)each.Second / rows)
+            : [];
+
+    /// <summary>Returns a metric on the version's held-out rows; null if it has none.</summary>
+    public LiveMetric? FindTestScore(string metric)
+    {
+        var evaluation = HeldOutSplits
+            .SelectMany(split => version.Evaluations.Where(each => each.Split == split))
+            .FirstOrDefault(each =>
+                each.Metrics.TryGetValue(metric, out var value) && double.IsFinite(value)
+            );
+        var interval = evaluation?.ConfidenceIntervals.GetValueOrDefault(metric);
+        return evaluation is null
+            ? null
+            : new()
+            {
+                Name = metric,
+                Value = evaluation.Metrics[metric],
+                Low = interval?.Low,
+                High = interval?.High,
+            };
+    }
 
     /// <summary>Returns why ground truth is of the wrong kind, or null.</summary>
     public string? Check(GroundTruthOutcome outcome)

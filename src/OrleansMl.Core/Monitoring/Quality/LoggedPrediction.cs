@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Core.Monitoring.Quality;
@@ -19,4 +20,18 @@ public sealed record LoggedPrediction(
 {
     /// <summary>The traffic experiment that chose the version; 0 if none did.</summary>
     public long Experiment => PredictionId.TryParse(Id, null, out var id) ? id.Experiment : 0;
+
+    /// <summary>The step of the canary that chose the version; null if none did.</summary>
+    public int? CanaryStep =>
+        PredictionId.TryParse(Id, null, out var id) ? CanarySteps.Find(id) : null;
+
+    /// <summary>The series and origin of a forecast, which several requests can share; null for other rows.</summary>
+    public string? ForecastUnit =>
+        Value.Step is null || Value.Unit is null
+            ? null
+            : FormattableString.Invariant($"{Version}/{Experiment}/{Value.Unit}");
+
+    /// <summary>Returns whether another request got the same forecast of the same value.</summary>
+    public bool Repeats(LoggedPrediction other) =>
+        Id != other.Id && Value.Step == other.Value.Step && Value.Number == other.Value.Number;
 }

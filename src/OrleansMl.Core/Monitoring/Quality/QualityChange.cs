@@ -4,53 +4,91 @@ using static System.FormattableString;
 namespace OrleansMl.Core.Monitoring.Quality;
 
 /// <summary>
-/// How new ground truth changes stored statistics. The rows of a query or series can arrive in several parts, so a change replaces what
-/// their unit added before.
+/// How new or corrected ground truth changes stored statistics. The rows of a query or series can arrive in several parts, so a change replaces
+/// what their unit added before.
 /// </summary>
-/// <param name="Window">The window that changes; null for the experiment.</param>
-public sealed record QualityChange(
-    QualityPeriod? Window,
-    int Version,
-    string Reference,
-    MetricSums Removed,
-    MetricSums Added
-)
+public sealed record QualityChange(SumsKey Key, MetricSums Removed, MetricSums Added)
 {
-    /// <summary>Returns whether <see cref="Of"/> needs the rows of a request that are not new.</summary>
-    public static bool NeedsWholeRequest(TaskEvaluator evaluator) =>
-        evaluator.Unit != EvaluationUnit.Row;
-
-    /// <summary>Returns the changes that the newly joined rows of one request cause.</summary>
-    /// <param name="request">The request's rows, including the new ones.</param>
+    /// <summary>Returns the changes that new or corrected outcomes cause.</summary>
+    /// <param name="stored">The rows of their request, or of their forecast's series and origin. Tasks whose unit is the row need none.</param>
+    /// <param name="changed">The rows that have changed, which replace stored ones.</param>
     public static IEnumerable<QualityChange> Of(
         TaskEvaluator evaluator,
-        IReadOnlyList<JoinedRow> request,
-        IEnumerable<JoinedRow> joined
+        IReadOnlyList<JoinedRow> stored,
+        IReadOnlyList<(JoinedRow Before, JoinedRow After)> changed
     )
     {
-        var added = joined.Select(row => row.Prediction.Row).ToHashSet();
-        var before = SumUnits(
-            evaluator,
-            [
-                .. request.Select(row =>
-                    added.Contains(row.Prediction.Row)
-                        ? new JoinedRow(row.Prediction, null, null)
-                        : row
-                ),
-            ]
-        );
-        var after = SumUnits(evaluator, request);
-
-        var first = request[0].Prediction;
-        foreach (var window in before.Concat(after).Select(units => units.Key).Distinct())
-            yield return new QualityChange(
-                window,
-                first.Version,
-                first.Reference,
-                QualityMeasures.Sum(before[window]),
-                QualityMeasures.Sum(after[window])
-            );
+        var others = stored.ExceptBy(changed.Select(row => KeyOf(row.After)), KeyOf).ToList();
+        var removed = SumUnits(evaluator, [.. others, .. changed.Select(row => row.Before)]);
+        var added = SumUnits(evaluator, [.. others, .. changed.Select(row => row.After)]);
+        foreach (var key in removed.Concat(added).Select(units => units.Key).Distinct())
+        {
+            var sums = QualityMeasures.Sum(added[key]);
+            if (
+                key.Kind is SumsKind.Step
+                && evaluator.Unit is EvaluationUnit.Row
+                && removed.Count == 0
+            )
+            {
+                foreach (var (name, ratio) in sums.Ratios.ToList())
+                    sums.Add(StepSums.ByRequest + name, ratio.Numerator, ratio.Denominator);
+            }
+            yield return new QualityChange(key, QualityMeasures.Sum(removed[key]), sums);
+        }
     }
+
+    /// <summary>Removes and returns the newly joined rows whose forecast another request has had judged already.</summary>
+    /// <param name="counted">The rows of the forecast's series and origin that count so far.</param>
+    public static IReadOnlyList<LoggedPrediction> RemoveRepeats(
+        IReadOnlyList<JoinedRow> counted,
+        ICollection<(JoinedRow Before, JoinedRow After)> changed
+    )
+    {
+        List<LoggedPrediction> known = [.. counted.Select(row => row.Prediction)];
+        List<LoggedPrediction> repeated = [];
+        foreach (var row in changed.Where(row => row.Before.Outcome is null).ToList())
+        {
+            var isRepeat = known.Exists(row.After.Prediction.Repeats);
+            (isRepeat ? repeated : known).Add(row.After.Prediction);
+            if (isRepeat)
+                changed.Remove(row);
+        }
+        return repeated;
+    }
+
+    /// <summary>Returns the changes that count newly stored predictions in their windows.</summary>
+    public static IEnumerable<QualityChange> OfPredictions(
+        IEnumerable<LoggedPrediction> predictions,
+        int windowSeconds
+    ) =>
+        predictions
+            .CountBy(prediction =>
+                SumsKey.OfPrediction(prediction.At, windowSeconds, prediction.Version)
+            )
+            .Select(window => new QualityChange(
+                window.Key,
+                new(),
+                OutcomeSums.OfPredictions(window.Value)
+            ));
+
+    /// <summary>Returns the changes for rows that were predicted and scored elsewhere, within one window.</summary>
+    public static IEnumerable<QualityChange> OfWindow(QualityWindow window) =>
+        [
+            new(
+                SumsKey.OfArrival(
+                    new(window.Begin, window.Seconds),
+                    window.Version,
+                    window.Reference
+                ),
+                new(),
+                window.Tally
+            ),
+            new(
+                new SumsKey(SumsKind.Prediction, window.Begin, window.Seconds, window.Version),
+                new(),
+                QualityMeasures.Sum([window.Tally, OutcomeSums.OfPredictions(window.Tally.Rows)])
+            ),
+        ];
 
     public void ApplyTo(MetricSums sums)
     {
@@ -95,35 +133,57 @@ public sealed record QualityChange(
                 )
             );
 
-    /// <summary>Returns each unit's statistics under its windows, and under null for the experiment.</summary>
-    private static ILookup<QualityPeriod?, MetricSums> SumUnits(
+    private static ILookup<SumsKey, MetricSums> SumUnits(
         TaskEvaluator evaluator,
-        IReadOnlyList<JoinedRow> request
+        IReadOnlyList<JoinedRow> rows
     )
     {
-        List<(QualityPeriod? Window, MetricSums Sums)> units = [];
-        foreach (var unit in request.GroupBy(row => UnitOf(evaluator, row)))
+        List<(SumsKey Key, MetricSums Sums)> units = [];
+        foreach (var unit in rows.GroupBy(row => UnitOf(evaluator, row)))
         {
             var reported = unit.Where(row => row.Outcome is not null).ToList();
             if (reported.Count == 0)
                 continue;
 
             // A query cannot be divided, so it moves to the window of its latest grade. A forecast's steps stay in theirs.
-            var isQuery = evaluator.Unit is EvaluationUnit.Query;
-            var whole = SumUnit(evaluator, isQuery ? [.. unit] : reported);
-            units.Add((null, whole));
             if (evaluator.Unit is EvaluationUnit.Series)
-                units.AddRange(
-                    reported.GroupBy(
-                        row => row.Window,
-                        (window, rows) => (window, SumUnit(evaluator, [.. rows]))
-                    )
-                );
-            else
-                units.Add((reported.MaxBy(row => row.Window!.Begin)!.Window, whole));
+            {
+                var groups = reported
+                    .SelectMany(KeysOf, (row, key) => (row, key))
+                    .GroupBy(each => each.key, each => each.row);
+                units.AddRange(groups.Select(group => (group.Key, SumUnit(evaluator, [.. group]))));
+                continue;
+            }
+
+            var whole = SumUnit(evaluator, [.. unit]);
+            var latest = reported.MaxBy(row => (row.IsInPredictionWindow, row.Window!.Begin))!;
+            units.AddRange(KeysOf(latest).Select(key => (key, whole)));
         }
-        return units.ToLookup(unit => unit.Window, unit => unit.Sums);
+
+        var byWindow = rows.Where(row => row is { Outcome: not null, IsInPredictionWindow: true })
+            .GroupBy(PredictionKeyOf);
+        units.AddRange(byWindow.Select(window => (window.Key, OutcomeSums.Of(evaluator, window))));
+        return units.ToLookup(unit => unit.Key, unit => unit.Sums);
     }
+
+    private static IEnumerable<SumsKey> KeysOf(JoinedRow row)
+    {
+        var prediction = row.Prediction;
+        var experiment = prediction.Experiment;
+        yield return SumsKey.OfExperiment(experiment, prediction.Version);
+        yield return SumsKey.OfArrival(row.Window!, prediction.Version, prediction.Reference);
+        if (!row.IsInPredictionWindow)
+            yield break;
+
+        yield return PredictionKeyOf(row);
+        if (prediction.CanaryStep is { } step)
+            yield return new SumsKey(SumsKind.Step, experiment, step, prediction.Version);
+    }
+
+    private static (string, int) KeyOf(JoinedRow row) => (row.Prediction.Id, row.Prediction.Row);
+
+    private static SumsKey PredictionKeyOf(JoinedRow row) =>
+        SumsKey.OfPrediction(row.Prediction.At, row.Window!.Seconds, row.Prediction.Version);
 
     private static string? UnitOf(TaskEvaluator evaluator, JoinedRow row) =>
         evaluator.Unit switch

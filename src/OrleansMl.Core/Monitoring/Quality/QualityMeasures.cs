@@ -94,7 +94,11 @@ public static class QualityMeasures
     {
         var sample = evaluator.Estimate(sums, name)
             is { Variance: { } variance, Units: var units, Value: var value }
-            ? new SampleSummary(units, value * units, variance * units * (units - 1))
+            ? new SampleSummary(
+                units,
+                value * units,
+                Math.Max(variance, VarianceByRequest(evaluator, sums, name)) * units * (units - 1)
+            )
             : default;
         return new ArmQuality(
             sums.Rows,
@@ -119,6 +123,27 @@ public static class QualityMeasures
             || CommonMetrics
                 .All.Concat(TaskRegistry.OwnMetrics)
                 .Any(each => each.Name == metric && each.IsLowerBetter);
+    }
+
+    /// <summary>Returns the variance that treats each request of a canary's step as one unit; 0 if they are too few.</summary>
+    private static double VarianceByRequest(TaskEvaluator evaluator, MetricSums sums, string name)
+    {
+        const int MinRequests = 10;
+        var requests = new MetricSums
+        {
+            Ratios = sums
+                .Ratios.Where(ratio =>
+                    ratio.Key.StartsWith(StepSums.ByRequest, StringComparison.Ordinal)
+                )
+                .ToDictionary(
+                    ratio => ratio.Key[StepSums.ByRequest.Length..],
+                    ratio => ratio.Value
+                ),
+        };
+        return
+            evaluator.Estimate(requests, name) is { Units: >= MinRequests, Variance: { } variance }
+            ? variance
+            : 0;
     }
 
     private static LiveMetric? Find(TaskEvaluator evaluator, MetricSums sums, string name)

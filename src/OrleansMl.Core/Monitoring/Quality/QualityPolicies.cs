@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 
 namespace OrleansMl.Core.Monitoring.Quality;
@@ -7,6 +8,7 @@ namespace OrleansMl.Core.Monitoring.Quality;
 public static class QualityPolicies
 {
     private static readonly QualityPolicy Default = new();
+    private static readonly TrafficPolicy NoRouting = new();
 
     /// <summary>Returns how predictions are stored, or null if they are not. An A/B test or a canary with a quality rule implies the defaults.</summary>
     public static QualityPolicy? Of(ServingPolicy policy) =>
@@ -16,6 +18,14 @@ public static class QualityPolicies
                 ? Default
                 : null
         );
+
+    /// <summary>Returns the traffic section in effect. Quality monitoring needs prediction IDs, so it implies an empty one.</summary>
+    public static TrafficPolicy? TrafficOf(ServingPolicy policy) =>
+        policy.Traffic ?? (policy.Watch?.Quality is null ? null : NoRouting);
+
+    /// <summary>Returns how long after a prediction its outcome is accepted.</summary>
+    public static TimeSpan FeedbackPeriodOf(ServingPolicy policy) =>
+        TimeSpan.FromSeconds((policy.Traffic ?? NoRouting).FeedbackWindowSeconds);
 
     /// <summary>Lists the metrics that a policy names, with their keys.</summary>
     public static IEnumerable<(string Key, string Metric)> ListMetrics(ServingPolicy policy)

@@ -27,13 +27,7 @@ public static class QualityReports
                     Report([.. group], evaluators) with
                     {
                         Version = group.Key,
-                        Aliases =
-                        [
-                            .. aliases
-                                .Where(a => a.Value == group.Key)
-                                .Select(a => a.Key)
-                                .Order(StringComparer.Ordinal),
-                        ],
+                        Aliases = AliasesOf(group.Key, aliases),
                     }
                 ),
             .. windows
@@ -42,6 +36,79 @@ public static class QualityReports
                 .Select(group => Report([.. group], evaluators) with { Reference = group.Key }),
         ];
     }
+
+    /// <summary>Adds each version's quality by the time of its predictions, and its test score.</summary>
+    /// <param name="windows">The windows of predictions, oldest first.</param>
+    public static IReadOnlyList<WatchedQuality> AddPredictions(
+        IReadOnlyList<WatchedQuality> reports,
+        IReadOnlyList<QualityWindow> windows,
+        IReadOnlyDictionary<int, LiveTask> tasks,
+        IReadOnlyDictionary<string, int> aliases
+    )
+    {
+        const int MaxPoints = 400;
+        var byVersion = windows.ToLookup(window => window.Version);
+
+        // The windows of arrival expire first.
+        var expired = byVersion
+            .Where(own =>
+                own.Any(window => window.Tally.Rows > 0)
+                && reports.All(report => report.Version != own.Key)
+            )
+            .Select(own => new WatchedQuality
+            {
+                Version = own.Key,
+                Aliases = AliasesOf(own.Key, aliases),
+                Total = Summarize(
+                    [own.Last() with { Tally = new() }],
+                    tasks[own.Key].Evaluator,
+                    withSteps: false
+                ),
+                Windows = [],
+            });
+        return [.. reports.Concat(expired).OrderByDescending(report => report.Version).Select(Add)];
+
+        WatchedQuality Add(WatchedQuality report)
+        {
+            if (report.Version is not { } version || !tasks.TryGetValue(version, out var task))
+                return report;
+
+            var own = byVersion[version].ToList();
+            var sums = QualityMeasures.Sum(own.Select(window => window.Tally));
+            var span =
+                own[0].Seconds
+                * (((own[^1].Begin - own[0].Begin) / own[0].Seconds / MaxPoints) + 1);
+            return report with
+            {
+                TestScore = task.FindTestScore(
+                    (task.Evaluator.ChooseMetric(sums) ?? task.Evaluator.Primary).Name
+                ),
+                OutcomeFraction = (double)sums.Rows / OutcomeSums.CountPredictions(sums),
+                OnlyClass = OutcomeSums.FindOnlyClass(sums),
+                ByPrediction =
+                [
+                    .. own.GroupBy(window => window.Begin / (own.Count > MaxPoints ? span : 1))
+                        .Reverse()
+                        .Select(same =>
+                            Summarize([.. same], task.Evaluator, withSteps: false) with
+                            {
+                                Predictions = same.Sum(window =>
+                                    OutcomeSums.CountPredictions(window.Tally)
+                                ),
+                            }
+                        ),
+                ],
+            };
+        }
+    }
+
+    private static string[] AliasesOf(int version, IReadOnlyDictionary<string, int> aliases) =>
+        [
+            .. aliases
+                .Where(alias => alias.Value == version)
+                .Select(alias => alias.Key)
+                .Order(StringComparer.Ordinal),
+        ];
 
     private static WatchedQuality Report(
         List<QualityWindow> windows,

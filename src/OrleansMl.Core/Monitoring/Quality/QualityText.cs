@@ -55,6 +55,19 @@ public static class QualityText
             )
             .Select(steps => $"{steps.Key} by step: {string.Join(", ", steps)}");
 
+    /// <summary>Says how many of a version's predictions have outcomes; null if that is unknown.</summary>
+    public static string? DescribeOutcomes(WatchedQuality quality) =>
+        quality.OutcomeFraction is { } fraction
+            ? DescribeOutcomes(fraction, quality.OnlyClass)
+            : null;
+
+    /// <summary>Returns a caveat if the latest outcomes among windows of predictions have only one class; otherwise null.</summary>
+    public static string? FindCaveat(IEnumerable<QualityWindow> windows) =>
+        OutcomeBlock.Of(windows).LastOrDefault() is { IsComplete: false } block
+        && OutcomeSums.FindOnlyClass(block.Sums) is { } label
+            ? DescribeOutcomes(block.OutcomeFraction, label)
+            : null;
+
     public static string Describe(ArmStatistics arm) =>
         Invariant(
             $"Version {arm.Version} has ground truth for {Plurals.Count(arm.GroundTruthOutcomes ?? 0, "row")}"
@@ -63,6 +76,14 @@ public static class QualityText
             arm.Quality is { } metric
                 ? $": {metric.Name} {FormatValue(metric)}."
                 : ", which does not define the metric yet."
+        );
+
+    private static string DescribeOutcomes(double fraction, string? onlyClass) =>
+        Invariant($"{100 * fraction:0.#}% of the predicted rows have an outcome")
+        + (
+            onlyClass is null
+                ? "."
+                : $", all of the class '{onlyClass}', so the metrics say little about the model."
         );
 
     private static string FormatValue(double value, double? low, double? high) =>

@@ -24,6 +24,8 @@ internal sealed class RecentWindow(long ticksPerSecond)
 
     public void RecordFailure(long now) => At(now).RecordFailure++;
 
+    public void RecordRejection(long now) => At(now).Rejected++;
+
     /// <summary>Aggregates the window.</summary>
     public RecentCalls Read(long now)
     {
@@ -31,6 +33,7 @@ internal sealed class RecentWindow(long ticksPerSecond)
         var answered = 0L;
         var ticks = 0L;
         var failed = 0L;
+        var rejected = 0L;
         var times = new long[LatencyHistogram.Buckets];
         foreach (var minute in _minutes)
         {
@@ -39,6 +42,7 @@ internal sealed class RecentWindow(long ticksPerSecond)
             answered += minute.RecordSuccess;
             ticks += minute.Ticks;
             failed += minute.RecordFailure;
+            rejected += minute.Rejected;
             for (var i = 0; i < (minute.Times?.Length ?? 0); i++)
                 times[i] += minute.Times![i];
         }
@@ -46,7 +50,10 @@ internal sealed class RecentWindow(long ticksPerSecond)
             new DurationStatistics(answered, (long)(ticks * (1e9 / ticksPerSecond))),
             failed,
             (long)((LatencyHistogram.Percentile(times, 0.99) ?? 0) * 1e9)
-        );
+        )
+        {
+            Rejected = rejected,
+        };
     }
 
     // Offset so that an unused bucket (number 0) is always outside the window.
@@ -71,6 +78,7 @@ internal sealed class RecentWindow(long ticksPerSecond)
         public long RecordSuccess;
         public long Ticks;
         public long RecordFailure;
+        public long Rejected;
         public int[]? Times;
     }
 }

@@ -8,4 +8,8 @@ public sealed record RequestCounts(
     IReadOnlyList<long> Latencies,
     long Failed,
     DateTimeOffset LastAt
-);
+)
+{
+    /// <summary>The number of requests that were rejected as invalid.</summary>
+    public long Rejected { get; init; }
+}

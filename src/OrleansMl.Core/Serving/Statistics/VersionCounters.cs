@@ -28,6 +28,8 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
     private long[] _closed = [];
     private long[]? _uncollectedLatencies;
     private long _uncollectedFailures;
+    private long _uncollectedRejections;
+    private string? _lastRejection;
 
     public ModelVersionId Version { get; } = version;
 
@@ -94,6 +96,19 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
         }
     }
 
+    /// <summary>Records a request that was rejected as invalid.</summary>
+    /// <param name="reason">The reason in words.</param>
+    public void RecordRejection(string reason)
+    {
+        lock (_gate)
+        {
+            _usedAt = time.GetTimestamp();
+            _recent.RecordRejection(_usedAt);
+            _uncollectedRejections++;
+            _lastRejection = reason;
+        }
+    }
+
     /// <param name="total">The lookup time, which is the request's whole latency.</param>
     public void CacheHit(int rows, long total)
     {
@@ -136,7 +151,7 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
     {
         lock (_gate)
         {
-            if (_uncollectedLatencies is null && _uncollectedFailures == 0)
+            if (_uncollectedLatencies is null && _uncollectedFailures + _uncollectedRejections == 0)
                 return null;
 
             var lastAt = time.GetUtcNow() - time.GetElapsedTime(_usedAt);
@@ -144,7 +159,11 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
                 _uncollectedLatencies ?? [],
                 _uncollectedFailures,
                 lastAt
-            );
+            )
+            {
+                Rejected = _uncollectedRejections,
+            };
+            _uncollectedRejections = 0;
             _uncollectedLatencies = null;
             _uncollectedFailures = 0;
             return counts;
@@ -155,6 +174,7 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
     {
         lock (_gate)
         {
+            var recent = _recent.Read(time.GetTimestamp());
             return new VersionStatistics
             {
                 Version = Version,
@@ -174,7 +194,10 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
                 ComputeOutput = Of(_output),
                 CacheHit = Of(_cacheHit),
                 CacheMiss = Of(_cacheMiss),
-                Recent = _recent.Read(time.GetTimestamp()),
+                Recent = recent with
+                {
+                    LastRejection = recent.Rejected > 0 ? _lastRejection : null,
+                },
                 Batches =
                 [
                     .. _runs

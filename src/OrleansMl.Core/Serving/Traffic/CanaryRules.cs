@@ -12,6 +12,9 @@ public static class CanaryRules
     // removed quickly.
     private const double EarlySignificanceLevel = 0.0005;
 
+    // A tiny allowed drop could otherwise hold a step practically forever.
+    private const int MaxFeedbackFactor = 100;
+
     /// <summary>Checks whether the canary controls routing: it is active and its alias points where the phase expects. An external alias change takes precedence.</summary>
     /// <param name="aliased">The version that the canary's alias points to; 0 if none.</param>
     public static bool ControlsRouting(CanaryStatus status, int aliased)
@@ -54,33 +57,24 @@ public static class CanaryRules
             return new(CanaryMove.RollBack, breach);
         var lasted = (now - status.Since).TotalSeconds;
 
-        // A drop that may be noise has until the end of the step to vanish.
-        var decisive = Decisive(policy, evidence);
-        var drop = decisive?.FindBreach(policy.MaxQualityDrop);
-        if (
-            status.Phase == CanaryPhase.Watching
-            && lasted >= policy.WatchSeconds
-            && drop is not null
-        )
-            return new(CanaryMove.RollBack, drop);
         if (status.Phase == CanaryPhase.Watching)
-            return lasted >= policy.WatchSeconds
-                ? new(
-                    CanaryMove.Settle,
-                    $"monitored for {lasted:0} s without exceeding a threshold"
-                )
-                : new(CanaryMove.Hold, "");
+            return EvaluatePromoted(policy, evidence, lasted);
+
+        var decisive = Decisive(policy, evidence);
         var candidate = evidence.Candidate;
+        var uncertainty = FindUncertainty(policy, status, decisive);
         var lacks =
             candidate.Requests < policy.MinRequests ? $"{policy.MinRequests} requests"
             : policy.MaxQualityDrop is not null && decisive is null
                 ? $"{policy.MinFeedback} outcomes"
+            : uncertainty is not null ? "conclusive outcomes"
             : null;
         if (
             lasted < policy.HoldSeconds
             || (lacks is not null && lasted < (policy.MaxWaitSeconds ?? double.PositiveInfinity))
         )
-            return new(CanaryMove.Hold, "");
+            return new(CanaryMove.Hold, uncertainty ?? "");
+
         var seen =
             $"step {status.Step + 1} of {policy.Steps.Count} lasted {lasted:0} s with {candidate.Requests} requests, of which {candidate.Errors} failed";
         // The wait for more requests is over, so take the small sample at face value.
@@ -89,24 +83,28 @@ public static class CanaryRules
                 CanaryMove.RollBack,
                 $"{seen}: the error rate is above {policy.MaxErrorRate:P1}"
             );
-        if (drop is not null)
-            return new(CanaryMove.RollBack, drop);
-
+        // A drop that is still too uncertain for repeated looks is tested once, when no further outcomes can decide it.
+        var looks = policy.MaxWaitSeconds is null ? 1 : policy.Steps.Count;
         var comparisons = CanaryQuality.Of(policy, evidence).ToList();
         if (
-            lacks is not null
-            && comparisons
-                .Select(each => each.FindBreach(policy.MaxQualityDrop))
-                .FirstOrDefault(breach => breach is not null)
+            policy.MaxQualityDrop is { } tolerance
+            && (lacks is not null || IsLastComparison(policy, status))
+            && (decisive ?? comparisons.Find(each => each.IsWorseAtLastLook(tolerance, looks)))
                 is { } worse
+            && worse.IsWorseAtLastLook(tolerance, looks)
         )
-            return new(CanaryMove.RollBack, $"the wait for {lacks} timed out, and {worse}");
+            return new(
+                CanaryMove.RollBack,
+                $"{(lacks is null ? "" : $"the wait for {lacks} timed out, and ")}{worse.DescribeBreach(tolerance)}"
+            );
 
         // A version that flags nothing has no precision, and must not pass for that reason.
         if (
             comparisons.Count == 0
             && policy is { MaxQualityDrop: not null, QualityMetric: not null }
-            && evidence is { StableQuality.Outcomes: > 0, CandidateQuality.Outcomes: > 0 }
+            && evidence
+                is { StableQuality.Outcomes: > 0, CandidateQuality.Outcomes: > 0 }
+                    and not { StableQuality.Metric: not null, CandidateQuality.Metric: not null }
         )
             return new(
                 CanaryMove.RollBack,
@@ -122,6 +120,13 @@ public static class CanaryRules
         else if (policy.MaxQualityDrop is not null)
             reason +=
                 $"; quality was not tested, because {CanaryQuality.ExplainNone(policy, evidence)}";
+        if (
+            policy.MaxQualityDrop is > 0 and var allowed
+            && IsLastComparison(policy, status)
+            && decisive?.IsCleared(allowed) == false
+        )
+            reason +=
+                $"; a drop of {CanaryQuality.SevereFactor * allowed:0.####} was not ruled out";
         return new(
             status.Step + 1 < policy.Steps.Count ? CanaryMove.Advance : CanaryMove.Promote,
             reason
@@ -164,8 +169,46 @@ public static class CanaryRules
     }
 
     private static string? Quality(CanaryPolicy policy, CanaryEvidence evidence) =>
-        Decisive(policy, evidence) is { IsSignificant: true } quality
-            ? quality.FindBreach(policy.MaxQualityDrop)
+        policy.MaxQualityDrop is { } tolerance
+        && Decisive(policy, evidence) is { } quality
+        && quality.IsWorseAtAnyLook(tolerance)
+            ? quality.DescribeBreach(tolerance)
+            : null;
+
+    private static CanaryVerdict EvaluatePromoted(
+        CanaryPolicy policy,
+        CanaryEvidence evidence,
+        double lasted
+    )
+    {
+        if (
+            policy.MaxQualityDrop is { } tolerance
+            && CanaryQuality.FindCollapse(policy, evidence, tolerance) is { } collapse
+        )
+            return new(CanaryMove.RollBack, collapse);
+        return lasted >= policy.WatchSeconds
+            ? new(CanaryMove.Settle, $"monitored for {lasted:0} s without exceeding a threshold")
+            : new(CanaryMove.Hold, "");
+    }
+
+    /// <summary>Whether no later step gives the old version any traffic.</summary>
+    private static bool IsLastComparison(CanaryPolicy policy, CanaryStatus status) =>
+        status.Step == Math.Max(0, policy.Steps.Count(share => share < 1) - 1);
+
+    /// <summary>Says why the step needs more outcomes than the minimum; null if it does not.</summary>
+    private static string? FindUncertainty(
+        CanaryPolicy policy,
+        CanaryStatus status,
+        CanaryQuality? quality
+    ) =>
+        policy.MaxQualityDrop is { } tolerance
+        && quality is not null
+        && status.Share < 1
+        && IsLastComparison(policy, status)
+        && quality.Outcomes < MaxFeedbackFactor * policy.MinFeedback
+        && quality.CanBeCleared(tolerance)
+        && !quality.IsCleared(tolerance)
+            ? $"more outcomes, because {quality.Describe("against")} does not yet rule out a drop of {CanaryQuality.SevereFactor * tolerance:0.####}"
             : null;
 
     private static CanaryQuality? Decisive(CanaryPolicy policy, CanaryEvidence evidence) =>

@@ -28,6 +28,9 @@ public static class CanaryWait
             unmet.Add(
                 $"{policy.MinFeedback:N0} outcomes for each version (minFeedback; {Received(status.Stable)}, {Received(status.Candidate)})"
             );
+        if (traffic.CanaryUncertainty is { } uncertainty)
+            unmet.Add(uncertainty);
+
         var deadline =
             unmet.Count == 0 ? ""
             : policy.MaxWaitSeconds is { } seconds

@@ -11,4 +11,11 @@ public sealed record FeedbackEntry(
     long Experiment,
     double Value,
     DateTimeOffset PredictedAt
-);
+)
+{
+    /// <summary>The step of the canary that chose the version; null if none did.</summary>
+    public int? CanaryStep { get; init; }
+
+    /// <summary>Whether the outcome replaces an earlier one with its ID.</summary>
+    public bool IsCorrection { get; init; }
+}

@@ -13,6 +13,21 @@ public interface IFeedbackStore
         CancellationToken cancellationToken
     );
 
+    /// <summary>Replaces the values of stored outcomes, also in their totals, in one transaction.</summary>
+    /// <returns>How many differed from the stored ones.</returns>
+    Task<int> CorrectAsync(
+        string model,
+        IReadOnlyList<FeedbackEntry> outcomes,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Reads the values of a canary by step and version.</summary>
+    Task<IReadOnlyList<(int Step, int Version, SampleSummary Values)>> ReadStepsAsync(
+        string model,
+        long experiment,
+        CancellationToken cancellationToken
+    );
+
     /// <summary>Reads an experiment's totals by version.</summary>
     Task<IReadOnlyList<OutcomeTally>> ReadAsync(
         string model,

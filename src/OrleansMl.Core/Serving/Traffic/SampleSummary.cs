@@ -53,6 +53,17 @@ public readonly record struct SampleSummary(long Count, double Sum, double Squar
     /// <summary>Returns the summary with one more value.</summary>
     public SampleSummary Add(double value) => Merge(new SampleSummary(1, value, 0));
 
+    /// <summary>Returns the summary with another value in the place of one of its own.</summary>
+    public SampleSummary Replace(double old, double value)
+    {
+        var sum = Sum - old + value;
+        return new(
+            Count,
+            sum,
+            Math.Max(0, SquaredDeviations + ((value - old) * (value - (sum / Count) + old - Mean)))
+        );
+    }
+
     /// <summary>Returns the summary of both samples, by the pairwise update of Chan, Golub and LeVeque.</summary>
     public SampleSummary Merge(SampleSummary other)
     {

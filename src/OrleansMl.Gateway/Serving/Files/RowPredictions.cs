@@ -48,7 +48,7 @@ internal sealed record RowPredictions(
     {
         if (Answered.Unseen.Count + Answered.Imputed.Count == 0)
             return [];
-        _notes ??= Answered.Unseen.ToLookup(note => note.Row, PredictionWriter.Unseen);
+        _notes ??= Answered.Unseen.ToLookup(note => note.Row, note => note.DescribeUnseen());
         return [.. Imputed(row).Select(Imputations.Describe), .. _notes[row]];
     }
 

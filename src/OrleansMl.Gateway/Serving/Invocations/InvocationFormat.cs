@@ -33,7 +33,11 @@ internal sealed class InvocationFormat(bool isCsv)
         new PredictionRows(response, signature).WriteBare(writer);
         writer.WriteEndArray();
 
-        List<string> notes = [.. unseen.Select(PredictionWriter.Unseen).Distinct(), .. _notes];
+        List<string> notes =
+        [
+            .. unseen.Select(note => note.DescribeUnseen()).Distinct(),
+            .. _notes,
+        ];
         if (notes.Count > 0)
         {
             writer.WritePropertyName("notes"u8);

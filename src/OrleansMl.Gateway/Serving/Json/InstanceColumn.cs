@@ -154,6 +154,8 @@ internal sealed class InstanceColumn
             );
         if (_input.KnowsValues && _input.IsUnseen(target[..written]))
             _unseen.Add(new CellNote(index, Name, Show(ref reader)));
+        else if (_input.IsImplausible(target[..written]))
+            _unseen.Add(new CellNote(index, Name, Show(ref reader)) { IsImplausible = true });
         _length += written;
         _written++;
     }

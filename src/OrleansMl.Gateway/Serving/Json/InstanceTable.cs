@@ -105,6 +105,13 @@ internal sealed class InstanceTable
                 && cursor.Reader.ValueTextEquals(_names[place])
                     ? _order[place]
                     : Find(ref cursor.Reader, place, index, byInputName);
+            if (input < 0)
+            {
+                // The reader is at the name, so this skips the whole value.
+                cursor.Reader.Skip();
+                place--;
+                continue;
+            }
             if (_given[input] == index + 1)
                 throw new InvalidInputException(
                     $"{_instances.Of(index)}: '{NameOf(input)}' is given twice."
@@ -144,6 +151,7 @@ internal sealed class InstanceTable
         return false;
     }
 
+    /// <summary>Returns the input that a property names, or -1 for a column that the model ignores.</summary>
     private int Find(ref Utf8JsonReader reader, int place, int index, bool byInputName)
     {
         // Decode escaped names first, which throws on an invalid string.
@@ -158,12 +166,15 @@ internal sealed class InstanceTable
             input = _inputs.FindConverted(reader.GetString()!);
             name = key.ToArray();
         }
+        if (input < 0 && _inputs.Ignores(reader.GetString()!))
+            return -1;
         if (input < 0)
             throw new InvalidInputException(
                 $"{_instances.Of(index)}: unknown input '{reader.GetString()}'; expected {Names()}.{ColumnsHint()}"
             )
             {
                 Cause = ErrorCauses.UnknownInput,
+                Input = reader.GetString(),
             };
         if (place < _order.Length)
         {
@@ -192,7 +203,11 @@ internal sealed class InstanceTable
                 var reason = TensorElements.NoMissing(_inputs[i].Signature.Datatype);
                 throw new InvalidInputException(
                     $"{_instances.Of(index)}: the input '{NameOf(i)}' is missing. {char.ToUpperInvariant(reason[0])}{reason[1..]}. The model's inputs are {Names()}."
-                );
+                )
+                {
+                    Cause = ErrorCauses.MissingValue,
+                    Input = _columns[i].Name,
+                };
             }
         }
     }

@@ -43,7 +43,7 @@ internal static class PredictionWriter
         {
             notes.Clear();
             for (; note < unseen.Count && unseen[note].Row == row; note++)
-                notes.Add(Unseen(unseen[note]));
+                notes.Add(unseen[note].DescribeUnseen());
             predictions.Write(
                 writer,
                 row,
@@ -53,8 +53,4 @@ internal static class PredictionWriter
         writer.WriteEndArray();
         writer.WriteEndObject();
     }
-
-    /// <summary>Formats the warning for a category not seen in training.</summary>
-    public static string Unseen(CellNote note) =>
-        $"training never saw '{note.Text}' in '{note.Column}'";
 }

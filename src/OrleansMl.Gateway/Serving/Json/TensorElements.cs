@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Gateway.Serving.Json;
 
@@ -143,7 +144,11 @@ internal static class TensorElements
             )
                 throw new InvalidInputException(
                     $"input '{tensor}': expected {Describe(datatype)} values, got null at element {index}; {(input.Dimensions is null ? NoMissing(datatype) : $"the model was imported without missing-value support for this input. If the model can handle missing values, import it again with --missing {tensor}")}."
-                );
+                )
+                {
+                    Cause = ErrorCauses.MissingValue,
+                    Input = tensor,
+                };
         }
     }
 
@@ -182,7 +187,14 @@ internal static class TensorElements
                     ? $"input '{tensor}': expected {Describe(datatype)} values, got {got} at element {index}"
                     : $"{place}: expected {expected ?? Describe(datatype)}, got {got}"
             ) + (token.TokenType == JsonTokenType.Null ? $"; {NoMissing(datatype)}." : ".")
-        );
+        )
+        {
+            Cause =
+                token.TokenType == JsonTokenType.Null
+                    ? ErrorCauses.MissingValue
+                    : ErrorCauses.InvalidValue,
+            Input = tensor,
+        };
     }
 
     private static string Describe(string datatype) =>

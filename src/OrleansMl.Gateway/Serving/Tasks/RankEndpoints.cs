@@ -84,7 +84,9 @@ internal static class RankEndpoints
             .. rows
                 .Unseen.GroupBy(note => note.Column)
                 .Select(notes =>
-                    $"'{notes.Key}' has a category that training did not see in {Plurals.Count(notes.Count(), "candidate")}, such as '{notes.First().Text}'."
+                    notes.First().IsImplausible
+                        ? $"{notes.First().DescribeUnseen()}."
+                        : $"'{notes.Key}' has a category that training did not see in {Plurals.Count(notes.Count(), "candidate")}, such as '{notes.First().Text}'."
                 ),
         ];
         return new RankResponse

@@ -28,7 +28,8 @@ internal sealed record FeedbackContext(
             Traffic,
             State.Experiment,
             LatestVersion,
-            now
+            now,
+            CanaryTransitions.IsActive(State.Canary) ? State.Canary!.Step : null
         );
         var quality = await join.JoinAsync(
             Model,
@@ -40,10 +41,16 @@ internal sealed record FeedbackContext(
         );
         var counted =
             entries.Count == 0 ? 0 : await feedback.RecordAsync(Model, entries, cancellationToken);
+        List<FeedbackEntry> corrections = [.. entries.Where(entry => entry.IsCorrection)];
+        var corrected =
+            corrections.Count == 0
+                ? 0
+                : await feedback.CorrectAsync(Model, corrections, cancellationToken);
         return new FeedbackResult
         {
             Counted = counted,
-            Repeated = entries.Count - counted,
+            Repeated = entries.Count - counted - corrected,
+            Corrected = corrected,
             Late = late,
             Quality = quality,
         };

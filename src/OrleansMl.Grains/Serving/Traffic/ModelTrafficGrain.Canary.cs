@@ -17,6 +17,8 @@ internal sealed partial class ModelTrafficGrain
 {
     private const string CanaryActor = "canary";
 
+    private string? _uncertainty;
+
     public async Task<TrafficSnapshot> CommandAsync(
         CanaryCommand command,
         CancellationToken cancellationToken
@@ -70,9 +72,18 @@ internal sealed partial class ModelTrafficGrain
                 {
                     StableQuality = quality.GetValueOrDefault(status.Stable),
                     CandidateQuality = quality.GetValueOrDefault(status.Candidate),
+                    Steps = await ReadStepsAsync(
+                        policy,
+                        status,
+                        isPooled: !ReferenceEquals(quality, _quality),
+                        cancellationToken
+                    ),
                 },
                 now
             );
+            _uncertainty = verdict is { Move: CanaryMove.Hold, Reason.Length: > 0 }
+                ? verdict.Reason
+                : null;
             if (verdict.Move == CanaryMove.Hold)
                 return;
             await ApplyAsync(verdict.Move, verdict.Reason, CanaryActor, null, cancellationToken);
@@ -109,6 +120,41 @@ internal sealed partial class ModelTrafficGrain
             now,
             cancellationToken
         );
+    }
+
+    /// <param name="isPooled">Whether the ground truth of the retained windows stands in for that of the steps.</param>
+    private async Task<List<StepEvidence>> ReadStepsAsync(
+        CanaryPolicy policy,
+        CanaryStatus status,
+        bool isPooled,
+        CancellationToken cancellationToken
+    )
+    {
+        var experiment = _state.Current.Experiment;
+        var steps =
+            isPooled || _quality.Count == 0
+                ? []
+                : await qualities.ReadStepsAsync(
+                    Model,
+                    experiment,
+                    status,
+                    policy.QualityMetric,
+                    cancellationToken
+                );
+        if (_outcomes.Count > 0)
+            steps.AddRange(
+                (await feedback.ReadStepsAsync(Model, experiment, cancellationToken))
+                    .Where(step =>
+                        step.Version == status.Stable || step.Version == status.Candidate
+                    )
+                    .Select(step => new StepEvidence(
+                        step.Step,
+                        step.Version == status.Candidate,
+                        step.Values,
+                        Quality: null
+                    ))
+            );
+        return steps;
     }
 
     private async Task ApplyAsync(

@@ -42,9 +42,9 @@ internal sealed partial class ModelTrafficGrain
         }
 
         // A repeated outcome may be one whose first call failed after its commit.
-        var hasValues = result.Counted + result.Repeated > 0;
+        var hasValues = result.Counted + result.Repeated + result.Corrected > 0;
         _hasUnreadOutcomes |= hasValues;
-        if (hasValues || result.Quality?.Joined > 0)
+        if (hasValues || result.Quality?.Joined + result.Quality?.Corrected > 0)
             await (_nextEvaluation ??= EvaluateOutcomesAsync());
 
         var now = time.GetUtcNow();
@@ -69,7 +69,7 @@ internal sealed partial class ModelTrafficGrain
         var state = _state.Current;
         if (state.Policy is not { } policy)
             throw new ConflictException(
-                $"Cannot record outcomes: the serving policy of model '{Model}' has no traffic section. Add a traffic section first; an empty one is enough."
+                $"Cannot record outcomes: the serving policy of model '{Model}' has neither watch.quality nor a traffic section. Add one of them first; an empty one is enough."
             );
 
         var model = await FindModelAsync(CancellationToken.None);

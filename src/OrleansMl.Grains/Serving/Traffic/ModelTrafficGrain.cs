@@ -5,6 +5,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Grains.Operations;
@@ -91,7 +92,12 @@ internal sealed partial class ModelTrafficGrain(
         using var turn = await EnterAsync();
         await SyncPolicyAsync(cancellationToken);
         await ReadQualityAsync(cancellationToken);
-        return Analysis.Snapshot();
+        return Analysis.Snapshot() with
+        {
+            CanaryUncertainty = CanaryTransitions.IsActive(_state.Current.Canary)
+                ? _uncertainty
+                : null,
+        };
     }
 
     public async Task PurgeAsync(int? version, CancellationToken cancellationToken)
@@ -163,7 +169,7 @@ internal sealed partial class ModelTrafficGrain(
         if (serving.Revision == state.Revision)
             return serving;
 
-        var policy = serving.Policy.Traffic;
+        var policy = QualityPolicies.TrafficOf(serving.Policy);
         if (AreEqual(policy, state.Policy))
         {
             await _state.CommitAsync(state with { Revision = serving.Revision });

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 
 namespace OrleansMl.Services.Serving.Batching;
@@ -12,7 +13,7 @@ internal readonly record struct BatchResult(
 )
 {
     /// <summary>Checks the class scores, and returns the requested outputs; all of them if none is named.</summary>
-    /// <exception cref="InvalidInputException">A class score is NaN. The memory has been released.</exception>
+    /// <exception cref="InvalidInputException">A class score is NaN, or a regression has overflowed. The memory has been released.</exception>
     public IReadOnlyList<InferenceTensor> Check(
         ModelVersionId version,
         ModelSignature signature,
@@ -22,7 +23,10 @@ internal readonly record struct BatchResult(
         if (ClassScores.FindNaN(signature, Outputs) is { } problem)
         {
             Memory.Release();
-            throw new InvalidInputException($"model {version}: {problem}");
+            throw new InvalidInputException($"model {version}: {problem}")
+            {
+                Cause = ErrorCauses.NonFinitePrediction,
+            };
         }
 
         return requested.Count == 0 || requested.Count == Outputs.Count

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Watching;
 
 namespace OrleansMl.Services.Serving.Prediction;
 
@@ -14,6 +15,9 @@ public interface IInferenceObserver
         InferenceRequest request,
         InferenceResponse response
     );
+
+    /// <summary>Called for a request, or rows of a table, that got no prediction because they are invalid. Must not block or throw.</summary>
+    void OnRejection(in InferenceRoute route, RejectionCount rejection) { }
 
     /// <summary>Delays a response for a limited time if predictions arrive faster than they can be stored. Must not throw.</summary>
     Task WaitForCapacityAsync(in InferenceRoute route, InferenceRequest request) =>

@@ -18,7 +18,15 @@ public sealed class InClusterPredictions(ModelPredictor models, ModelSignatures 
     )
     {
         var route = await RouteAsync(call, cancellationToken);
-        await signatures.CheckDatesAsync(route.Version, request, cancellationToken);
+        try
+        {
+            await signatures.CheckDatesAsync(route.Version, request, cancellationToken);
+        }
+        catch (InvalidInputException error)
+        {
+            models.RecordRejection(route, error);
+            throw;
+        }
         return await models.PredictAsync(route, request, cancellationToken);
     }
 

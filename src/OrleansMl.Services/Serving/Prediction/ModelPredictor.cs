@@ -4,6 +4,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Serving.Forecasts;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
@@ -90,6 +92,9 @@ public sealed class ModelPredictor(
         catch (Exception error)
         {
             timing?.End(route, started, error, cancellationToken);
+            // The rows of a table are counted once those at fault are known.
+            if (error is InvalidInputException invalid && !route.Call.IsBatch)
+                RecordRejection(route, Rejections.Of(invalid));
             span?.SetStatus(ActivityStatusCode.Error, error.Message)
                 .SetTag("error.type", error.GetType().FullName);
             throw;
@@ -102,6 +107,13 @@ public sealed class ModelPredictor(
         InferenceRequest request,
         CancellationToken cancellationToken
     ) => await PredictAsync(await RouteAsync(call, cancellationToken), request, cancellationToken);
+
+    /// <summary>Counts a request that was found invalid before it reached <see cref="PredictAsync(InferenceRoute, InferenceRequest, CancellationToken)"/>.</summary>
+    public void RecordRejection(in InferenceRoute route, InvalidInputException error)
+    {
+        metrics?.End(route, metrics.Start(), error, CancellationToken.None);
+        RecordRejection(route, Rejections.Of(error));
+    }
 
     /// <summary>Returns how many rows with these inputs one request can explain within the cost limit; at least 1.</summary>
     /// <exception cref="Contracts.InvalidInputException">The inputs cannot be split into features.</exception>
@@ -148,6 +160,14 @@ public sealed class ModelPredictor(
     /// <inheritdoc cref="IInferenceObserver.FlushAsync"/>
     internal Task FlushAsync(string model, CancellationToken cancellationToken) =>
         Task.WhenAll(_observers.Select(observer => observer.FlushAsync(model, cancellationToken)));
+
+    internal void RecordRejection(in InferenceRoute route, RejectionCount rejection)
+    {
+        if (route.Call.IsUnmonitored || route.Call.IsNested)
+            return;
+        foreach (var observer in _observers)
+            observer.OnRejection(route, rejection);
+    }
 
     /// <summary>Returns the same path with another way to run versions. It bypasses the response cache.</summary>
     internal ModelPredictor With(IVersionPredictor other) =>

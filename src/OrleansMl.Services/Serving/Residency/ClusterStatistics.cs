@@ -4,8 +4,12 @@ using OrleansMl.Core.Serving.Statistics;
 
 namespace OrleansMl.Services.Serving.Residency;
 
-/// <summary>Sums serving statistics over the silos that respond.</summary>
-internal sealed class ClusterStatistics(ServingSilos silos) : IServingStatistics
+/// <summary>Sums serving statistics over the silos that respond. Those that serve no models still reject requests.</summary>
+internal sealed class ClusterStatistics(
+    ServingSilos silos,
+    PeerReports peers,
+    ILocalSiloDetails here
+) : IServingStatistics
 {
     public async Task<VersionStatistics> GetAsync(
         ModelVersionId version,
@@ -24,13 +28,30 @@ internal sealed class ClusterStatistics(ServingSilos silos) : IServingStatistics
         string? model,
         int? version,
         CancellationToken cancellationToken
-    ) =>
-        StatisticsSum.Of(
-            (
-                await ModelResidency.CollectResponsesAsync(
-                    silos,
-                    service => service.StatisticsAsync(model, version, cancellationToken)
-                )
-            ).SelectMany(each => each)
+    )
+    {
+        var serving = ModelResidency.CollectResponsesAsync(silos, Read);
+        var others = await Task.WhenAll(
+            peers
+                .Peers.Append(here.SiloAddress)
+                .Except(silos.Up().Select(silo => silo.Address))
+                .Select(silo => peers.QueryAsync(silo, Read, cancellationToken))
         );
+        var rejections = others
+            .SelectMany(each => each ?? [])
+            .Where(each => each.Recent.Rejected > 0)
+            .Select(each => new VersionStatistics
+            {
+                Version = each.Version,
+                Recent = new()
+                {
+                    Rejected = each.Recent.Rejected,
+                    LastRejection = each.Recent.LastRejection,
+                },
+            });
+        return StatisticsSum.Of((await serving).SelectMany(each => each).Concat(rejections));
+
+        Task<IReadOnlyList<VersionStatistics>> Read(IServingSiloService service) =>
+            service.StatisticsAsync(model, version, cancellationToken);
+    }
 }

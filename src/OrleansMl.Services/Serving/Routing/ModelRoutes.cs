@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
@@ -194,7 +195,7 @@ public sealed partial class ModelRoutes(
                 throw Unknown(model, route);
             var policy = await serving;
             // Most models have no traffic section and skip the third call.
-            var traffic = policy.Policy.Traffic is null
+            var traffic = QualityPolicies.TrafficOf(policy.Policy) is null
                 ? null
                 : await source.GetTrafficAsync(model, CancellationToken.None);
             // A canary moves its alias before reporting that. Reread the model, or the alias would appear to have been moved back.

@@ -121,7 +121,7 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
             ?? throw new NotFoundException($"Model version {version} was not found.");
         if (_signatures.Count >= MaxCached)
             _signatures.Clear();
-        var signature = TrainedColumns.SignatureOf(record);
+        var signature = CallerHints.AddTo(TrainedColumns.SignatureOf(record), record.Lineage.Data);
         lock (_lock)
         {
             if (signature.Inputs.Any(input => input.Feature is not null))

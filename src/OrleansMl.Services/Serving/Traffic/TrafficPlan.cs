@@ -19,6 +19,7 @@ public sealed class TrafficPlan
         Step = routing.Canary?.Step ?? 0;
         _aliases = policy.Aliases;
         _chooser = Chooser(model, routing);
+        CanaryStep = _chooser is null ? null : routing.Canary?.Step;
         if (policy.Shadow is { } shadow && Find(model, shadow.Version) is { } version)
         {
             Shadow = version;
@@ -30,6 +31,9 @@ public sealed class TrafficPlan
 
     /// <summary>The canary's step; 0 without one.</summary>
     public int Step { get; }
+
+    /// <summary>The step of the canary that divides the traffic; null if none does.</summary>
+    public int? CanaryStep { get; }
 
     /// <summary>The shadow version, or null.</summary>
     public int? Shadow { get; }

@@ -47,7 +47,7 @@ public sealed class TrafficRouter(
                 version.Version,
                 plan.Experiment,
                 time.GetUtcNow().ToUnixTimeMilliseconds(),
-                random.NextBits()
+                CanarySteps.Mark(random.NextBits(), plan.CanaryStep)
             )
         );
     }

@@ -58,20 +58,22 @@ class ModelCalls(TaskCalls):
         value: "_outcomes.Column | None" = None,
         spans: "_outcomes.Column | None" = None,
         query: "_outcomes.Column | None" = None,
+        correct: bool = False,
     ) -> dict[str, int]:
         """Reports what happened to rows from `predict(..., ids=True)`, or from the output of `oml predict --file`.
 
         The ground truth is `label` (a class), `actual` (a number or a grade) or `spans` (a list of start, end and label
         per text). `query` names each row's query, if one call scored several. `value` is a reward for traffic
         experiments, where higher is better. Each is a column's name, a Series that is aligned by its index, or a
-        sequence with one element per row. Reporting a row again has no effect.
+        sequence with one element per row. Reporting a row again has no effect, unless `correct` is set: the
+        outcome then replaces the earlier one, and counts as `corrected`.
 
         Returns the number of outcomes that were `joined` with their predictions, `counted` in an experiment,
         `repeated`, `unknown` or `late`, and of the rows that were `skipped` for lack of an ID or an outcome.
         """
         name, _ = _references.split(model_id(model))
         fields = given(label=label, actual=actual, value=value, spans=spans, query=query)
-        return _outcomes.report(self._transport, name, predictions, fields)
+        return _outcomes.report(self._transport, name, predictions, fields, correct)
 
     def get_quality(self, name: str) -> pd.DataFrame:
         """Returns a monitored model's metrics on ground truth: a row per version, with its number of `outcomes`."""

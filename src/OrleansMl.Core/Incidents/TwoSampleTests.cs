@@ -1,6 +1,6 @@
 using OrleansMl.Updates.Numbers;
 
-namespace OrleansMl.Core.Validation;
+namespace OrleansMl.Core.Incidents;
 
 /// <summary>Computes p-values under the null hypothesis that two samples have the same distribution.</summary>
 internal static class TwoSampleTests

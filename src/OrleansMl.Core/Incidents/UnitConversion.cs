@@ -1,4 +1,4 @@
-namespace OrleansMl.Core.Validation;
+namespace OrleansMl.Core.Incidents;
 
 /// <summary>A conversion between two common units: the new value is the old one times a factor, plus an offset.</summary>
 internal readonly record struct UnitConversion(double Factor, double Offset = 0)
@@ -28,6 +28,9 @@ internal readonly record struct UnitConversion(double Factor, double Offset = 0)
         .. Forward,
         .. Forward.Select(each => new UnitConversion(1 / each.Factor, -each.Offset / each.Factor)),
     ];
+
+    /// <summary>Converts an old value to the new unit.</summary>
+    public double Apply(double value) => (value * Factor) + Offset;
 
     /// <summary>Converts a new value back to the old unit.</summary>
     public double Revert(double value) => (value - Offset) / Factor;

@@ -1,11 +1,12 @@
 using System.Text.RegularExpressions;
 
-namespace OrleansMl.Core.Validation;
+namespace OrleansMl.Core.Incidents;
 
 /// <summary>Recognizes kinds of columns by the words in their names.</summary>
 internal static partial class ColumnNameHints
 {
     private static readonly string[] Identifiers = ["id", "key", "uuid", "index", "no", "nr"];
+    private static readonly string[] Clock = ["hour", "weekday", "dayofweek", "dow"];
     private static readonly string[] Temperatures =
     [
         "temp",
@@ -38,6 +39,12 @@ internal static partial class ColumnNameHints
     public static bool IsCalendar(string name) =>
         Words(name) is [.., var last] and var words
         && Calendar.Contains(last)
+        && !words.Contains("per");
+
+    /// <summary>Whether the name is that of a position in the day or the week: <c>hour</c>, <c>pickup_weekday</c>.</summary>
+    public static bool IsClock(string name) =>
+        Words(name) is [.., var last] and var words
+        && Clock.Contains(last)
         && !words.Contains("per");
 
     /// <summary>Whether the name is that of a temperature: <c>temp_max</c>, <c>DewPoint</c>.</summary>

@@ -1,12 +1,12 @@
 using OrleansMl.Core.Numerics;
 
-namespace OrleansMl.Core.Validation;
+namespace OrleansMl.Core.Incidents;
 
 /// <summary>Distinguishes a change of unit from drift. Seasons move a column gradually; a new unit rescales all its values at once.</summary>
-internal static class UnitChange
+internal sealed class UnitChange
 {
     private const int MinDistinct = 4;
-    private const int RecentRows = 100;
+    private const int MinDistinctForMixed = 20;
     private const double LargeFactor = 7;
     private const double LargeGap = 4;
     private const double FactorTolerance = 0.03;
@@ -22,16 +22,33 @@ internal static class UnitChange
     // Factors slightly off a conversion show how often values match by coincidence.
     private static readonly double[] ControlFactors = [0.953, 0.971, 0.987, 1.013, 1.029, 1.047];
 
-    /// <summary>Returns the conversion that explains the new values, or null. Both arrays are in row order and have no missing values.</summary>
-    public static UnitConversion? Find(double[] now, double[] before) =>
-        FindByValues(now, before) ?? FindByScale(Logs(now), Logs(before));
+    private readonly double[] _known;
+    private readonly double[] _periods = [];
+    private readonly double[] _quantiles = [];
+    private readonly double _level;
+    private readonly int _magnitudes;
+    private readonly bool _hasShownRange;
 
-    /// <summary>Returns the temperature conversion that closes a jump from the latest earlier values to the new ones, which must follow them in time.</summary>
-    public static UnitConversion? FindTemperature(double[] now, double[] before)
+    /// <param name="before">The earlier values in the order of their rows, none of them missing.</param>
+    /// <param name="known">Their distinct values, in ascending order.</param>
+    public UnitChange(double[] before, double[] known)
     {
-        var level = now.Average();
-        var recent = before.TakeLast(RecentRows).Average();
-        return UnitConversion
+        _known = known;
+        var logs = Logs(before);
+        // A column that is mostly 0, such as rainfall, has not shown its range yet.
+        _hasShownRange = known.Length >= MinDistinctForMixed && logs.Length >= 0.75 * before.Length;
+        if (logs.Distinct().Count() < MinDistinct)
+            return;
+
+        _magnitudes = logs.Length;
+        _level = logs.Average();
+        _periods = [.. TimeOrder.SplitIntoPeriods(logs).Select(period => period.Average())];
+        _quantiles = QuantilesOf(logs);
+    }
+
+    /// <summary>Returns the temperature conversion that closes a jump between the means of two blocks, or null.</summary>
+    public static UnitConversion? FindTemperature(double level, double recent) =>
+        UnitConversion
             .Common.Where(each =>
                 each.Offset != 0
                 && Math.Abs(each.Revert(level) - recent) < Math.Abs(level - recent) / 2
@@ -39,32 +56,42 @@ internal static class UnitChange
             )
             .Cast<UnitConversion?>()
             .FirstOrDefault();
+
+    /// <summary>Returns the conversion that explains a block's values, or null.</summary>
+    public UnitConversion? Find(double[] now, BlockSummary block, BlockSummary previous) =>
+        FindByValues(now) ?? FindByScale(Logs(now), block.Level - previous.Level);
+
+    /// <summary>Returns the fraction of the values that are far above all earlier ones, and their factor; null if there are hardly any.</summary>
+    public (double Fraction, double Factor)? FindMixed(double[] now)
+    {
+        var limit = 10 * Math.Max(-_known[0], _known[^1]);
+        var far = Array.FindAll(now, value => Math.Abs(value) > limit);
+        return _hasShownRange && far.Length >= 0.02 * now.Length && far.Distinct().Count() >= 3
+            ? ((double)far.Length / now.Length, Math.Exp(Logs(far).Average() - _level))
+            : null;
     }
 
     private static double[] Logs(double[] values) =>
         [.. values.Where(value => value != 0).Select(value => Math.Log(Math.Abs(value)))];
 
     /// <summary>Compares the logarithms of magnitudes, in which a factor is a shift.</summary>
-    private static UnitConversion? FindByScale(double[] now, double[] before)
+    /// <param name="step">The shift since the previous block.</param>
+    private UnitConversion? FindByScale(double[] now, double step)
     {
-        if (Math.Min(now.Distinct().Count(), before.Distinct().Count()) < MinDistinct)
+        if (_periods.Length == 0 || now.Distinct().Count() < MinDistinct)
             return null;
 
         var level = now.Average();
-        var shift = now.Average() - before.Average();
-        double[] periods =
-        [
-            .. TimeOrder.SplitIntoPeriods(before).Select(period => period.Average()),
-        ];
-        var gap = Math.Max(level - periods.Max(), periods.Min() - level);
+        var shift = level - _level;
+        var gap = Math.Max(level - _periods.Max(), _periods.Min() - level);
+
         // A trend has already brought the most recent rows near the new level.
-        if (Math.Abs(level - before.TakeLast(RecentRows).Average()) < Math.Abs(shift) / 2)
+        if (Math.Abs(step) < Math.Abs(shift) / 2)
             return null;
 
         var here = QuantilesOf(now);
-        var there = QuantilesOf(before);
         var width = here[^1] - here[0];
-        var widthBefore = there[^1] - there[0];
+        var widthBefore = _quantiles[^1] - _quantiles[0];
         var nearest = UnitConversion
             .Common.Where(each => each.Offset == 0)
             .MinBy(each => Math.Abs(Math.Log(each.Factor) - shift));
@@ -77,20 +104,20 @@ internal static class UnitChange
             return error < 0.2 ? nearest : new UnitConversion(Math.Exp(shift));
 
         // A small factor must stand out from the earlier variation, keep the shape, and be that of a common conversion.
-        var noise = widthBefore / Math.Sqrt(Math.Min(now.Length, before.Length));
-        var keepsShape = here.Zip(there)
+        var noise = widthBefore / Math.Sqrt(Math.Min(now.Length, _magnitudes));
+        var keepsShape = here.Zip(_quantiles)
             .All(pair =>
                 Math.Abs(pair.First - pair.Second - shift) < Math.Abs(shift) / 4 + (2 * noise)
             );
-        if (gap < 2 * (periods.Max() - periods.Min()) || !keepsShape)
+        if (gap < 2 * (_periods.Max() - _periods.Min()) || !keepsShape)
             return null;
         return error < FactorTolerance + noise ? nearest : null;
     }
 
     /// <summary>Uses columns that take recurring values, such as route lengths or sensor steps: the new values are unknown, but convert back to known ones.</summary>
-    private static UnitConversion? FindByValues(double[] now, double[] before)
+    private UnitConversion? FindByValues(double[] now)
     {
-        double[] known = [.. before.Distinct().Order()];
+        var known = _known;
         double[] values = [.. now.Where(value => value != 0).Distinct()];
         if (
             known.Length < MinDistinct
@@ -149,7 +176,13 @@ internal static class UnitChange
     {
         for (var decimals = 0; decimals <= 6; decimals++)
         {
-            if (Array.TrueForAll(values, value => Math.Round(value, decimals) == value))
+            // Live values have passed through 32-bit floats.
+            if (
+                Array.TrueForAll(
+                    values,
+                    value => (float)Math.Round(value, decimals) == (float)value
+                )
+            )
                 return 0.5 * Math.Pow(10, -decimals);
         }
         return 0;

@@ -1,0 +1,120 @@
+using System.Collections.Concurrent;
+
+namespace OrleansMl.Core.Incidents;
+
+/// <summary>
+/// Finds broken columns in a block of requests or appended rows. It cuts the history into blocks of about the same size, which show how much
+/// each column normally varies. The order of a block's own rows does not matter. Thread-safe.
+/// </summary>
+public sealed class IncidentDetector
+{
+    /// <summary>The fewest rows in which a fraction of missing values is meaningful.</summary>
+    public const int MinRows = 20;
+
+    private const int MinBlocks = 8;
+    private const int MinBlockRows = 16;
+
+    // After this many live blocks, they show themselves whether windows are short.
+    private const int FirstBlocks = 3;
+
+    private readonly ColumnHistory[] _columns;
+    private readonly ConcurrentDictionary<
+        int,
+        (ColumnLimits[] Limits, BlockRelations Relations)
+    > _bySize = new();
+
+    /// <param name="history">The values of each column, in the order of the rows; at least one row.</param>
+    public IncidentDetector(IReadOnlyList<SampledColumn> columns, IEnumerable<double[]> history) =>
+        _columns = [.. columns.Zip(history, (column, values) => new ColumnHistory(column, values))];
+
+    /// <summary>Whether some column depends on the position of its row, as in data that was recorded over time.</summary>
+    public bool IsOrdered => Array.Exists(_columns, column => column.IsOrdered);
+
+    /// <summary>Checks a block of live rows, which may come long after the history.</summary>
+    /// <param name="block">The values of each column.</param>
+    /// <param name="memory">The result of <see cref="BlockFindings.Remember(IReadOnlyList{Incident})"/> for the previous block; null for the first.</param>
+    public BlockFindings Check(double[][] block, IReadOnlyList<ColumnMemory>? memory) =>
+        Check(block, memory ?? NoMemory(), followsHistory: false, isShort: null);
+
+    /// <summary>Checks rows that follow the history.</summary>
+    /// <param name="block">The values of each column.</param>
+    /// <param name="isShort">Whether they cover too little time for every column to change.</param>
+    public IReadOnlyList<Incident> CheckAppended(double[][] block, bool isShort) =>
+        Check(block, NoMemory(), followsHistory: true, isShort).Incidents;
+
+    private ColumnMemory[] NoMemory() => [.. _columns.Select(_ => new ColumnMemory())];
+
+    private BlockFindings Check(
+        double[][] block,
+        IReadOnlyList<ColumnMemory> memory,
+        bool followsHistory,
+        bool? isShort
+    )
+    {
+        var (limits, relations) = _bySize.GetOrAdd(SizeFor(block[0].Length), Learn);
+        ColumnCheck[] checks =
+        [
+            .. _columns.Select(
+                (column, i) => new ColumnCheck(i, column, limits[i], memory[i], block[i])
+            ),
+        ];
+        List<Incident> gaps = [.. checks.SelectMany(check => check.FindGaps())];
+
+        // A health check or a load test repeats one row, which says nothing about the sources.
+        if (
+            checks.Count(check => check.IsUnusuallyConstant) > 1
+            && Array.TrueForAll(checks, check => check.Summary is not { Distinct: > 1 })
+        )
+            return new BlockFindings(gaps, memory, new BlockSummary?[checks.Length]);
+
+        var calendar = checks.Where((_, i) => _columns[i].IsCalendar).ToList();
+        isShort ??=
+            calendar.Count > 0
+            && calendar.TrueForAll(check => check.Summary is { Distinct: 1 })
+            && memory.Max(each => each.SoundBlocks) < FirstBlocks;
+        List<Incident> changes =
+        [
+            .. checks
+                .Select(
+                    (check, i) =>
+                        check.FindChange(
+                            followsHistory || memory[i].Sound is not null,
+                            isShort.Value
+                        )
+                )
+                .OfType<Incident>(),
+        ];
+        return new BlockFindings(
+            [
+                .. gaps,
+                .. new RelationCheck(_columns, checks, relations, block).Complete(changes, gaps),
+            ],
+            memory,
+            [.. checks.Select(check => check.Summary)]
+        );
+    }
+
+    /// <summary>Rounds down to one of a few sizes. Smaller blocks vary more, so the limits stay on the safe side.</summary>
+    private int SizeFor(int rows)
+    {
+        const double SizesPerDoubling = 3;
+        var history = _columns[0].Values.Length;
+        var wanted = Math.Max(MinBlockRows, Math.Min(rows, history / MinBlocks));
+        return Math.Min(
+            history,
+            (int)Math.Pow(2, Math.Floor(SizesPerDoubling * Math.Log2(wanted)) / SizesPerDoubling)
+        );
+    }
+
+    private (ColumnLimits[], BlockRelations) Learn(int size)
+    {
+        List<Range> blocks = [];
+        for (var end = _columns[0].Values.Length; end >= size; end -= Math.Max(1, size / 2))
+            blocks.Add((end - size)..end);
+        blocks.Reverse();
+        return (
+            [.. _columns.Select(column => new ColumnLimits(column, blocks))],
+            new BlockRelations(_columns, blocks)
+        );
+    }
+}

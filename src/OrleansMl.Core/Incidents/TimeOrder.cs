@@ -1,0 +1,80 @@
+using System.Numerics.Tensors;
+using OrleansMl.Core.Numerics;
+
+namespace OrleansMl.Core.Incidents;
+
+/// <summary>Tests whether a column's values depend on the position of their row, as in data that was recorded over time.</summary>
+internal static class TimeOrder
+{
+    private const double MinCorrelation = 0.1;
+    private const double StandardErrors = 4;
+    private const int Periods = 8;
+    private const int MinPeriodRows = 10;
+
+    /// <summary>Whether neighboring values are correlated, or the periods differ by more than sampling noise.</summary>
+    /// <param name="values">The values that are not missing, in the order of their rows.</param>
+    /// <param name="sorted">The same values in ascending order.</param>
+    public static bool DependsOnPosition(double[] values, double[] sorted)
+    {
+        // Under independence, the sum has 7 degrees of freedom, and exceeds this once in 100,000 columns.
+        const double MaxChiSquared = 35;
+        if (IsAutocorrelated(values, sorted))
+            return true;
+        if (sorted.Length < Periods * MinPeriodRows || sorted[0] == sorted[^1])
+            return false;
+
+        var ranks = CenteredRanks(values, sorted);
+        var between = SplitIntoPeriods(ranks)
+            .Sum(period => Math.Pow(period.Sum(), 2) / period.Length);
+        return between
+            > MaxChiSquared * TensorPrimitives.SumOfSquares<double>(ranks) / ranks.Length;
+    }
+
+    /// <summary>Whether the ranks of consecutive values are significantly correlated.</summary>
+    /// <param name="values">The values that are not missing, in the order of their rows.</param>
+    /// <param name="sorted">The same values in ascending order.</param>
+    public static bool IsAutocorrelated(double[] values, double[] sorted)
+    {
+        if (sorted.Length < 3 || sorted[0] == sorted[^1])
+            return false;
+
+        var ranks = CenteredRanks(values, sorted);
+
+        var correlation =
+            TensorPrimitives.Dot<double>(ranks.AsSpan(1), ranks.AsSpan(..^1))
+            / TensorPrimitives.SumOfSquares<double>(ranks);
+
+        // In a column that is nearly constant, only the few other values carry information.
+        var informative = Math.Min(
+            sorted.Length,
+            2 * (sorted.Length - sorted.CountBy(value => value).Max(pair => pair.Value))
+        );
+        return correlation > Math.Max(MinCorrelation, StandardErrors / Math.Sqrt(informative));
+    }
+
+    /// <summary>Divides values into up to eight consecutive periods of equal length.</summary>
+    public static double[][] SplitIntoPeriods(double[] values)
+    {
+        var count = Math.Clamp(values.Length / MinPeriodRows, 1, Periods);
+        return
+        [
+            .. Enumerable
+                .Range(0, count)
+                .Select(i =>
+                    values[(values.Length * i / count)..(values.Length * (i + 1) / count)]
+                ),
+        ];
+    }
+
+    private static double[] CenteredRanks(double[] values, double[] sorted)
+    {
+        var ranks = Array.ConvertAll(
+            values,
+            value =>
+                (double)OrderStatistics.CountAtMost(sorted, value)
+                + OrderStatistics.CountBelow(sorted, value)
+        );
+        TensorPrimitives.Subtract(ranks, ranks.Average(), ranks);
+        return ranks;
+    }
+}

@@ -1,0 +1,55 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training.Tasks;
+
+namespace OrleansMl.Core.Monitoring.Inputs;
+
+/// <summary>The inputs of a version that are checked for incidents, and the dataset that shows their history.</summary>
+/// <param name="Signature">The version's signature, with packed inputs as they are.</param>
+/// <param name="Inputs">One or more inputs.</param>
+public sealed record SamplePlan(
+    DatasetManifest Dataset,
+    ModelSignature Signature,
+    IReadOnlyList<SampledInput> Inputs
+)
+{
+    // A window's sample travels in grain messages.
+    private const int MaxValues = 32_768;
+
+    /// <summary>The most rows that the sample of a window holds.</summary>
+    public int MaxRows => Math.Clamp(MaxValues / Inputs.Count, 128, 1_024);
+
+    public bool Covers(string? input) => Inputs.Any(each => each.Tensor.Name == input);
+
+    /// <summary>Returns null if no input has a history.</summary>
+    /// <param name="expanded">The signature with a tensor for each packed column.</param>
+    internal static SamplePlan? Of(
+        ModelSignature signature,
+        ModelSignature expanded,
+        IReadOnlyList<FeatureProfile> features,
+        ReferenceColumns columns,
+        DatasetManifest? reference
+    )
+    {
+        // A forecast's request covers a few series and steps, unlike any block of its dataset.
+        if (reference is not { Shards.Count: > 0 } || TaskRegistry.Of(signature).ReadsHistory)
+            return null;
+
+        var tensors = expanded
+            .Inputs.DistinctBy(input => input.Name)
+            .ToDictionary(input => input.Name);
+        List<SampledInput> inputs =
+        [
+            .. features
+                .Where(feature => !feature.IsOutput && tensors.ContainsKey(feature.Name))
+                .Select(feature =>
+                    columns.Find(feature.Name) is { } found
+                        ? SampledInput.Of(feature, tensors[feature.Name], found.Column)
+                        : null
+                )
+                .OfType<SampledInput>()
+                .DistinctBy(input => input.Column.Name),
+        ];
+        return inputs.Count == 0 ? null : new(reference, signature, inputs);
+    }
+}

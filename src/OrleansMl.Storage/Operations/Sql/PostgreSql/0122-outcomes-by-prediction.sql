@@ -1,0 +1,19 @@
+-- Statistics of outcomes that the previous release does not keep; tally is JSON, as in oml_quality_window. By kind, period and part are
+-- the start and length of the window in which the predictions were made, or a canary's experiment and step.
+CREATE TABLE oml_quality_sums (
+    model   text COLLATE "C" NOT NULL,
+    kind    text COLLATE "C" NOT NULL,
+    period  bigint NOT NULL,
+    part    bigint NOT NULL,
+    version bigint NOT NULL,
+    tally   text NOT NULL,
+    PRIMARY KEY (model, kind, period, part, version)
+);
+
+-- in_sums is 1 if the outcome counts there. forecast_unit names the series and origin of a forecast that has an outcome.
+ALTER TABLE oml_quality_prediction ADD COLUMN in_sums bigint;
+ALTER TABLE oml_quality_prediction ADD COLUMN forecast_unit text COLLATE "C";
+CREATE INDEX oml_quality_prediction_unit ON oml_quality_prediction (model, forecast_unit) WHERE forecast_unit IS NOT NULL;
+
+-- The step of the canary in which a value counts, so that it can be corrected there.
+ALTER TABLE oml_feedback ADD COLUMN canary_step bigint;
