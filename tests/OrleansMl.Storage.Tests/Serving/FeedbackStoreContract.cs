@@ -116,6 +116,46 @@ public abstract class FeedbackStoreContract(DatabaseProvider? provider, Postgres
         Assert.Equal(1, await Store.RecordAsync("churn", [Entry("old", 1, 1)], Token));
     }
 
+    [Fact]
+    public async Task A_correction_changes_the_total_and_the_canary_step_of_its_outcome()
+    {
+        await Store.RecordAsync(
+            "churn",
+            [
+                Entry("a", 1, 1) with
+                {
+                    CanaryStep = 0,
+                },
+                Entry("b", 1, 3) with
+                {
+                    CanaryStep = 0,
+                },
+                Entry("c", 1, 5) with
+                {
+                    CanaryStep = 1,
+                },
+            ],
+            Token
+        );
+
+        var corrected = await Store.CorrectAsync(
+            "churn",
+            [Entry("a", 1, 7), Entry("b", 1, 3), Entry("absent", 1, 1)],
+            Token
+        );
+
+        Assert.Equal(1, corrected);
+        var total = SampleSummary.Of(Assert.Single(await Store.ReadAsync("churn", 7, Token)));
+        Assert.Equal((3, 15), (total.Count, total.Sum));
+        Assert.Equal(4, total.Variance, 1e-9);
+        Assert.Equal(
+            [(0, 2L, 10.0), (1, 1L, 5.0)],
+            (await Store.ReadStepsAsync("churn", 7, Token))
+                .Select(step => (step.Step, step.Values.Count, step.Values.Sum))
+                .Order()
+        );
+    }
+
     private static FeedbackEntry Entry(string id, int version, double value, long experiment = 7) =>
         new(id, version, experiment, value, Then);
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Classification;
 using OrleansMl.Core.Training.Tasks.Forecasts;
@@ -214,6 +215,66 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
         Assert.Equal(wanted.Value, found.Value, 1e-9);
         Assert.Equal(wanted.Variance!.Value, found.Variance!.Value, 1e-9);
         Assert.Equal(wanted.Value, _evaluator.Estimate(windows, metric)!.Value.Value, 1e-9);
+    }
+
+    [Fact]
+    public async Task Late_and_corrected_outcomes_count_in_the_window_and_step_of_their_prediction()
+    {
+        var id = $"{new PredictionId(1, 7, 0, CanarySteps.Mark(5, step: 1))}";
+        var begin = Then.ToUnixTimeSeconds();
+        var arrival = begin + (72 * Seconds);
+        await AddAsync([.. Enumerable.Range(0, 4).Select(row => Predicted(id, row: row))]);
+        await JoinAsync(arrival, True(id, 0, "no"), True(id, 1));
+
+        var corrected = await Store.CorrectAsync(
+            Context(arrival + Seconds),
+            [True(id), True(id, 1), True(id, 2)],
+            Token
+        );
+
+        var predicted = Assert.Single(
+            await Store.ReadByPredictionAsync("churn", 0, Seconds, Token)
+        );
+        var arrived = Assert.Single(await Store.ReadAsync("churn", 0, Seconds, Token));
+        var step = Assert.Single(await Store.ReadStepsAsync("churn", 7, Token));
+        Assert.Equal(
+            (1, begin, arrival, 1),
+            (corrected, predicted.Begin, arrived.Begin, step.Step)
+        );
+        Assert.Equal(4, OutcomeSums.CountPredictions(predicted.Tally));
+        Assert.All(
+            [predicted.Tally, arrived.Tally, step.Sums],
+            sums => Assert.Equal((2, 1), (sums.Rows, _evaluator.Compute(sums)["accuracy"]))
+        );
+        await Store.ForgetByPredictionAsync("churn", begin + 1, Token);
+        Assert.Empty(await Store.ReadByPredictionAsync("churn", 0, Seconds, Token));
+    }
+
+    [Fact]
+    public async Task A_forecast_that_was_requested_twice_counts_once()
+    {
+        _evaluator = new ForecastEvaluator("y");
+        string[] ids = ["1-7-0-1", "1-7-0-2"];
+        foreach (var id in ids)
+            await AddAsync(
+                Predicted(id) with
+                {
+                    Value = new()
+                    {
+                        Number = 3,
+                        Step = 1,
+                        Unit = "shop",
+                    },
+                }
+            );
+
+        foreach (var id in ids)
+            await JoinAsync(0, True(id) with { Label = null, Actual = 5 });
+
+        Assert.Equal(
+            1,
+            Assert.Single(await Store.ReadAsync("churn", 0, Seconds, Token)).Tally.Rows
+        );
     }
 
     /// <summary>Returns a request of three rows with falling scores.</summary>

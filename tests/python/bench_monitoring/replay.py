@@ -52,7 +52,7 @@ class Subject:
             "output_features": [{"name": TARGET, "type": "category" if table.classes else "number"}],
         }
         self.version = self.client.get_model(self.client.train(config, progress=False).model)
-        self.test_loss = self.version.metrics["log_loss" if table.classes else "rmse"]
+        self.test_loss = self.version.metrics.at["log_loss" if table.classes else "rmse", "test"]
         self.losses = [self.loss(table.window(number)) for number in range(WINDOWS)]
 
     def loss(self, rows: pd.DataFrame) -> float:
