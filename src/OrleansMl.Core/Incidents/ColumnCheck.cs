@@ -79,6 +79,9 @@ internal sealed class ColumnCheck
     // The history says little about windows in which the column hardly changes.
     private bool HasShortWindows => _memory.MaxTopFraction >= LostFraction;
 
+    public static bool IsCommonPlaceholder(double value) =>
+        value is -99 or -999 or -9_999 or -99_999;
+
     /// <summary>Returns the faults that leave the other values intact.</summary>
     public IEnumerable<Incident> FindGaps() => new[] { _missing, _placeholder }.OfType<Incident>();
 
@@ -181,8 +184,7 @@ internal sealed class ColumnCheck
             Value = value,
         };
 
-        bool IsConventional(double each) =>
-            lowest >= 0 && each is (-99 or -999 or -9_999 or -99_999);
+        bool IsConventional(double each) => lowest >= 0 && IsCommonPlaceholder(each);
     }
 
     private Incident Stuck(BlockSummary block)
@@ -321,7 +323,10 @@ internal sealed class ColumnCheck
     /// <summary>Looks for values that a default or a stale copy has replaced.</summary>
     private Incident? FindDefaults(BlockSummary block, BlockSummary previous)
     {
-        if (HasShortWindows || _history.Distinct.Length <= 2)
+        // Zeros stand out even in short windows if the history has none, or if its blocks are as uniform.
+        var isUnusuallyUniform =
+            HasShortWindows && _limits.MaxTopFraction < LostFraction && _history.FractionOf(0) > 0;
+        if (isUnusuallyUniform || _history.Distinct.Length <= 2)
             return null;
 
         var usual = Math.Max(_limits.MaxZeroFraction, previous.ZeroFraction);
@@ -336,6 +341,7 @@ internal sealed class ColumnCheck
         var fewest = Math.Min(_limits.MinDistinct, previous.Distinct);
         if (
             _memory.Sound is null
+            || HasShortWindows
             || block.Distinct * CollapseFactor > fewest
             || _sorted.Length < _rows / 2
         )
@@ -348,6 +354,9 @@ internal sealed class ColumnCheck
 
     private Incident? FindJump(BlockSummary block, BlockSummary previous, bool followsPrevious)
     {
+        if (_history.IsCounter && block.Mean >= previous.Mean)
+            return null;
+
         var distance = block.DistanceTo(previous, Column);
         if (!Column.IsCategory && !_history.IsCalendar && distance > _limits.MaxJump / 2)
         {
@@ -368,7 +377,10 @@ internal sealed class ColumnCheck
 
         // A shuffled history says how fast a column changes only if the live blocks resemble it.
         var isCalibrated = _history.IsOrdered || DistanceToHistory(previous) <= MinJump;
-        var isMovingOn = _history.IsCalendar && _history.IsOrdered && _history.Cycle != 24;
+        var isMovingOn =
+            _history.IsCalendar
+            && (_history.IsOrdered || _history.Distinct.Length == 1)
+            && _history.Cycle != TimeSpan.HoursPerDay;
         if (
             !followsPrevious
             || !isCalibrated

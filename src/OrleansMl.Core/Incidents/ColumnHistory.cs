@@ -33,6 +33,7 @@ internal sealed class ColumnHistory
         }
 
         Units = new UnitChange(present, Distinct);
+        IsCounter = Distinct.Length > 2 && present.AsSpan().SequenceEqual(Sorted);
         RepeatsValues =
             Sorted.CountBy(value => value).Count(pair => pair.Value == 1) < 0.02 * Sorted.Length;
         var isConsecutive =
@@ -58,6 +59,9 @@ internal sealed class ColumnHistory
 
     /// <summary>Whether the values depend on the position of their row, so that neighboring blocks show how fast they change.</summary>
     public bool IsOrdered { get; }
+
+    /// <summary>Whether the values only ever rise, as order numbers and years do.</summary>
+    public bool IsCounter { get; }
 
     /// <summary>Whether nearly all values occur more than once, so that a new one is remarkable.</summary>
     public bool RepeatsValues { get; }

@@ -84,15 +84,29 @@ public sealed class IncidentDetector
                 )
                 .OfType<Incident>(),
         ];
+        var incidents = new RelationCheck(_columns, checks, relations, block).Complete(
+            changes,
+            gaps
+        );
         return new BlockFindings(
             [
-                .. gaps,
-                .. new RelationCheck(_columns, checks, relations, block).Complete(changes, gaps),
+                .. gaps.Where(gap => !incidents.Exists(incident => Explains(incident, gap))),
+                .. incidents,
             ],
             memory,
             [.. checks.Select(check => check.Summary)]
         );
     }
+
+    /// <summary>A frequent value looks like a placeholder in another unit or column, and a swap moves missing values too.</summary>
+    private static bool Explains(Incident incident, Incident gap) =>
+        incident.Columns.Contains(gap.Columns[0])
+        && (
+            gap.Value is { } value
+                ? incident.Cause is IncidentCause.UnitChange or IncidentCause.Swapped
+                    && !ColumnCheck.IsCommonPlaceholder(value)
+                : incident.Cause is IncidentCause.Swapped
+        );
 
     /// <summary>Rounds down to one of a few sizes. Smaller blocks vary more, so the limits stay on the safe side.</summary>
     private int SizeFor(int rows)

@@ -41,10 +41,7 @@ internal sealed class DriftSeverity(
                 .Where(incident =>
                     incident.Columns.All(rows.IsCounted) && (hasTime || incident.IsCertain)
                 )
-                .Where(incident =>
-                    incident.Cause is not IncidentCause.MissingValues
-                    || columns[incident.Columns[0]].Expected.Missing is null
-                ),
+                .Where(incident => !IsLeftTo(columns[incident.Columns[0]].Expected, incident)),
         ];
 
         List<DataAnomaly> anomalies = [];
@@ -95,6 +92,17 @@ internal sealed class DriftSeverity(
         );
         return (anomalies, [.. drifted.Except(anomalies.Select(anomaly => anomaly.Column!))]);
     }
+
+    /// <summary>Whether the document has its own limit for missing values, or allows the supposed placeholder.</summary>
+    private static bool IsLeftTo(ColumnExpectation written, Incident incident) =>
+        incident.Cause switch
+        {
+            IncidentCause.MissingValues => written.Missing is not null,
+            IncidentCause.Placeholder => incident.Value < 0
+                ? written.Least <= incident.Value
+                : written.Most >= incident.Value,
+            _ => false,
+        };
 
     private static bool Explains(Incident incident, DataAnomaly difference, int index) =>
         incident.Columns.Contains(index)

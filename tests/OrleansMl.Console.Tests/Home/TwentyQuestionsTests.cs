@@ -68,7 +68,7 @@ public sealed class TwentyQuestionsTests(SweepSite site, Browser browser)
             new(
                 "Which model has an alert, and why?",
                 Concern("models/shop.monitored#alerts"),
-                @"shop\.monitored has .*missing values \(x\)"
+                @"shop\.monitored has .*'x' is missing in"
             ),
             new(
                 "What is waiting, and why?",
@@ -160,7 +160,7 @@ public sealed class TwentyQuestionsTests(SweepSite site, Browser browser)
             new(
                 "Which of its inputs are missing in production?",
                 ".model-inputs tbody tr",
-                @"^x missing (100|9\d(\.\d+)?)% 0%",
+                @"^x missing values (100|9\d(\.\d+)?)% 0%",
                 Menu("models"),
                 Link("models/shop.monitored")
             ),

@@ -116,14 +116,14 @@ public sealed class ModelSweep(SweepSite site, Browser browser)
                 is not null
         );
 
-        Assert.Contains("1 input has unusually many missing values (x).", row!.TextContent);
+        Assert.Contains("'x' is missing in", row!.TextContent);
         Assert.Equal($"{accuracy:0.####}", row.QuerySelector(".num strong")!.TextContent);
         Assert.Null(
             (await GetAsync("models?show=attention&q=shop.model")).QuerySelector("tbody tr")
         );
         var first = (await GetAsync($"models/{Model}")).QuerySelector(".model-inputs tbody tr")!;
         var cells = first.Children.Select(cell => cell.TextContent.Trim()).ToList();
-        Assert.Equal(("x", "missing", "0%"), (cells[0], cells[1], cells[3]));
+        Assert.Equal(("x", "missing values", "0%"), (cells[0], cells[1], cells[3]));
 
         // Another test may have added one complete row.
         Assert.InRange(double.Parse(cells[2].TrimEnd('%'), CultureInfo.InvariantCulture), 97, 100);

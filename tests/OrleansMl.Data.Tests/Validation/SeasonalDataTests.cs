@@ -146,7 +146,10 @@ public sealed class SeasonalDataTests : IDisposable
         var report = await CheckAgainstJanuaryAsync(rows, "min_rows: 1");
 
         Assert.Contains("no longer occur: were they renamed?", report.Refusal);
-        var placeholder = Assert.Single(report.Anomalies, anomaly => anomaly.Column == "minutes");
+        var placeholder = Assert.Single(
+            report.Anomalies,
+            anomaly => anomaly is { Column: "minutes", Blocks: true }
+        );
         Assert.StartsWith("'minutes' contains -999", placeholder.Text);
         Assert.Equal(["-999 (rows.csv, line 2)"], placeholder.Examples);
     }

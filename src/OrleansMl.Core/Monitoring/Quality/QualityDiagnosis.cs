@@ -12,8 +12,10 @@ internal sealed class QualityDiagnosis
     private const int RecentBlocks = 8;
     private const int MinRecentBlocks = 2;
 
-    // An incident explains a loss that is up to this much higher than its rough estimate.
-    private const double EstimateFactor = 3;
+    // The first block of an incident may be partly sound.
+    private const int OnsetBlocks = 2;
+
+    // An incident that was estimated to be harmless can still raise the loss by this much.
     private const double EstimateMargin = 0.3;
     private const double MinCoveredTime = 0.75;
 
@@ -24,6 +26,7 @@ internal sealed class QualityDiagnosis
     private readonly IReadOnlyDictionary<string, double> _classes;
     private readonly MetricInfo? _metric;
     private readonly List<double> _losses = [];
+    private readonly Dictionary<string, List<double>> _onsetEffects = [];
 
     /// <param name="all">The windows of all of the model's versions, oldest first.</param>
     /// <param name="incidents">The version's alerts on its inputs, active or cleared.</param>
@@ -111,7 +114,7 @@ internal sealed class QualityDiagnosis
         if (
             overlapping.Count > 0
             && (recent ?? test) is > 0 and var usual
-            && Attribute(block, overlapping, (loss / usual) - 1)
+            && Attribute(block, overlapping, (loss / usual) - 1, isSudden: recent is not null)
         )
             return;
 
@@ -128,25 +131,37 @@ internal sealed class QualityDiagnosis
 
     private static bool IsSevere(AlertSnapshot alert) => alert.Severity == AlertSeverities.Critical;
 
-    /// <summary>Returns whether incidents explain a block's loss, and records it as the effect of a single one.</summary>
-    private bool Attribute(OutcomeBlock block, List<AlertSnapshot> incidents, double effect)
+    /// <summary>
+    /// Returns whether incidents explain a block's loss, and records it as the effect of a single one. A rise that begins with an incident is
+    /// its effect, however small the estimate. A later rise is a new fault.
+    /// </summary>
+    /// <param name="isSudden">Whether the effect is relative to the preceding blocks, and not to the test score.</param>
+    private bool Attribute(
+        OutcomeBlock block,
+        List<AlertSnapshot> incidents,
+        double effect,
+        bool isSudden
+    )
     {
-        if (
-            effect
-            > EstimateMargin
-                + (EstimateFactor * incidents.Sum(alert => alert.Effect ?? double.PositiveInfinity))
-        )
+        var newest = incidents.MaxBy(alert => alert.Since)!;
+        var onset = _onsetEffects.GetValueOrDefault(newest.Id, []);
+        var isHarmful = incidents.Exists(alert => alert.Severity != AlertSeverities.Low);
+        if (onset.Count >= OnsetBlocks)
+            return isHarmful && 1 + effect <= LossCheck.HighFactor * (1 + onset.Max());
+        if (!isSudden && !isHarmful && effect > EstimateMargin)
             return false;
 
-        if (incidents is [var only] && block.IsComplete)
-        {
-            var covered =
-                new[] { only.Until!.Value, block.To }.Min()
-                - new[] { only.Since!.Value, block.From }.Max();
-            if (covered >= MinCoveredTime * (block.To - block.From))
-                MeasuredEffects[only.Id] = effect;
-        }
-        return incidents.Exists(alert => alert.Severity != AlertSeverities.Low);
+        _onsetEffects[newest.Id] = [.. onset, effect];
+        var covered =
+            new[] { newest.Until!.Value, block.To }.Min()
+            - new[] { newest.Since!.Value, block.From }.Max();
+        if (
+            incidents.Count == 1
+            && block.IsComplete
+            && covered >= MinCoveredTime * (block.To - block.From)
+        )
+            MeasuredEffects[newest.Id] = effect;
+        return isHarmful || effect > EstimateMargin;
     }
 
     /// <summary>Returns whether a high loss is that of a rush hour: the day as a whole is sound, and the same hours were bad a day or a week ago.</summary>

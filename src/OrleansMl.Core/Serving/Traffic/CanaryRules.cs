@@ -84,7 +84,7 @@ public static class CanaryRules
                 $"{seen}: the error rate is above {policy.MaxErrorRate:P1}"
             );
         // A drop that is still too uncertain for repeated looks is tested once, when no further outcomes can decide it.
-        var looks = policy.MaxWaitSeconds is null ? 1 : policy.Steps.Count;
+        var looks = policy.MaxWaitSeconds is null ? 1 : CountComparisons(policy);
         var comparisons = CanaryQuality.Of(policy, evidence).ToList();
         if (
             policy.MaxQualityDrop is { } tolerance
@@ -193,7 +193,10 @@ public static class CanaryRules
 
     /// <summary>Whether no later step gives the old version any traffic.</summary>
     private static bool IsLastComparison(CanaryPolicy policy, CanaryStatus status) =>
-        status.Step == Math.Max(0, policy.Steps.Count(share => share < 1) - 1);
+        status.Step == CountComparisons(policy) - 1;
+
+    private static int CountComparisons(CanaryPolicy policy) =>
+        Math.Max(1, policy.Steps.Count(share => share < 1));
 
     /// <summary>Says why the step needs more outcomes than the minimum; null if it does not.</summary>
     private static string? FindUncertainty(

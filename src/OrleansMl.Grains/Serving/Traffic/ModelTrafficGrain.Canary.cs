@@ -58,7 +58,15 @@ internal sealed partial class ModelTrafficGrain
             var model = await FindModelAsync(cancellationToken);
             var stable = ExperimentAnalysis.Arm(state.StepArms, status.Stable);
             var now = time.GetUtcNow();
-            var quality = await ReadCanaryQualityAsync(policy, status, now, cancellationToken);
+            await ReadQualityAsync(cancellationToken);
+            var outcomes = new CanaryOutcomes(Model, state, qualities, feedback);
+            var recent = await outcomes.ReadStandInAsync(
+                GrainFactory,
+                _quality,
+                now,
+                cancellationToken
+            );
+            var quality = recent ?? _quality;
             var verdict = CanaryRules.Evaluate(
                 policy,
                 status,
@@ -72,10 +80,9 @@ internal sealed partial class ModelTrafficGrain
                 {
                     StableQuality = quality.GetValueOrDefault(status.Stable),
                     CandidateQuality = quality.GetValueOrDefault(status.Candidate),
-                    Steps = await ReadStepsAsync(
-                        policy,
-                        status,
-                        isPooled: !ReferenceEquals(quality, _quality),
+                    Steps = await outcomes.ReadStepsAsync(
+                        hasGroundTruth: recent is null && _quality.Count > 0,
+                        hasValues: _outcomes.Count > 0,
                         cancellationToken
                     ),
                 },
@@ -88,73 +95,6 @@ internal sealed partial class ModelTrafficGrain
                 return;
             await ApplyAsync(verdict.Move, verdict.Reason, CanaryActor, null, cancellationToken);
         }
-    }
-
-    /// <summary>
-    /// Reads the versions' quality in this experiment. If one has none when the wait ends, as the old version in a step that takes all
-    /// traffic, their monitored quality is better evidence than none.
-    /// </summary>
-    private async Task<IReadOnlyDictionary<int, ArmQuality>> ReadCanaryQualityAsync(
-        CanaryPolicy policy,
-        CanaryStatus status,
-        DateTimeOffset now,
-        CancellationToken cancellationToken
-    )
-    {
-        await ReadQualityAsync(cancellationToken);
-        var hasTimedOut = (now - status.Since).TotalSeconds >= policy.MaxWaitSeconds;
-        if (
-            !hasTimedOut
-            || policy.MaxQualityDrop is null
-            || _quality.Values.Count(arm => arm.Metric is not null) > 1
-        )
-            return _quality;
-
-        var serving = await GrainFactory
-            .GetGrain<IModelServingGrain>(Model)
-            .GetAsync(cancellationToken);
-        return await qualities.ReadRecentAsync(
-            Model,
-            serving.Policy,
-            status,
-            now,
-            cancellationToken
-        );
-    }
-
-    /// <param name="isPooled">Whether the ground truth of the retained windows stands in for that of the steps.</param>
-    private async Task<List<StepEvidence>> ReadStepsAsync(
-        CanaryPolicy policy,
-        CanaryStatus status,
-        bool isPooled,
-        CancellationToken cancellationToken
-    )
-    {
-        var experiment = _state.Current.Experiment;
-        var steps =
-            isPooled || _quality.Count == 0
-                ? []
-                : await qualities.ReadStepsAsync(
-                    Model,
-                    experiment,
-                    status,
-                    policy.QualityMetric,
-                    cancellationToken
-                );
-        if (_outcomes.Count > 0)
-            steps.AddRange(
-                (await feedback.ReadStepsAsync(Model, experiment, cancellationToken))
-                    .Where(step =>
-                        step.Version == status.Stable || step.Version == status.Candidate
-                    )
-                    .Select(step => new StepEvidence(
-                        step.Step,
-                        step.Version == status.Candidate,
-                        step.Values,
-                        Quality: null
-                    ))
-            );
-        return steps;
     }
 
     private async Task ApplyAsync(

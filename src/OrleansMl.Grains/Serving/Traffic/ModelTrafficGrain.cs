@@ -45,7 +45,7 @@ internal sealed partial class ModelTrafficGrain(
     private readonly DurableState<ModelTrafficState> _state = new(storage, context, logger);
     private readonly Turns _turns = new();
     private IReadOnlyList<OutcomeTally> _outcomes = [];
-    private IReadOnlyDictionary<int, ArmQuality> _quality = new Dictionary<int, ArmQuality>();
+    private Dictionary<int, ArmQuality> _quality = [];
 
     private string Model => this.GetPrimaryKeyString();
 

@@ -126,7 +126,6 @@ public sealed class QualityAlertsTests
                 "watch.quality.windowSeconds",
                 "watch.alerts[0].feature",
                 "watch.alerts[1].baseline",
-                "watch.quality",
             ],
             problems.Select(problem => problem.Split(':')[0])
         );

@@ -186,11 +186,12 @@ public sealed class CanaryRulesTests
     [Theory]
     [InlineData(2.0, 50, 1, CanaryMove.RollBack)]
     [InlineData(1.2, 50, 1, CanaryMove.Hold)]
-    [InlineData(1.2, 50, 60, CanaryMove.RollBack)]
+    [InlineData(1.2, 50, 60, CanaryMove.Hold)]
+    [InlineData(1.4, 50, 100, CanaryMove.RollBack)]
     [InlineData(0.5, 50, 60, CanaryMove.Advance)]
     [InlineData(2.0, 5, 99, CanaryMove.Hold)]
     [InlineData(2.0, 5, 100, CanaryMove.RollBack)]
-    public void Worse_ground_truth_rolls_back_at_once_if_significant_and_otherwise_when_the_step_ends(
+    public void Worse_ground_truth_rolls_back_if_significant_and_otherwise_holds_the_step(
         double mase,
         int count,
         int seconds,
