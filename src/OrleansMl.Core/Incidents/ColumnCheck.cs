@@ -88,7 +88,8 @@ internal sealed class ColumnCheck
     /// <summary>Returns the fault of the values themselves, or null.</summary>
     /// <param name="followsPrevious">Whether the block is known to follow <see cref="Previous"/> in time.</param>
     /// <param name="isShort">Whether the block seems to cover too little time for every column to change.</param>
-    public Incident? FindChange(bool followsPrevious, bool isShort)
+    /// <param name="isBrief">Whether the block is one of many with few rows, in which only a gross change counts.</param>
+    public Incident? FindChange(bool followsPrevious, bool isShort, bool isBrief)
     {
         if (Summary is not { } block || Previous is not { } previous)
             return null;
@@ -103,7 +104,7 @@ internal sealed class ColumnCheck
 
         var change = Column.IsCategory
             ? null
-            : FindUnit(block, previous, followsPrevious) ?? FindDefaults(block, previous);
+            : FindUnit(block, previous, followsPrevious, isBrief) ?? FindDefaults(block, previous);
         return change ?? FindJump(block, previous, followsPrevious) ?? FindLasting(block, previous);
     }
 
@@ -165,7 +166,7 @@ internal sealed class ColumnCheck
         var (value, count) = far.CountBy(each => each).MaxBy(pair => pair.Value);
         var isAbsurd =
             (value < 0 && lowest >= 0) || Math.Abs(value) > 10 * Math.Max(-lowest, highest);
-        var repeats = count >= Math.Max(2, 0.01 * _rows) && count >= 0.8 * far.Length;
+        var repeats = count >= Math.Max(2, 0.01 * _rows) && count >= 0.95 * far.Length;
         if (!IsConventional(value) && !(isAbsurd && repeats && _history.Distinct.Length > 1))
             return null;
 
@@ -212,16 +213,23 @@ internal sealed class ColumnCheck
                 $"{Name} has known categories in another spelling in {Percent(respelled)} of the rows: did the case change?"
             );
 
+        // Renaming is sudden. Categories that fade out while others arrive are natural turnover.
         var gone = Array.FindAll(
             _history.SteadyCategories,
             code =>
                 block.Shape[code] == 0
-                && Math.Pow(1 - _history.FractionOf(code), _sorted.Length)
-                    < TwoSampleTests.FalseAlarmRate
+                && Math.Pow(
+                    1 - Math.Min(_history.FractionOf(code), previous.Shape[code]),
+                    _sorted.Length
+                ) < TwoSampleTests.FalseAlarmRate
         );
         var lost = gone.Sum(code => _history.FractionOf(code));
         var minLost = _history.Distinct.Length > ManyCategories ? 0.5 : MinRenamed;
-        if (_history.Distinct.Length > 1 && lost >= minLost && unknown >= lost / 2)
+        if (
+            _history.Distinct.Length > 1
+            && lost >= minLost
+            && unknown - previous.Shape[Column.Unknown] >= lost / 2
+        )
         {
             var names = string.Join(
                 ", ",
@@ -260,12 +268,17 @@ internal sealed class ColumnCheck
             };
     }
 
-    private Incident? FindUnit(BlockSummary block, BlockSummary previous, bool followsPrevious)
+    private Incident? FindUnit(
+        BlockSummary block,
+        BlockSummary previous,
+        bool followsPrevious,
+        bool isBrief
+    )
     {
         if (_history.IsCalendar || _history.Units is not { } units)
             return null;
 
-        var conversion = units.Find(_sorted, block, previous);
+        var conversion = units.Find(_sorted, block, previous, _limits.Blocks, isBrief);
         if (
             conversion is null
             && ColumnNameHints.IsTemperature(Column.Name)
@@ -295,7 +308,8 @@ internal sealed class ColumnCheck
             && previous.Mean != 0
             && block.Mean / previous.Mean > 0;
         if (
-            !_history.RepeatsValues
+            isBrief
+            || !_history.RepeatsValues
             || novel <= 0.6
             || !isScale
             || block.DistanceTo(previous, Column) < MinJumpDeviations * _history.Deviation
@@ -330,7 +344,8 @@ internal sealed class ColumnCheck
             return null;
 
         var usual = Math.Max(_limits.MaxZeroFraction, previous.ZeroFraction);
-        if (block.ZeroFraction > (1.5 * usual) + (MinIncrease / 2) + Noise(usual))
+        var variation = Math.Max(0, usual - _history.FractionOf(0));
+        if (block.ZeroFraction > usual + ((variation + MinIncrease) / 2) + Noise(usual))
         {
             var added = block.ZeroFraction - _history.FractionOf(0);
             var text =

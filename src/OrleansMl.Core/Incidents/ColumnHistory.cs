@@ -6,6 +6,8 @@ namespace OrleansMl.Core.Incidents;
 /// <summary>What a column's history shows regardless of the size of a block. Immutable.</summary>
 internal sealed class ColumnHistory
 {
+    private const double MaxNovelFraction = 0.05;
+
     private static readonly int[] CycleLengths = [7, 12, 24];
 
     public ColumnHistory(SampledColumn column, double[] values)
@@ -34,8 +36,11 @@ internal sealed class ColumnHistory
 
         Units = new UnitChange(present, Distinct);
         IsCounter = Distinct.Length > 2 && present.AsSpan().SequenceEqual(Sorted);
+        var split = present.Length * 4 / 5;
+        var early = present[..split].ToHashSet();
         RepeatsValues =
-            Sorted.CountBy(value => value).Count(pair => pair.Value == 1) < 0.02 * Sorted.Length;
+            present[split..].Count(value => !early.Contains(value))
+            < MaxNovelFraction * (present.Length - split);
         var isConsecutive =
             Array.TrueForAll(Distinct, double.IsInteger) && Range == Distinct.Length - 1;
         Cycle = isConsecutive && CycleLengths.Contains(Distinct.Length) ? Distinct.Length : 0;
@@ -63,7 +68,7 @@ internal sealed class ColumnHistory
     /// <summary>Whether the values only ever rise, as order numbers and years do.</summary>
     public bool IsCounter { get; }
 
-    /// <summary>Whether nearly all values occur more than once, so that a new one is remarkable.</summary>
+    /// <summary>Whether nearly all late values occurred earlier too, so that a new one is remarkable.</summary>
     public bool RepeatsValues { get; }
 
     /// <summary>The number of values of an hour, weekday or month; 0 for other columns.</summary>

@@ -11,6 +11,7 @@ public sealed class IncidentDetector
     /// <summary>The fewest rows in which a fraction of missing values is meaningful.</summary>
     public const int MinRows = 20;
 
+    private const int MinRowsForSubtle = 128;
     private const int MinBlocks = 8;
     private const int MinBlockRows = 16;
 
@@ -79,7 +80,8 @@ public sealed class IncidentDetector
                     (check, i) =>
                         check.FindChange(
                             followsHistory || memory[i].Sound is not null,
-                            isShort.Value
+                            isShort.Value,
+                            isBrief: !followsHistory && block[0].Length < MinRowsForSubtle
                         )
                 )
                 .OfType<Incident>(),

@@ -58,8 +58,26 @@ internal sealed class UnitChange
             .FirstOrDefault();
 
     /// <summary>Returns the conversion that explains a block's values, or null.</summary>
-    public UnitConversion? Find(double[] now, BlockSummary block, BlockSummary previous) =>
-        FindByValues(now) ?? FindByScale(Logs(now), block.Level - previous.Level);
+    /// <param name="earlier">The history's blocks of the same size. Short ones vary more than its periods.</param>
+    /// <param name="needsLargeFactor">Whether the block is too brief to tell a small factor from the weather or the time of day.</param>
+    public UnitConversion? Find(
+        double[] now,
+        BlockSummary block,
+        BlockSummary previous,
+        IReadOnlyList<BlockSummary> earlier,
+        bool needsLargeFactor
+    )
+    {
+        if (FindByValues(now) is { } exact)
+            return exact;
+
+        var isNew =
+            earlier.All(each => each.Level < block.Level)
+            || earlier.All(each => each.Level > block.Level);
+        return isNew
+            ? FindByScale(Logs(now), block.Level - previous.Level, needsLargeFactor)
+            : null;
+    }
 
     /// <summary>Returns the fraction of the values that are far above all earlier ones, and their factor; null if there are hardly any.</summary>
     public (double Fraction, double Factor)? FindMixed(double[] now)
@@ -76,7 +94,7 @@ internal sealed class UnitChange
 
     /// <summary>Compares the logarithms of magnitudes, in which a factor is a shift.</summary>
     /// <param name="step">The shift since the previous block.</param>
-    private UnitConversion? FindByScale(double[] now, double step)
+    private UnitConversion? FindByScale(double[] now, double step, bool needsLargeFactor)
     {
         if (_periods.Length == 0 || now.Distinct().Count() < MinDistinct)
             return null;
@@ -109,7 +127,11 @@ internal sealed class UnitChange
             .All(pair =>
                 Math.Abs(pair.First - pair.Second - shift) < Math.Abs(shift) / 4 + (2 * noise)
             );
-        if (gap < 2 * (_periods.Max() - _periods.Min()) || !keepsShape)
+        if (
+            needsLargeFactor
+            || gap < 2 * Math.Max(_periods.Max() - _periods.Min(), noise)
+            || !keepsShape
+        )
             return null;
         return error < FactorTolerance + noise ? nearest : null;
     }

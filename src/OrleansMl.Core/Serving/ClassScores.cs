@@ -39,7 +39,7 @@ public static class ClassScores
                 return Describe(output);
             if (
                 signature.Task == "regression"
-                && !IsFinite(output)
+                && HasOverflow(signature, output)
                 && signature.Outputs.Any(each => each.Name == output.Name && !each.Auxiliary)
             )
                 return $"the prediction in '{output.Name}' is not a finite number. Check for input values that are far outside the training data.";
@@ -66,6 +66,14 @@ public static class ClassScores
             "FP16" => TensorPrimitives.IsNaNAny(MemoryMarshal.Cast<byte, Half>(tensor.Data.Span)),
             _ => false,
         };
+
+    // An imported model may pass a missing input on as NaN. A trained one, whose inputs name their kind, never does.
+    private static bool HasOverflow(ModelSignature signature, InferenceTensor output) =>
+        !IsFinite(output)
+        && (
+            signature.Inputs.Any(input => input.Kind is not null)
+            || TensorValues.Numbers(output).Any(double.IsInfinity)
+        );
 
     private static bool IsFinite(InferenceTensor tensor) =>
         tensor.Data.IsEmpty

@@ -75,7 +75,10 @@ public sealed class SlowTrafficAlertTests(CompatibilitySilo silo) : IClassFixtur
                 .Single(alert => alert.Kind is AlertKinds.Input)
                 .Inputs
         );
-        Assert.Equal(3, (await silo.Client.Models.GetAlertsAsync("late", Token)).Count);
+        Assert.Equal(
+            ["unit_change", "high_loss", "one_class"],
+            (await silo.Client.Models.GetAlertsAsync("late", Token)).Select(alert => alert.Cause)
+        );
     }
 
     /// <summary>Skips to the middle of an hour, so that no window ends during a step.</summary>

@@ -138,6 +138,38 @@ def batting(read) -> pd.DataFrame:
     return pick(rows, rows.rbi, "g ab h hr bb so sb", "lg team")
 
 
+def chicago(read) -> pd.DataFrame:
+    rows = read("Chicago")
+    return pick(rows, rows.ridership, "Clark_Lake Austin Belmont temp humidity wind percip Cubs_Home")
+
+
+def strikes(read) -> pd.DataFrame:
+    rows = read("birds")
+    rows = rows.assign(date=pd.to_datetime(rows.date, format="mixed")).sort_values("date", kind="stable")
+    categories = "phase_of_flt time_of_day sky birds_struck"
+    return pick(rows, flag(rows.effect.notna()), "ac_mass num_engs height speed", categories)
+
+
+def emissions(read) -> pd.DataFrame:
+    rows = read("NOxEmissions")
+    return pick(rows, rows.LNOx, "LNOxEm sqrtWS")
+
+
+def vocabulary(read) -> pd.DataFrame:
+    rows = read("GSSvocab").sort_values("year", kind="stable")
+    return pick(rows, rows.vocab, "age educ", "gender nativeBorn")
+
+
+def doctors(read) -> pd.DataFrame:
+    rows = read("rwm5yr").sort_values("year", kind="stable")
+    return pick(rows, flag(rows.outwork == 1), "age docvis female married kids hhninc educ")
+
+
+def postseason(read) -> pd.DataFrame:
+    rows = read("BattingPost").sort_values("yearID", kind="stable")
+    return pick(rows, rows.R, "G AB H HR BB SO SB", "lgID")
+
+
 Reader = tuple[Callable[..., pd.DataFrame], int]
 
 # The detector was designed on these tables. Each has the rows of its window.
@@ -153,15 +185,21 @@ DESIGN: dict[str, Reader] = {
     "housing": (housing, 138),
     "crashes": (crashes, 500),
     "wages": (wages, 500),
-}
-
-HELD_OUT: dict[str, Reader] = {
     "air": (air, 336),
     "hotel": (hotel, 250),
     "weather": (weather, 365),
     "rodents": (rodents, 600),
     "police": (police, 250),
     "batting": (batting, 400),
+}
+
+HELD_OUT: dict[str, Reader] = {
+    "chicago": (chicago, 91),
+    "strikes": (strikes, 400),
+    "emissions": (emissions, 168),
+    "vocabulary": (vocabulary, 500),
+    "doctors": (doctors, 400),
+    "postseason": (postseason, 400),
 }
 
 TABLES = DESIGN | HELD_OUT

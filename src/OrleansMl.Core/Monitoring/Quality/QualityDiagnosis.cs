@@ -83,7 +83,7 @@ internal sealed class QualityDiagnosis
         // A broken input can make the predictions much larger or smaller, but hardly turns them around.
         if (
             LabelCheck.Find(_task, block, check?.IsHigh ?? false) is var (cause, message)
-            && !(cause is "rescaled_labels" && overlapping.Exists(IsSevere))
+            && !(cause is "rescaled_labels" && (!isClosed || overlapping.Exists(IsHarmful)))
         )
         {
             var name = (_metric ?? _task.Evaluator.Primary).Name;
@@ -129,6 +129,8 @@ internal sealed class QualityDiagnosis
         _losses.Add(loss);
     }
 
+    private static bool IsHarmful(AlertSnapshot alert) => alert.Severity != AlertSeverities.Low;
+
     private static bool IsSevere(AlertSnapshot alert) => alert.Severity == AlertSeverities.Critical;
 
     /// <summary>
@@ -145,7 +147,7 @@ internal sealed class QualityDiagnosis
     {
         var newest = incidents.MaxBy(alert => alert.Since)!;
         var onset = _onsetEffects.GetValueOrDefault(newest.Id, []);
-        var isHarmful = incidents.Exists(alert => alert.Severity != AlertSeverities.Low);
+        var isHarmful = incidents.Exists(IsHarmful);
         if (onset.Count >= OnsetBlocks)
             return isHarmful && 1 + effect <= LossCheck.HighFactor * (1 + onset.Max());
         if (!isSudden && !isHarmful && effect > EstimateMargin)

@@ -86,12 +86,13 @@ public static class CanaryRules
         // A drop that is still too uncertain for repeated looks is tested once, when no further outcomes can decide it.
         var looks = policy.MaxWaitSeconds is null ? 1 : CountComparisons(policy);
         var comparisons = CanaryQuality.Of(policy, evidence).ToList();
+        var undecided =
+            lacks is not null ? comparisons
+            : decisive is not null && IsLastComparison(policy, status) ? [decisive]
+            : [];
         if (
             policy.MaxQualityDrop is { } tolerance
-            && (lacks is not null || IsLastComparison(policy, status))
-            && (decisive ?? comparisons.Find(each => each.IsWorseAtLastLook(tolerance, looks)))
-                is { } worse
-            && worse.IsWorseAtLastLook(tolerance, looks)
+            && undecided.Find(each => each.IsWorseAtLastLook(tolerance, looks)) is { } worse
         )
             return new(
                 CanaryMove.RollBack,
