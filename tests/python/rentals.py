@@ -26,7 +26,7 @@ def rentals(name, has_classes=False):
     working = (time.dayofweek < 5).astype(int)
     peaks = np.where(working, np.exp(-((hour - 8) ** 2) / 3) + np.exp(-((hour - 17) ** 2) / 4), (daylight + 1) / 3)
     demand = (20 + 400 * peaks) * (0.4 + temp / 25) * np.where(weather == "rain", 0.5, 1)
-    users = demand * random.lognormal(0, 0.2, rows)
+    users = demand + random.normal(0, 30, rows)
     target = np.where(users * random.lognormal(0, 0.6, rows) > 220, "busy", "calm").astype(object)
     columns = {"hour": hour, "workingday": working, "month": time.month, "temp": temp.round(1), "hum": hum.round()}
     frame = pd.DataFrame(columns | {"weather": weather.astype(object), TARGET: target if has_classes else users})

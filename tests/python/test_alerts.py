@@ -213,7 +213,9 @@ def test_a_far_value_has_a_note_an_overflow_is_an_error_and_a_constant_column_is
 
 def test_changing_one_section_keeps_the_canary(silo, busy, tmp_path):
     name = busy.copy(versions=2)
-    silo.oml("model", "promote", f"{name}@2", "--canary", "--max-quality-drop", 0.02, "--quality-metric", "accuracy")
+    silo.oml(
+        "model", "promote", f"{name}@2", "--dataset", "busy", "--canary", 0.1, "--max-quality-drop", 0.02, "--quality-metric", "accuracy"
+    )
     before = silo.http("GET", f"/api/v1/models/{name}/traffic")[1]
     (tmp_path / "cache.json").write_text('{"cache": {}}')
 
@@ -223,7 +225,10 @@ def test_changing_one_section_keeps_the_canary(silo, busy, tmp_path):
 
     after = silo.http("GET", f"/api/v1/models/{name}/traffic")[1]
     assert (after["experiment"], after["canary"]) == (before["experiment"], before["canary"])
-    assert (policy["traffic"]["canary"]["maxQualityDrop"], policy["traffic"]["canary"]["qualityMetric"]) == (0.02, "accuracy")
+    assert (policy["traffic"]["canary"]["maxQualityDrop"], policy["traffic"]["canary"]["qualityMetric"]) == (
+        0.02,
+        "accuracy",
+    )
     assert policy.get("cache") and not policy.get("watch")
     assert silo.http("PATCH", f"/api/v1/models/{name}/serving", {"policy": {"wach": {}}})[0] == 400
 
@@ -248,6 +253,22 @@ def test_clean_appends_pass_and_inverted_labels_and_respelled_days_are_blocked(s
     assert ("day", True) in append(rows.assign(day=rows.day.str.upper()))
 
 
+def test_a_restart_keeps_the_rows_of_an_open_window(tmp_path):
+    silo = Silo.start(tmp_path, replay.SETTINGS)
+    try:
+        subject = Subject(silo, rentals("kept"))
+        serve(silo, "kept", {"watch": {"windowSeconds": 86_400}})
+        subject.client.predict("kept", subject.table.window(0)[subject.table.inputs])
+        until(lambda: silo.http("GET", "/api/v1/models/kept/watch")[1]["versions"])
+        silo.stop()
+        silo = Silo.start(tmp_path, replay.SETTINGS)
+
+        (version,) = silo.http("GET", "/api/v1/models/kept/watch")[1]["versions"]
+        assert version["total"]["rows"] == subject.table.window_rows
+    finally:
+        silo.stop()
+
+
 class RestartedLane(Lane):
     """Lets every silo restart before the last window."""
 
@@ -255,7 +276,6 @@ class RestartedLane(Lane):
 
     def predict(self, clients, rows):
         if rows is self.windows[-1]:
-            time.sleep(2 * WINDOW_SECONDS)
             for position, each in enumerate(self.silos):
                 each.stop()
                 self.silos[position] = start_machine(each.data.parent, self.arguments)

@@ -85,7 +85,7 @@ internal static class ModelWatchCommands
                     $"Rejected because {Rejections.Describe(rejection)}: {Plurals.Count(rejection.Requests, "request")}, {Plurals.Count(rejection.Rows, "table row")}"
                 );
             foreach (var change in version.Changes ?? [])
-                session.Line($"No alert: {change}");
+                session.Line($"Changed, without an alert: {change}");
             foreach (var problem in version.Problems)
                 session.Line(problem);
         }

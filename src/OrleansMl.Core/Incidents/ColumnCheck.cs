@@ -278,10 +278,18 @@ internal sealed class ColumnCheck
         if (_history.IsCalendar || _history.Units is not { } units)
             return null;
 
-        var conversion = units.Find(_sorted, block, previous, _limits.Blocks, isBrief);
+        // A temperature's zero is arbitrary, so a cold spell can halve it.
+        var isTemperature = ColumnNameHints.IsTemperature(Column.Name);
+        var conversion = units.Find(
+            _sorted,
+            block,
+            previous,
+            _limits.Blocks,
+            isBrief || isTemperature
+        );
         if (
             conversion is null
-            && ColumnNameHints.IsTemperature(Column.Name)
+            && isTemperature
             && (followsPrevious || !IsFamiliar(block, previous))
         )
             conversion = UnitChange.FindTemperature(block.Mean, previous.Mean);

@@ -77,7 +77,7 @@ internal sealed class ModelMarks(IGrainFactory grains, ICatalog catalog)
             yield return new(
                 cleared,
                 HistoryMarkKind.AlertCleared,
-                $"Alert {alert.Rule} cleared for {subject}"
+                $"Alert {(alert.Cause is null ? alert.Rule : $"on {AlertText.DescribeCause(alert)}")} cleared for {subject}"
             );
     }
 }

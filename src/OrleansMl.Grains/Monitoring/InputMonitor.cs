@@ -306,6 +306,14 @@ internal sealed partial class InputMonitor(
                 continue;
             }
 
+            // The window in which a fault ends must not make it look small.
+            if (continued?.Fraction > fault.Fraction)
+            {
+                alerts.Add(continued with { Until = end });
+                reported.Add(fault);
+                continue;
+            }
+
             var isEstimated = probe is not null && rank < 2 * MaxFaults;
             var effect = isEstimated
                 ? await references.EstimateAsync(profile.Version, probe!, fault, cancellationToken)

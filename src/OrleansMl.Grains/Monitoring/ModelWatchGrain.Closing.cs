@@ -51,6 +51,7 @@ internal sealed partial class ModelWatchGrain
                 var diagnoses =
                     DiagnosedAlerts.AreEnabled(watch)
                     && !(upgrade is not null && await upgrade.IsOpenAsync(cancellationToken));
+                await RestoreAsync(cancellationToken);
                 await CloseAsync(watch, route.Model, diagnoses, cancellationToken);
                 await RaiseEarlyAsync(watch, diagnoses, cancellationToken);
                 if (watch.Quality is not null)
@@ -61,7 +62,12 @@ internal sealed partial class ModelWatchGrain
                     await CommitAsync(inputs.ClearAll(_state.Current));
             }
             else
+            {
                 _open.Clear();
+                _isRestored = true;
+            }
+
+            await CheckpointAsync(isUrgent: _open.Values.All(open => open.IsEmpty));
             await PublishAsync(cancellationToken);
             await ExportQualityAsync(route, cancellationToken);
         }

@@ -12,15 +12,6 @@ internal sealed partial class ModelWatchGrain
     // The quality window in which _exported was read; null if outcomes have arrived since.
     private long? _exportedIn;
 
-    public override Task OnDeactivateAsync(
-        DeactivationReason reason,
-        CancellationToken cancellationToken
-    )
-    {
-        gauges.Remove(Model);
-        return Task.CompletedTask;
-    }
-
     private async Task ExportQualityAsync(RouteSnapshot route, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();

@@ -9,7 +9,10 @@ internal sealed partial class ModelWatchGrain : IPurgeableGrain
         if (version is { } number)
             _open.Remove(number);
         else
+        {
+            _open.Clear();
             DeactivateOnIdle();
+        }
 
         if (!_state.Exists)
             return;
@@ -21,6 +24,7 @@ internal sealed partial class ModelWatchGrain : IPurgeableGrain
             await _state.CommitAsync(
                 state with
                 {
+                    Open = [.. state.Open.Where(report => report.Version != version)],
                     Versions = [.. state.Versions.Where(each => each.Version != version)],
                     Alerts = [.. state.Alerts.Where(alert => alert.Version != version)],
                 }

@@ -17,8 +17,8 @@ using OrleansMl.Services.Serving.Routing;
 namespace OrleansMl.Grains.Monitoring;
 
 /// <summary>
-/// Monitors a model by aggregating the silos' request counts into time windows. Open windows are held in memory, and
-/// silos resend them in full until they are durable. A closed window is written once, together with its alert changes
+/// Monitors a model by aggregating the silos' request counts into time windows. Silos resend open windows in full until
+/// they are closed, and a checkpoint keeps those of silos that stop. A closed window is written once, together with its alert changes
 /// and their pending notifications.
 /// </summary>
 [GrainType("model-watch")]
@@ -73,6 +73,15 @@ internal sealed partial class ModelWatchGrain(
         CancellationToken cancellationToken
     )
     {
+        await RestoreAsync(cancellationToken);
+        return await TakeAsync(report, cancellationToken);
+    }
+
+    private async Task<WatchReceipt> TakeAsync(
+        WatchReport report,
+        CancellationToken cancellationToken
+    )
+    {
         if (await ProfileAsync(report, cancellationToken) is not { } profile)
             return new WatchReceipt { DurableThrough = long.MaxValue, Taken = false };
         if (report.Windows.FirstOrDefault(w => !WatchCounts.Fit(w, profile)) is { } mismatched)
@@ -108,6 +117,7 @@ internal sealed partial class ModelWatchGrain(
                 $"Model '{Model}' is not monitored: its serving policy has no 'watch' section."
             );
 
+        await RestoreAsync(cancellationToken);
         var erased = suppressions is null
             ? null
             : await suppressions.FindCachedAsync(Model, cancellationToken);
@@ -120,7 +130,16 @@ internal sealed partial class ModelWatchGrain(
                 route.Serving,
                 cancellationToken
             );
-            if (Describe(profile, watch, route.Model.Aliases) is { } version)
+            if (
+                WatchedVersions.Describe(
+                    _state.Current,
+                    _open.GetValueOrDefault(number),
+                    profile,
+                    watch,
+                    route.Model.Aliases
+                ) is
+                { } version
+            )
                 versions.Add(erased is null ? version : JsonEraser.RedactRecord(erased, version));
         }
 
@@ -149,74 +168,6 @@ internal sealed partial class ModelWatchGrain(
     public Task<IReadOnlyList<AlertSnapshot>> GetTriggersAsync(
         CancellationToken cancellationToken
     ) => Task.FromResult(_state.Current.Alerts);
-
-    private WatchedVersion? Describe(
-        VersionProfile profile,
-        WatchPolicy watch,
-        IReadOnlyDictionary<string, int> aliases
-    )
-    {
-        var number = profile.Version.Version;
-        var stored = Find(number, profile.Key);
-        var open = _open.GetValueOrDefault(number);
-        var current = open?.Profile.Key == profile.Key ? open : null;
-        IReadOnlyList<WindowCounts> running = current?.Through(long.MaxValue) ?? [];
-        IReadOnlyList<WindowCounts> windows = [.. stored?.Closed ?? [], .. running];
-        var counts = running.Prepend(stored?.Total).OfType<WindowCounts>();
-        if (WatchCounts.Sum(counts) is not { } total)
-            return null;
-
-        WindowReport Report(WindowCounts counts, DateTimeOffset from, bool histograms) =>
-            WatchMeasures.Report(
-                profile,
-                counts,
-                from,
-                profile.BeginOf(counts.Window + 1),
-                watch.Outliers is not null,
-                histograms
-            );
-
-        return new WatchedVersion
-        {
-            Version = number,
-            Aliases =
-            [
-                .. aliases
-                    .Where(a => a.Value == number)
-                    .Select(a => a.Key)
-                    .Order(StringComparer.Ordinal),
-            ],
-            Reference = profile.Reference,
-            Problems =
-            [
-                .. profile.Problems,
-                .. current?.Problems ?? stored?.Problems ?? [],
-                .. new[] { current?.Unreadable }.OfType<string>(),
-            ],
-            Changes = ListChanges(number, stored) is { Count: > 0 } changes ? changes : null,
-            Total = Report(total, stored?.Since ?? profile.BeginOf(windows[0].Window), true),
-            Windows =
-            [
-                .. windows.Reverse().Select(w => Report(w, profile.BeginOf(w.Window), false)),
-            ],
-            Outliers = open?.Outliers(watch.Outliers?.Examples ?? 0) ?? [],
-            OutOfDistribution = watch.OutOfDistribution is { } distant
-                ? current?.OutOfDistribution(distant.Examples) ?? []
-                : null,
-        };
-    }
-
-    private List<string> ListChanges(int version, VersionWatchState? stored)
-    {
-        var active = _state
-            .Current.Alerts.Where(alert => alert.Version == version && alert.ClearedAt is null)
-            .ToList();
-        var broken = active.SelectMany(alert => alert.Inputs ?? []).ToHashSet();
-        var drift = AlertText.Summarize(
-            active.Where(alert => DefaultAlerts.IsSilent(alert) && !broken.Contains(alert.Feature!))
-        );
-        return [.. (stored?.Inputs?.Harmless ?? []).Append(drift).Where(text => text.Length > 0)];
-    }
 
     private VersionWatchState? Find(int version, string profile) =>
         _state.Current.Versions.FirstOrDefault(v => v.Version == version && v.Profile == profile);

@@ -32,4 +32,12 @@ internal sealed record ModelWatchState
     /// <summary>The end of the latest window whose alert has been deleted, so that it is not raised again.</summary>
     [Id(5)]
     public DateTimeOffset? ForgottenThrough { get; init; }
+
+    /// <summary>The silos' counts for the windows that were open at the last checkpoint.</summary>
+    [Id(6)]
+    public IReadOnlyList<WatchReport> Open
+    {
+        get => field ?? [];
+        init;
+    }
 }

@@ -135,6 +135,12 @@ internal static class MonitoringWindowClosing
     )
     {
         var others = state.Alerts.Where(a => !evaluated.Any(j => j.Id == a.Id));
+        var escalated = changes.Standing.Where(alert =>
+            alert is { Severity: AlertSeverities.Critical, ClearedAt: null }
+            && state.Alerts.Any(before =>
+                before.Id == alert.Id && before.Severity != alert.Severity
+            )
+        );
         return Trim(
             state with
             {
@@ -149,6 +155,12 @@ internal static class MonitoringWindowClosing
                 [
                     .. state.Unpublished,
                     .. changes.Raised.Select(a => new AlertNotice { Raised = true, Alert = a }),
+                    .. escalated.Select(a => new AlertNotice
+                    {
+                        Raised = true,
+                        IsEscalation = true,
+                        Alert = a,
+                    }),
                     .. changes.Cleared.Select(a => new AlertNotice { Raised = false, Alert = a }),
                 ],
             },

@@ -6,10 +6,7 @@ using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Monitoring;
 
-/// <summary>
-/// Holds each silo's latest counts for the open windows of one version. In memory only: silos resend them until they
-/// are durable.
-/// </summary>
+/// <summary>Holds each silo's latest counts for the open windows of one version.</summary>
 internal sealed class OpenWindows(VersionProfile profile)
 {
     private readonly SortedDictionary<long, Dictionary<string, WindowCounts>> _windows = [];
@@ -61,6 +58,19 @@ internal sealed class OpenWindows(VersionProfile profile)
         profile.Sampling is { } plan
             ? InputSamples.Merge(plan, _windows[window].Values.Select(counts => counts.Sample))
             : null;
+
+    /// <summary>Returns the counts as the silos reported them, without example rows.</summary>
+    public IEnumerable<WatchReport> ToReports() =>
+        _windows
+            .Values.SelectMany(reporters => reporters)
+            .GroupBy(each => each.Key, each => each.Value)
+            .Select(own => new WatchReport
+            {
+                Reporter = own.Key,
+                Version = profile.Version.Version,
+                Profile = profile.Key,
+                Windows = [.. own],
+            });
 
     public void DropThrough(long window)
     {

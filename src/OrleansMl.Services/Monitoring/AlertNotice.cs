@@ -14,4 +14,14 @@ internal sealed record AlertNotice
 
     [Id(1)]
     public required AlertSnapshot Alert { get; init; }
+
+    /// <summary>Whether the alert was active already, and has become critical.</summary>
+    [Id(2)]
+    public bool IsEscalation { get; init; }
+
+    [System.Text.Json.Serialization.JsonIgnore]
+    public string Change =>
+        IsEscalation ? "escalated"
+        : Raised ? "raised"
+        : "cleared";
 }

@@ -50,7 +50,7 @@ internal sealed partial class AlertNotices(
         foreach (var notice in notices)
         {
             var alert = notice.Alert;
-            var change = notice.Raised ? "raised" : "cleared";
+            var change = notice.Change;
             WatchTelemetry.Alerts.Add(1, GrainTelemetry.Tag("change", change));
             if (alert.Kind is not null)
                 LogDiagnosis(
@@ -75,7 +75,7 @@ internal sealed partial class AlertNotices(
 
     private static EventMessage Event(string model, AlertNotice notice)
     {
-        var change = notice.Raised ? "raised" : "cleared";
+        var change = notice.Change;
         return new EventMessage
         {
             Id =

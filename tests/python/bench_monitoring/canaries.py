@@ -60,6 +60,8 @@ def measure(silo: Silo, subject: Subject, count: int, drop: float) -> list[dict]
         for _ in remaining:
             connection.send("PUT", f"{name}/serving", {"policy": {}})
             subject.client.set_alias(f"{name}@1")
+            # An experiment ends when its traffic is next read.
+            silo.http("GET", f"/api/v1/models/{name}/traffic")
             connection.send("PUT", f"{name}/serving", {"policy": {"traffic": {"canary": POLICY}}})
             start = int(random.integers(len(rows)))
             for sent in itertools.count(0, ROWS_PER_REPORT):

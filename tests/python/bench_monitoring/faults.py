@@ -1,5 +1,6 @@
 """Upstream faults, each of which changes one input or swaps two."""
 
+import itertools
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
@@ -66,4 +67,4 @@ def faults_of(table: Table) -> Iterator[Fault]:
             changes = NUMBERS | ALL_NUMBERS
             measured.append(name)
         yield from (Fault(kind, (name,), change) for kind, change in (changes | ALL).items())
-    yield from (Fault("swapped", pair) for pair in zip(measured, measured[1:], strict=False))
+    yield from (Fault("swapped", pair) for pair in itertools.pairwise(measured))

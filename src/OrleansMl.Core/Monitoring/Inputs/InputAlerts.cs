@@ -138,7 +138,10 @@ public sealed class InputAlerts(VersionProfile profile, WatchPolicy policy)
                 fault.Cause is IncidentCause.MissingValues
                     ? WatchMeasure.MissingDifference
                     : alert.Measure,
-            Inputs = [.. (alert.Inputs ?? []).Union(inputs)],
+            Inputs =
+                alert.Cause == cause || alert.FeatureView is not null
+                    ? [.. (alert.Inputs ?? []).Union(inputs)]
+                    : alert.Inputs,
             Value = fault.Fraction,
             Fraction = fault.Fraction,
         };

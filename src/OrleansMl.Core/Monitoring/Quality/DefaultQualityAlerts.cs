@@ -41,7 +41,13 @@ public sealed class DefaultQualityAlerts(
             );
             foreach (var incident in incidents)
             {
-                if (diagnosis.MeasuredEffects.TryGetValue(incident.Id, out var effect))
+                // If a severe fault seems harmless, the period has become easier, and the estimate is the better figure.
+                if (
+                    diagnosis.MeasuredEffects.TryGetValue(incident.Id, out var effect)
+                    && (incident.Severity, DiagnosedAlerts.SeverityOf(effect))
+                        is not
+                        (AlertSeverities.Critical, AlertSeverities.Low)
+                )
                     _changed[incident.Id] = incident with
                     {
                         Effect = effect,

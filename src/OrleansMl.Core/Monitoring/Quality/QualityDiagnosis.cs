@@ -15,7 +15,7 @@ internal sealed class QualityDiagnosis
     // The first block of an incident may be partly sound.
     private const int OnsetBlocks = 2;
 
-    // An incident that was estimated to be harmless can still raise the loss by this much.
+    // Without preceding blocks, a seemingly harmless incident explains no more than this increase.
     private const double EstimateMargin = 0.3;
     private const double MinCoveredTime = 0.75;
 
@@ -163,7 +163,7 @@ internal sealed class QualityDiagnosis
             && covered >= MinCoveredTime * (block.To - block.From)
         )
             MeasuredEffects[newest.Id] = effect;
-        return isHarmful || effect > EstimateMargin;
+        return isHarmful || DiagnosedAlerts.SeverityOf(effect) != AlertSeverities.Low;
     }
 
     /// <summary>Returns whether a high loss is that of a rush hour: the day as a whole is sound, and the same hours were bad a day or a week ago.</summary>

@@ -12,6 +12,9 @@ public static class CanaryRules
     // removed quickly.
     private const double EarlySignificanceLevel = 0.0005;
 
+    // A silo that has just started is this much slower with any version.
+    private const double MinLatencyGapSeconds = 0.00025;
+
     // A tiny allowed drop could otherwise hold a step practically forever.
     private const int MaxFeedbackFactor = 100;
 
@@ -162,7 +165,7 @@ public static class CanaryRules
                     is { } mine
                 && LatencyHistogram.Percentile(stable.Latencies, policy.LatencyPercentile)
                     is { } old
-                && mine > ratio * old
+                && mine > Math.Max(ratio * old, old + MinLatencyGapSeconds)
             )
                 return $"latency at percentile {policy.LatencyPercentile:0.###} is {mine * 1e3:0.###} ms, more than {ratio} times the old version's {old * 1e3:0.###} ms";
         }
