@@ -214,7 +214,17 @@ def test_a_far_value_has_a_note_an_overflow_is_an_error_and_a_constant_column_is
 def test_changing_one_section_keeps_the_canary(silo, busy, tmp_path):
     name = busy.copy(versions=2)
     silo.oml(
-        "model", "promote", f"{name}@2", "--dataset", "busy", "--canary", 0.1, "--max-quality-drop", 0.02, "--quality-metric", "accuracy"
+        "model",
+        "promote",
+        f"{name}@2",
+        "--dataset",
+        "busy",
+        "--canary",
+        0.1,
+        "--max-quality-drop",
+        0.02,
+        "--quality-metric",
+        "accuracy",
     )
     before = silo.http("GET", f"/api/v1/models/{name}/traffic")[1]
     (tmp_path / "cache.json").write_text('{"cache": {}}')
