@@ -217,6 +217,8 @@ def test_changing_one_section_keeps_the_canary(silo, busy, tmp_path):
         "model",
         "promote",
         f"{name}@2",
+        "--if",
+        "any",
         "--dataset",
         "busy",
         "--canary",

@@ -176,7 +176,7 @@ def test_predictions_follow_the_traffic_policy(client, silo, parcels, monkeypatc
 
 def test_outcomes_are_joined_with_the_rows_of_a_dataframe_and_of_a_file(client, silo, run, parcels, tmp_path):
     name = run.model.partition("@")[0]
-    with pytest.raises(orleansml.InvalidInputError, match="no prediction IDs.*traffic section"):
+    with pytest.raises(orleansml.InvalidInputError, match="no prediction IDs.*watch.quality or traffic"):
         client.predict(name, parcels, ids=True)
     path = f"/api/v1/models/{name}"
     assert silo.http("PUT", f"{path}/serving", {"policy": {"traffic": {}, "watch": {"quality": {}}}})[0] == 200

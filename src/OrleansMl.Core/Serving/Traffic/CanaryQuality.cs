@@ -169,13 +169,24 @@ internal sealed class CanaryQuality
             tolerance
         );
 
-    /// <summary>Checks whether the drop is within the tolerance, and a severe one is ruled out with 97.5% confidence.</summary>
+    /// <summary>Checks whether the new version is better, or within the tolerance with a severe drop ruled out, at 97.5% confidence.</summary>
     public bool IsCleared(double tolerance) =>
-        -_comparison.Gain <= tolerance
-        && _comparison.RulesOut(SevereFactor * tolerance, LossComparison.Significant);
+        IsBetterAtAnyLook()
+        || (
+            -_comparison.Gain <= tolerance
+            && _comparison.RulesOut(SevereFactor * tolerance, LossComparison.Significant)
+        );
 
     /// <summary>Checks whether more outcomes can clear the version.</summary>
     public bool CanBeCleared(double tolerance) => HasNoise && tolerance > 0;
+
+    // Ruling out a drop that is tiny beside the noise takes long, however large the gain is.
+    private bool IsBetterAtAnyLook() =>
+        (_comparison with { Gain = -_comparison.Gain }).IsWorseAtAnyLook(
+            LossComparison.Significant,
+            tolerance: 0,
+            EffectSizes.Select(size => size * _deviation)
+        );
 
     private static (int, string) Key(Arm arm) => (arm.Step, arm.Metric);
 

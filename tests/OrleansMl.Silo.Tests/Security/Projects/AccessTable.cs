@@ -331,6 +331,7 @@ internal static class AccessTable
         DELETE /api/v1/models/{model}/aliases/{alias}
         IModelGrain.MoveAliasAsync
         PUT /api/v1/models/{model}/serving
+        PATCH /api/v1/models/{model}/serving
         IModelServingGrain.SetAsync
         POST /api/v1/models/{model}/traffic/canary
         IModelTrafficGrain.CommandAsync
