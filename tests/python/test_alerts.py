@@ -217,6 +217,7 @@ def test_changing_one_section_keeps_the_canary(silo, busy, tmp_path):
         "model",
         "promote",
         f"{name}@2",
+        "--detach",
         "--if",
         "any",
         "--dataset",
@@ -228,11 +229,12 @@ def test_changing_one_section_keeps_the_canary(silo, busy, tmp_path):
         "--quality-metric",
         "accuracy",
     )
+    until(lambda: silo.http("GET", f"/api/v1/models/{name}/serving")[1]["policy"].get("traffic"))
     before = silo.http("GET", f"/api/v1/models/{name}/traffic")[1]
     (tmp_path / "cache.json").write_text('{"cache": {}}')
 
     serve(silo, name, {"watch": WATCH}, "PATCH")
-    silo.oml("model", "serving", name, "--set", tmp_path / "cache.json", "--merge")
+    silo.oml("model", "serving", name, tmp_path / "cache.json", "--merge")
     policy = serve(silo, name, {"watch": None}, "PATCH")["policy"]
 
     after = silo.http("GET", f"/api/v1/models/{name}/traffic")[1]

@@ -1,7 +1,6 @@
 namespace OrleansMl.Silo.Tests.Security.Projects;
 
-/// <summary>
-/// The expected access to every operation, written from the manual and not derived from the product's declarations.
+/// <summary>The expected access to every operation, written from the manual and not derived from the product's declarations.
 /// A heading is "ROLES | REACH", and the entrances below it must all behave that way. An entrance may add "=> URL" and
 /// "&lt;- BODY", in which $ stands for the resource's name and % for its project; otherwise the name is the route's first parameter or the grain's key.
 /// </summary>
