@@ -280,6 +280,8 @@ internal sealed class ColumnCheck
 
         // A temperature's zero is arbitrary, so a cold spell can halve it.
         var isTemperature = ColumnNameHints.IsTemperature(Column.Name);
+        var isAbrupt =
+            followsPrevious && block.DistanceTo(previous, Column) > JumpFactor * _limits.MaxJump;
         var conversion = units.Find(
             _sorted,
             block,
@@ -287,11 +289,7 @@ internal sealed class ColumnCheck
             _limits.Blocks,
             isBrief || isTemperature
         );
-        if (
-            conversion is null
-            && isTemperature
-            && (followsPrevious || !IsFamiliar(block, previous))
-        )
+        if (conversion is null && isTemperature && (isAbrupt || !IsFamiliar(block, previous)))
             conversion = UnitChange.FindTemperature(block.Mean, previous.Mean);
         if (conversion is { } found)
             return Unit(
