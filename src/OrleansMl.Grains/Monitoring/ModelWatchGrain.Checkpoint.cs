@@ -6,7 +6,8 @@ namespace OrleansMl.Grains.Monitoring;
 /// <content>Saves the open windows, because a silo that has stopped cannot resend its counts.</content>
 internal sealed partial class ModelWatchGrain
 {
-    private static readonly TimeSpan CheckpointPeriod = TimeSpan.FromSeconds(30);
+    private const double MaxCheckpointSeconds = 30;
+    private const double CheckpointsPerWindow = 10;
 
     private bool _isRestored;
     private DateTimeOffset? _checkpointAt;
@@ -50,7 +51,11 @@ internal sealed partial class ModelWatchGrain
     {
         var now = time.GetUtcNow();
         _checkpointAt ??= now;
-        if (!_isRestored || (!isUrgent && now - _checkpointAt < CheckpointPeriod))
+        var period = _open
+            .Values.Select(open => open.Profile.WindowSeconds / CheckpointsPerWindow)
+            .Append(MaxCheckpointSeconds)
+            .Min();
+        if (!_isRestored || (!isUrgent && now - _checkpointAt < TimeSpan.FromSeconds(period)))
             return;
 
         _checkpointAt = now;
