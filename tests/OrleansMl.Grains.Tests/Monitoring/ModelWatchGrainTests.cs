@@ -172,11 +172,13 @@ public sealed class ModelWatchGrainTests
         );
         await watched.CallAsync(Digits);
         await watched.ReportAsync();
-        await watched.CloseAsync(() =>
-            Task.FromResult(watched.Cluster.Storage.SizeOf("model-watch/churn") > 0)
-        );
-        // It learns that the window is closed.
-        await watched.ReportAsync();
+        var counts = Assert.Single(watched.Services().GetRequiredService<CallWatcher>().Versions);
+        await watched.CloseAsync(async () =>
+        {
+            // The silo learns from its report that the window is closed.
+            await watched.ReportAsync();
+            return counts.Counter?.Report("test") is null;
+        });
 
         await watched
             .Cluster.Model("churn")
