@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 
@@ -237,4 +238,30 @@ public interface IModelsClient
         string path,
         CancellationToken cancellationToken = default
     ) => throw new NotSupportedException($"{GetType().Name} does not support devices.");
+
+    /// <inheritdoc cref="ModelsClient.GetRetrainingAsync"/>
+    Task<RetrainingStatus> GetRetrainingAsync(
+        string model,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support continuous training.");
+
+    /// <inheritdoc cref="ModelsClient.StartRetrainingAsync"/>
+    Task<RetrainingStatus> StartRetrainingAsync(
+        string model,
+        RetrainingPolicy? policy = null,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support continuous training.");
+
+    /// <inheritdoc cref="ModelsClient.StopRetrainingAsync"/>
+    Task<RetrainingStatus> StopRetrainingAsync(
+        string model,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support continuous training.");
+
+    /// <inheritdoc cref="ModelsClient.RetrainAsync"/>
+    Task<RetrainingStatus> RetrainAsync(
+        string model,
+        bool accept = false,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support continuous training.");
 }

@@ -76,6 +76,14 @@ public sealed record ModelSignature
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? IgnoredColumns { get; init; }
 
+    /// <summary>
+    /// The columns that continuous training stores with the inputs. A request may send each as a BYTES tensor of shape [N, 1] under the
+    /// column's name. Set only in the signature that a served version describes to its callers.
+    /// </summary>
+    [Id(25)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? KeptColumns { get; init; }
+
     /// <summary>Returns the class label that corresponds to a value of the output <see cref="LabelOutput"/>.</summary>
     public string LabelOf(string value)
     {

@@ -1,4 +1,6 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Serving.Limits;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Contracts.Serving;
@@ -41,4 +43,9 @@ public sealed record ServingPolicy
     /// <summary>The device that serves the model, or null for the CPU. A version falls back to the CPU while no such device can run it.</summary>
     [Id(6)]
     public ServingDevice? Device { get; init; }
+
+    /// <summary>The settings of continuous training. A policy that omits them keeps the current ones.</summary>
+    [Id(7)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RetrainingPolicy? Retraining { get; init; }
 }

@@ -65,4 +65,17 @@ public sealed record OutcomeReport
     [Id(9)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Correction { get; init; }
+
+    /// <summary>
+    /// The value of the request's column that continuous training names as its key, in place of <see cref="Prediction"/>. The outcome
+    /// belongs to the latest prediction with that value.
+    /// </summary>
+    [Id(10)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Key { get; init; }
+
+    /// <summary>Whether the outcome cannot be observed, as for a declined loan. Continuous training then never gives the row a label.</summary>
+    [Id(11)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Unobservable { get; init; }
 }

@@ -14,4 +14,7 @@ public static class AlertKinds
 
     /// <summary>The reported ground truth looks wrong or incomplete.</summary>
     public const string Labels = "labels";
+
+    /// <summary>Continuous training holds rows back, or does not improve a model that gets worse.</summary>
+    public const string Retraining = "retraining";
 }

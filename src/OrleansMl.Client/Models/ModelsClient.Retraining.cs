@@ -1,0 +1,57 @@
+using OrleansMl.Contracts.Serving.Retraining;
+
+namespace OrleansMl.Client.Models;
+
+public sealed partial class ModelsClient
+{
+    /// <summary>Gets the state of a model's continuous training.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    public Task<RetrainingStatus> GetRetrainingAsync(
+        string model,
+        CancellationToken cancellationToken = default
+    ) => Path(model).Add("retraining").GetAsync<RetrainingStatus>(cancellationToken);
+
+    /// <summary>Turns continuous training on, or changes its settings. The model then learns from its reported outcomes.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    public Task<RetrainingStatus> StartRetrainingAsync(
+        string model,
+        RetrainingPolicy? policy = null,
+        CancellationToken cancellationToken = default
+    ) =>
+        Path(model)
+            .Add("retraining")
+            .PutAsync<RetrainingStatus>(
+                GatewayContent.Json(policy ?? new RetrainingPolicy()),
+                cancellationToken
+            );
+
+    /// <summary>Turns continuous training off. The rows and versions stay.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    public Task<RetrainingStatus> StopRetrainingAsync(
+        string model,
+        CancellationToken cancellationToken = default
+    ) => Path(model).Add("retraining").DeleteAsync<RetrainingStatus>(cancellationToken);
+
+    /// <summary>Starts a cycle of continuous training on all acknowledged outcomes. <see cref="RetrainingStatus.Run"/> is its task.</summary>
+    /// <param name="model">The model's name.</param>
+    /// <param name="accept">Whether the rows that are held back show a real change, so that the cycle learns them.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    public Task<RetrainingStatus> RetrainAsync(
+        string model,
+        bool accept = false,
+        CancellationToken cancellationToken = default
+    ) =>
+        Path(model)
+            .Add("retraining", "runs")
+            .PostAsync<RetrainingStatus>(
+                GatewayContent.Json(
+                    new RetrainingRequest
+                    {
+                        CommandId = CommandId.New(_transport.Options.TimeProvider),
+                        Accept = accept,
+                    }
+                ),
+                cancellationToken
+            );
+}

@@ -1,0 +1,44 @@
+using OrleansMl.Contracts.Trust;
+
+namespace OrleansMl.Contracts.Serving.Retraining;
+
+/// <summary>Turns a model's continuous training on and off, and reports its state. The grain's key is the model's name.</summary>
+[Alias("oml.IModelRetrainingGrain")]
+[ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Model)]
+public interface IModelRetrainingGrain : IGrainWithStringKey
+{
+    /// <summary>Returns the state, also if continuous training is off.</summary>
+    /// <exception cref="NotFoundException">No such model.</exception>
+    [ClientAccess(Permission.Read, ClientScope.Key, OwnerOnly = true)]
+    [Alias("Get")]
+    Task<RetrainingStatus> GetAsync(CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Turns continuous training on, or changes its settings, and then starts a cycle. An existing flow is kept. Repeating the call
+    /// with the same settings has no effect.
+    /// </summary>
+    /// <exception cref="InvalidInputException">A setting is invalid, or the model is no classifier or regression that was trained here.</exception>
+    /// <exception cref="NotFoundException">No such model.</exception>
+    /// <exception cref="ConflictException">Another flow or dataset has a name that is needed, or the cluster's upgrade is unfinished.</exception>
+    [ClientAccess(Permission.Operate, ClientScope.None, Action = "model.retraining.start")]
+    [Alias("Start")]
+    Task<RetrainingStatus> StartAsync(
+        RetrainingPolicy policy,
+        string by,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Turns continuous training off, and pauses its flow. The rows and versions stay.</summary>
+    /// <exception cref="NotFoundException">No such model.</exception>
+    [ClientAccess(Permission.Operate, ClientScope.Key, Action = "model.retraining.stop")]
+    [Alias("Stop")]
+    Task<RetrainingStatus> StopAsync(string by, CancellationToken cancellationToken);
+
+    /// <summary>Starts a cycle on all acknowledged outcomes. <see cref="RetrainingStatus.Run"/> is its task, which may wait for an earlier cycle.</summary>
+    /// <exception cref="ConflictException">Continuous training is off.</exception>
+    /// <exception cref="NotFoundException">No such model.</exception>
+    [ClientAccess(Permission.Operate, ClientScope.Key, Action = "model.retraining.run")]
+    [Alias("Run")]
+    Task<RetrainingStatus> RunAsync(RetrainingRequest request, CancellationToken cancellationToken);
+}

@@ -1,0 +1,57 @@
+using System.Text.Json.Serialization;
+
+namespace OrleansMl.Contracts.Serving.Retraining;
+
+/// <summary>
+/// The settings of continuous training, which stores a model's inputs and turns predictions with outcomes into training rows.
+/// </summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.RetrainingPolicy")]
+public sealed record RetrainingPolicy
+{
+    /// <summary>
+    /// A column of the requests that identifies a case, such as an order number. Outcomes can then be reported by its value. The model need
+    /// not use the column.
+    /// </summary>
+    [Id(0)]
+    public string? Key { get; init; }
+
+    /// <summary>
+    /// Further columns of the requests that are stored with the inputs, at most 20. Name a person's key here, so that an erasure finds
+    /// the rows.
+    /// </summary>
+    [Id(1)]
+    public IReadOnlyList<string> Keep
+    {
+        get => field ?? Array.Empty<string>();
+        init;
+    }
+
+    /// <summary>How long a prediction waits for its outcome, in seconds, from 1 to 400 days. Null means 60 days.</summary>
+    [Id(2)]
+    public int? WaitSeconds { get; init; }
+
+    /// <summary>
+    /// The class or number that applies if no outcome has arrived after <see cref="WaitSeconds"/>, which must then be set. No row is
+    /// learned before that time. If null, a prediction without an outcome becomes no row.
+    /// </summary>
+    [Id(3)]
+    public string? DefaultOutcome { get; init; }
+
+    /// <summary>Whether a prediction is stored before its response is sent, so that a crash loses none.</summary>
+    [Id(4)]
+    public bool Durable { get; init; }
+
+    /// <summary>The fraction of the outcomes that the intervals of a regression should cover, from 0.5 to 0.99; null for no intervals.</summary>
+    [Id(5)]
+    public double? Interval { get; init; }
+
+    /// <summary>Whether a classifier's probabilities are calibrated on its outcomes; see <see cref="RetrainingStatus.Calibration"/>.</summary>
+    [Id(6)]
+    public bool Calibrate { get; init; }
+
+    /// <summary>Whether continuous training was turned off. Requests may still have the key and the kept columns, but nothing is stored.</summary>
+    [Id(7)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStopped { get; init; }
+}

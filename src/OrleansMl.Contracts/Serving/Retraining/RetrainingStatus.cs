@@ -1,0 +1,63 @@
+namespace OrleansMl.Contracts.Serving.Retraining;
+
+/// <summary>The state of a model's continuous training.</summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.RetrainingStatus")]
+public sealed record RetrainingStatus
+{
+    /// <summary>The model.</summary>
+    [Id(0)]
+    public required string Model { get; init; }
+
+    /// <summary>One line that says what the last cycle did, and what the next one waits for.</summary>
+    [Id(1)]
+    public required string Summary { get; init; }
+
+    /// <summary>The settings; null if continuous training is off.</summary>
+    [Id(2)]
+    public RetrainingPolicy? Policy { get; init; }
+
+    /// <summary>The flow that runs the cycles.</summary>
+    [Id(3)]
+    public required string Flow { get; init; }
+
+    /// <summary>The task of the flow's run that the request started, or else of the latest run; null if there is none.</summary>
+    [Id(4)]
+    public string? Run { get; init; }
+
+    /// <summary>The dataset with the first training's rows, followed by the predictions that have outcomes.</summary>
+    [Id(5)]
+    public required string Dataset { get; init; }
+
+    /// <summary>The dataset with the rows that are held back. It exists only while there are any.</summary>
+    [Id(6)]
+    public required string HeldDataset { get; init; }
+
+    /// <summary>The outcomes that are rows of <see cref="Dataset"/>.</summary>
+    [Id(7)]
+    public long Rows { get; init; }
+
+    /// <summary>The rows of <see cref="HeldDataset"/>.</summary>
+    [Id(8)]
+    public long HeldRows { get; init; }
+
+    /// <summary>The outcomes that the next cycle would turn into rows, counted up to 100,000.</summary>
+    [Id(9)]
+    public long PendingOutcomes { get; init; }
+
+    /// <summary>The reported outcomes whose prediction was unknown, as after a crash, or too old.</summary>
+    [Id(10)]
+    public long UnknownOutcomes { get; init; }
+
+    /// <summary>The version that has the alias <c>champion</c>.</summary>
+    [Id(11)]
+    public int? Champion { get; init; }
+
+    /// <summary>The intervals or calibrated probabilities that the policy asks for; null until the first cycle has computed them.</summary>
+    [Id(12)]
+    public Calibration? Calibration { get; init; }
+
+    /// <summary>Whether a cycle is running or about to start.</summary>
+    [Id(13)]
+    public bool IsRunning { get; init; }
+}
