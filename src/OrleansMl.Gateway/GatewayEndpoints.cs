@@ -65,6 +65,7 @@ public static class GatewayEndpoints
         BundleEndpoints.Map(app);
         ServingPolicyEndpoints.Map(app);
         TrafficEndpoints.Map(app);
+        RetrainingEndpoints.Map(app);
         PipelineEndpoints.Map(app);
         JobEndpoints.Map(app);
         ScheduleEndpoints.Map(app);

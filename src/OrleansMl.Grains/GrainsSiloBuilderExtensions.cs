@@ -304,6 +304,10 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<PredictionLosses>();
         services.AddSingleton<PredictionLog>();
         services.AddSingleton<OutcomeMatcher>();
+        services.AddSingleton(p => new Lazy<PredictionLog>(p.GetRequiredService<PredictionLog>));
+        services.AddSingleton<ServedInputs>();
+        services.AddSingleton<CycleTriggers>();
+        services.AddSingleton<OutcomeRows>();
         services.AddSingleton<QualityJoin>();
         services.AddSingleton<QualityReader>();
         services.AddSingleton<QualityGauges>();

@@ -19,6 +19,7 @@ using OrleansMl.Core.Learners;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Registry;
+using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Tracking;
@@ -113,6 +114,7 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<IFeedbackStore, SqlFeedbackStore>();
         services.AddSingleton<Core.Labeling.Manual.ILabelLog, Labeling.SqlLabelLog>();
         services.AddSingleton<IQualityStore, SqlQualityStore>();
+        services.AddSingleton<IOutcomeRowStore, SqlOutcomeRowStore>();
         services.AddSingleton<IHistoryStore, SqlHistoryStore>();
         services.AddSingleton<IAuditLog, SqlAuditLog>();
         services.AddSingleton<IClusterKeys, SqlClusterKeys>();

@@ -34,6 +34,7 @@ internal static class ModelCommand
             TrafficCommand.Build(),
             ModelDevicesCommand.Build(),
             ServingCommand.Build(),
+            RetrainCommand.Build(),
             RepositoryCommands.Index(),
             RepositoryCommands.Load(),
             RepositoryCommands.Unload(),

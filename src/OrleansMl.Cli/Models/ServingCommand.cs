@@ -63,7 +63,7 @@ internal static class ServingCommand
             session.Result(set, $"{name}: revision {set.Revision}");
             foreach (var warning in set.Warnings ?? [])
                 session.Note($"warning: {warning}");
-            foreach (var section in LiveSections(previous).Except(LiveSections(policy)))
+            foreach (var section in LiveSections(previous).Except(LiveSections(set.Policy)))
                 session.Note(
                     $"warning: '{section}' is now turned off, because the file omits it and replaces the whole serving policy. To keep other sections, use --merge."
                 );

@@ -26,7 +26,7 @@ internal static class FeedbackCommand
         );
         var file = command.Option<string?>(
             "--file FILE",
-            "A file with a JSON array of outcomes. Use '-' to read standard input. Each outcome is an object with the prediction ID in 'prediction'. As ground truth, add 'label' (the true class), 'actual' (the true number or grade) or 'spans' (the true entities). If the request had several rows, give the row's index in 'row' (default 0). As a reward for traffic experiments, add 'value' (higher is better). If you report only a 'value', you can omit the prediction ID. In that case, set 'version' to the model version and 'id' to any unique string."
+            "A file with a JSON array of outcomes. Use '-' to read standard input. Each outcome is an object with the prediction ID in 'prediction', or with continuous training, the application's own 'key'. As ground truth, add 'label' (the true class), 'actual' (the true number or grade) or 'spans' (the true entities), or say \"unobservable\": true. If the request had several rows, give the row's index in 'row' (default 0). As a reward for traffic experiments, add 'value' (higher is better). If you report only a 'value', you can omit the prediction ID. In that case, set 'version' to the model version and 'id' to any unique string."
         );
         var correct = command.Option<bool>(
             "--correct",

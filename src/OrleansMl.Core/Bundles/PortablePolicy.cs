@@ -26,6 +26,7 @@ public static class PortablePolicy
                 }
                 : null,
             Limits = null,
+            Retraining = null,
         };
         return portable == ServingPolicy.Default ? null : portable;
     }
@@ -42,5 +43,7 @@ public static class PortablePolicy
             yield return "payload logging";
         if (policy.Limits is not null)
             yield return "rate limits";
+        if (policy.Retraining is { IsStopped: false })
+            yield return "continuous training";
     }
 }

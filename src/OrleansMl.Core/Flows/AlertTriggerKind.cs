@@ -20,4 +20,7 @@ public enum AlertTriggerKind
 
     /// <summary>Labels that look wrong.</summary>
     Labels,
+
+    /// <summary>Rows that continuous training holds back, or updates that do not help.</summary>
+    Retraining,
 }

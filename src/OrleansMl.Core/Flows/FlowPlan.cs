@@ -67,7 +67,7 @@ public sealed partial class FlowPlan
             if (document.Triggers[i].Count != 1)
                 reading.ReportKey(
                     $"triggers[{i}]",
-                    "expected exactly one of the keys 'dataset', 'flow', 'alert' or 'topic'; use a separate trigger for each."
+                    "expected exactly one of the keys 'dataset', 'flow', 'alert', 'topic' or 'outcomes'; use a separate trigger for each."
                 );
             else if (document.Triggers[i] is { Kinds: not null, Alert: null })
                 reading.ReportKey($"triggers[{i}]", "'kinds' applies only to the key 'alert'.");

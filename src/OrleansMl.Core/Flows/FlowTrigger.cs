@@ -29,7 +29,7 @@ public sealed record FlowTrigger : IUsesResources
 
     /// <summary>The kinds of alerts that count.</summary>
     [Key("The kinds of alerts that start the flow.", Unset = "rule and drift")]
-    [Count(1, 6)]
+    [Count(1, 7)]
     public IReadOnlyList<AlertTriggerKind>? Kinds { get; init; }
 
     /// <summary>An event of a topic.</summary>
@@ -40,17 +40,27 @@ public sealed record FlowTrigger : IUsesResources
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? Topic { get; init; }
 
+    /// <summary>The outcomes of a model.</summary>
+    [Key(
+        "Start the flow when this model's continuous training has enough new outcomes.",
+        Unset = "none"
+    )]
+    [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
+    public string? Outcomes { get; init; }
+
     /// <summary>The notification subject to subscribe to, such as <c>data/parcels</c>.</summary>
     public string Subject =>
         Dataset is not null ? Notices.Data(Dataset)
         : Flow is not null ? Notices.Flow(Flow)
         : Topic is not null ? Notices.Topic(Topic)
+        : Outcomes is not null ? Notices.Outcomes(Outcomes)
         : Notices.Alert(Alert!);
 
     /// <summary>The key under which a flow remembers how far it has followed the trigger.</summary>
     public string Key => Kinds is null ? Subject : $"{Subject}/{string.Join(',', Kinds.Order())}";
 
-    internal int Count => new[] { Dataset, Flow, Alert, Topic }.Count(key => key is not null);
+    internal int Count =>
+        new[] { Dataset, Flow, Alert, Topic, Outcomes }.Count(key => key is not null);
 
     /// <inheritdoc/>
     public IEnumerable<ResourceUse> GetUses()
@@ -59,7 +69,7 @@ public sealed record FlowTrigger : IUsesResources
             yield return ResourceUse.Read(ResourceKind.Dataset, dataset);
         if (Flow is { } flow)
             yield return ResourceUse.Read(ResourceKind.Flow, flow);
-        if (Alert is { } model)
+        if ((Alert ?? Outcomes) is { } model)
             yield return new ResourceUse(ResourceKind.Model, model, ResourceAccess.ReadPrivate);
         if (Topic is { } topic)
             yield return ResourceUse.Read(ResourceKind.Topic, topic);

@@ -7,6 +7,9 @@ public static class Notices
 
     public static string Flow(string flow) => $"flow/{flow}";
 
+    /// <summary>Returns the subject of a model whose outcomes suffice for a cycle of continuous training.</summary>
+    public static string Outcomes(string model) => $"outcomes/{model}";
+
     /// <summary>Returns a topic's subject. Its events are delivered directly.</summary>
     public static string Topic(string topic) => $"topic/{topic}";
 

@@ -24,11 +24,14 @@ public sealed class InputBatch
     /// <summary>The values of each column of the mapping.</summary>
     internal IReadOnlyList<ColumnBatch> Columns => _columns;
 
+    /// <summary>The values of the table's <see cref="RowSource.Kept"/> columns.</summary>
+    internal IReadOnlyList<(DatasetColumn Column, ColumnBatch Values)> Kept { get; init; } = [];
+
     private IImageFiles? Images { get; init; }
 
     /// <summary>Returns the batch with the files to which its image columns refer.</summary>
     public InputBatch WithImages(IImageFiles? images) =>
-        new(_mapping, _columns, _features) { Images = images };
+        new(_mapping, _columns, _features) { Images = images, Kept = Kept };
 
     /// <summary>Splits rows into the parts for one call of the model each. Read one part at a time, because image files are large.</summary>
     public IEnumerable<int[]> Split(int[] rows, int maxRows) =>
@@ -53,7 +56,25 @@ public sealed class InputBatch
     public InputRows Read(int[] rows)
     {
         var read = _mapping.Read(_columns, rows, Images);
-        return _features is null ? read : read with { Keys = _features.KeysOf(read.Rows) };
+        if (_features is null && Kept.Count == 0)
+            return read;
+
+        var kept = Kept.Select(each =>
+            LookupKeys.ToTensor(
+                each.Column.Name + LookupKeys.Suffix,
+                Array.ConvertAll(read.Rows, row => CategoryText.Of(each.Column, each.Values, row))
+            )
+        );
+        return read with
+        {
+            Keys =
+            [
+                .. (_features?.KeysOf(read.Rows) ?? []).UnionBy(
+                    kept,
+                    tensor => LookupKeys.ColumnOf(tensor.Name)
+                ),
+            ],
+        };
     }
 
     /// <summary>Describes how some rows got their features; null if the model uses no feature view.</summary>

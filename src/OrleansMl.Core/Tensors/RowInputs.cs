@@ -14,6 +14,7 @@ public sealed class RowInputs : IDisposable
     // For each input, its place among the table's own columns, or the complement of its place among the features.
     private readonly int[] _places;
     private readonly int _ownColumns;
+    private readonly DatasetColumn[] _kept;
 
     /// <summary>Matches each input to a column of the table or of the join.</summary>
     /// <param name="signature">The model's inputs and outputs.</param>
@@ -52,7 +53,17 @@ public sealed class RowInputs : IDisposable
                 own.Add(column);
         }
         _ownColumns = own.Count;
-        Columns = [.. own, .. join?.Read ?? []];
+        _kept =
+        [
+            .. source
+                .Schema.Where(column =>
+                    source.Kept.Contains(column.Name) && column.Shape.Count == 0
+                )
+                .Select(column =>
+                    source.IsFile ? column with { Kind = ColumnKind.Text, TruthWords = [] } : column
+                ),
+        ];
+        Columns = [.. own, .. join?.Read ?? [], .. _kept];
     }
 
     /// <summary>The model's inputs and outputs.</summary>
@@ -81,8 +92,12 @@ public sealed class RowInputs : IDisposable
         CancellationToken cancellationToken
     )
     {
+        (DatasetColumn, ColumnBatch)[] kept =
+        [
+            .. _kept.Zip(columns.Skip(Columns.Count - _kept.Length)),
+        ];
         if (Join is null)
-            return new InputBatch(Mapping, columns, features: null);
+            return new InputBatch(Mapping, columns, features: null) { Kept = kept };
 
         var features = await Join.JoinAsync(
             [.. columns.Skip(_ownColumns).Take(Join.Read.Count)],
@@ -96,7 +111,10 @@ public sealed class RowInputs : IDisposable
                 place => place < 0 ? features.Columns[~place] : columns[place]
             ),
             features
-        );
+        )
+        {
+            Kept = kept,
+        };
     }
 
     /// <inheritdoc/>

@@ -21,6 +21,9 @@ public sealed record RowSource(string Name, IReadOnlyList<DatasetColumn> Schema)
     /// <summary>A column with true values, which is left out when columns are matched by their order.</summary>
     public string? Target { get; init; }
 
+    /// <summary>The <see cref="KeptColumns"/> to pass on with the rows, as far as the table has them.</summary>
+    public IReadOnlyList<string> Kept { get; init; } = [];
+
     /// <summary>Returns the rows of a dataset version.</summary>
     public static RowSource Of(DatasetManifest dataset)
     {

@@ -209,7 +209,11 @@ internal sealed class InferenceService(
         var isRunning = false;
         try
         {
-            var given = await signatures.OfCallersAsync(route.Version, context.RequestAborted);
+            var given = await signatures.OfCallersAsync(
+                route.Version,
+                route.Snapshot.Serving.Policy,
+                context.RequestAborted
+            );
             if (
                 body.Length > QuickRowBytes
                 || (long)body.Length * given.Inputs.Count > QuickRowBytesTimesInputs
@@ -300,7 +304,11 @@ internal sealed class InferenceService(
         var route = await RouteAsync(model, reference, context);
         return (
             route.Version,
-            await signatures.OfCallsAsync(route.Version, context.RequestAborted),
+            await signatures.DescribeAsync(
+                route.Version,
+                route.Snapshot.Serving.Policy,
+                context.RequestAborted
+            ),
             route.Snapshot.Model.RowClasses
         );
     }
@@ -356,7 +364,11 @@ internal sealed class InferenceService(
     )
     {
         await LeaveSocketThread();
-        var given = await signatures.OfCallersAsync(route.Version, context.RequestAborted);
+        var given = await signatures.OfCallersAsync(
+            route.Version,
+            route.Snapshot.Serving.Policy,
+            context.RequestAborted
+        );
         List<JsonNode> responses = [];
         foreach (var (group, parsed) in groups.ConvertAll(group => (group, group.Read(given))))
         {

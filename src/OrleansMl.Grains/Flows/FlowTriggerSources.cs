@@ -2,16 +2,23 @@ using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Flows;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
+using OrleansMl.Services.Monitoring;
 
 namespace OrleansMl.Grains.Flows;
 
 /// <summary>Handles a flow's triggers other than its schedule: subscribes to their sources and checks them for changes.</summary>
-internal sealed class FlowTriggerSources(IGrainFactory grains, IClusterUpgrade? upgrade = null)
+internal sealed class FlowTriggerSources(
+    IGrainFactory grains,
+    CycleTriggers cycles,
+    IClusterUpgrade? upgrade = null
+)
 {
     /// <summary>Records the current value of each newly added trigger, so that existing data does not start a run.</summary>
     public async Task<IReadOnlyDictionary<string, string>> InitializeLastSeenAsync(
@@ -163,6 +170,7 @@ internal sealed class FlowTriggerSources(IGrainFactory grains, IClusterUpgrade? 
             { Dataset: { } dataset } => $"a version of the dataset {dataset}",
             { Topic: { } topic } => $"an event of the topic {topic}",
             { Flow: { } flow } => $"a run of the flow {flow} that succeeds",
+            { Outcomes: { } model } => $"enough new outcomes of the model {model}",
             { Kinds: { } kinds } =>
                 $"an alert of the model {trigger.Alert} ({string.Join(", ", kinds).ToLowerInvariant()})",
             _ => $"an alert of the model {trigger.Alert}",
@@ -203,6 +211,19 @@ internal sealed class FlowTriggerSources(IGrainFactory grains, IClusterUpgrade? 
             var other = await grains.GetGrain<IFlowGrain>(flow).GetAsync(cancellationToken);
             return other?.Succeeded is { } run && run != seen
                 ? ($"{trigger.Subject}/{run}", run)
+                : null;
+        }
+
+        if (trigger.Outcomes is { } model)
+        {
+            var serving = await grains
+                .GetGrain<IModelServingGrain>(model)
+                .GetAsync(cancellationToken);
+            var cycle = QualityPolicies.RetrainingOf(serving.Policy) is { } policy
+                ? await cycles.FindDueAsync(model, policy, cancellationToken)
+                : null;
+            return cycle is not null && cycle != seen
+                ? ($"{trigger.Subject}/{cycle}", cycle)
                 : null;
         }
 

@@ -169,12 +169,33 @@ internal sealed partial class InputMonitor(
         [
             .. state.Alerts.Where(alert =>
                 alert is { Kind: { } kind, ClearedAt: null }
-                && (kinds.Length == 0 || kinds.Contains(kind))
+                && (kinds.Length == 0 ? kind is not AlertKinds.Retraining : kinds.Contains(kind))
             ),
         ];
         return active.Count == 0
             ? state
             : Apply(state, active, [], "The policy no longer asks for this check.");
+    }
+
+    /// <summary>Replaces the active alerts of a kind that is diagnosed elsewhere.</summary>
+    public ModelWatchState Replace(
+        ModelWatchState state,
+        string kind,
+        IReadOnlyList<AlertSnapshot> next
+    )
+    {
+        List<AlertSnapshot> active =
+        [
+            .. state.Alerts.Where(alert => alert.Kind == kind && alert.ClearedAt is null),
+        ];
+        List<AlertSnapshot> wanted =
+        [
+            .. next.ExceptBy(
+                state.Alerts.Except(active).Select(alert => alert.Id),
+                alert => alert.Id
+            ),
+        ];
+        return active.Count + wanted.Count == 0 ? state : Apply(state, active, wanted);
     }
 
     private static List<AlertSnapshot> Active(

@@ -57,7 +57,7 @@ internal sealed partial class ModelWatchGrain
                 if (watch.Quality is not null)
                     await EvaluateQualityAsync(watch, route.Model.Aliases, cancellationToken);
                 if (diagnoses)
-                    await DiagnoseQualityAsync(route.Serving, cancellationToken);
+                    await DiagnoseQualityAsync(route.Serving, route.Model, cancellationToken);
                 else
                     await CommitAsync(inputs.ClearAll(_state.Current));
             }
@@ -198,6 +198,7 @@ internal sealed partial class ModelWatchGrain
     /// <summary>Evaluates the default alerts on quality when outcomes have arrived, a window has closed, or an input's alert has changed.</summary>
     private async Task DiagnoseQualityAsync(
         ServingPolicySnapshot serving,
+        ModelSnapshot model,
         CancellationToken cancellationToken
     )
     {
@@ -232,7 +233,7 @@ internal sealed partial class ModelWatchGrain
             _hasUndiagnosedOutcomes = false;
             _diagnosed = null;
             (var next, var windows, _hasRecentOutcomes) = await outcomes.DiagnoseAsync(
-                Model,
+                model,
                 _state.Current,
                 serving.Policy,
                 DateTimeOffset.FromUnixTimeSeconds(through),

@@ -42,9 +42,6 @@ internal sealed partial class ModelWatchGrain(
     IClusterUpgrade? upgrade = null
 ) : Grain, IModelWatchGrain
 {
-    // Keeps the catalog row small.
-    private const int MaxListedAlerts = 5;
-
     private readonly DurableState<ModelWatchState> _state = new(storage, context, logger);
     private readonly CatalogPublisher _catalog = new(context, catalog, logger);
     private readonly WatchOptions _options = options.Value;
@@ -169,6 +166,16 @@ internal sealed partial class ModelWatchGrain(
         CancellationToken cancellationToken
     ) => Task.FromResult(_state.Current.Alerts);
 
+    public async Task SetRetrainingAlertsAsync(
+        IReadOnlyList<AlertSnapshot> alerts,
+        CancellationToken cancellationToken
+    )
+    {
+        await CommitAsync(inputs.Replace(_state.Current, AlertKinds.Retraining, alerts));
+        EnsureClosingTimer();
+        await PublishAsync(cancellationToken);
+    }
+
     private VersionWatchState? Find(int version, string profile) =>
         _state.Current.Versions.FirstOrDefault(v => v.Version == version && v.Profile == profile);
 
@@ -215,31 +222,7 @@ internal sealed partial class ModelWatchGrain(
         await _state.CommitAsync(now with { Unpublished = [.. now.Unpublished.Except(notices)] });
     }
 
-    private CatalogChange Row()
-    {
-        AlertSnapshot[] active = [.. Alerts.Where(alert => alert.ClearedAt is null)];
-
-        return new CatalogChange(
-            CatalogKinds.ActiveAlerts,
-            Model,
-            active.Length == 0
-                ? null
-                : CatalogPublisher.Row(
-                    CatalogKinds.ActiveAlerts,
-                    Model,
-                    "",
-                    active[0].RaisedAt,
-                    new ActiveAlerts(
-                        Model,
-                        active.Length,
-                        [.. active.OrderByDescending(AlertText.RankOf).Take(MaxListedAlerts)]
-                    )
-                    {
-                        Summary = AlertText.Summarize(active),
-                    }
-                )
-        );
-    }
+    private CatalogChange Row() => ActiveAlertRows.Of(Model, Alerts);
 
     [LoggerMessage(
         LogLevel.Warning,

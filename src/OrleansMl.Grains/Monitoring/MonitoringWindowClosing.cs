@@ -78,7 +78,7 @@ internal static class MonitoringWindowClosing
                 Versions = versions,
             },
             alert =>
-                (DefaultAlerts.Includes(alert) || alert.Kind is not null)
+                (DefaultAlerts.Includes(alert) || alert.Kind is not (null or AlertKinds.Retraining))
                 && alert.RaisedAt < idleSince
                 && !recent.Contains(alert.Version),
             now,

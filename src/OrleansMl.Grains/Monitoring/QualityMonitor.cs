@@ -1,9 +1,11 @@
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Serving;
+using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Grains.Monitoring;
 
@@ -55,7 +57,7 @@ internal sealed class QualityMonitor(QualityReader reader)
     /// <summary>Evaluates the default alerts on all retained windows of predictions.</summary>
     /// <returns>The new state (the same instance if unchanged), the number of windows, and whether one with outcomes is so recent that time alone can change its verdict.</returns>
     public async Task<(ModelWatchState State, int Windows, bool HasOpen)> DiagnoseAsync(
-        string model,
+        ModelSnapshot model,
         ModelWatchState state,
         ServingPolicy serving,
         DateTimeOffset closedThrough,
@@ -65,19 +67,26 @@ internal sealed class QualityMonitor(QualityReader reader)
     )
     {
         var quality = serving.Watch!.Quality!;
-        var (windows, tasks) = await reader.ReadByPredictionAsync(
-            model,
-            serving,
-            quality,
-            now,
-            cancellationToken
-        );
-        var changes = new DefaultQualityAlerts(state.Alerts, state.ForgottenThrough, now).Evaluate(
-            tasks,
-            windows,
-            closedThrough,
-            QualityPolicies.FeedbackPeriodOf(serving)
-        );
+        var retraining = QualityPolicies.RetrainingOf(serving);
+        var (windows, tasks) = retraining is null
+            ? await reader.ReadByPredictionAsync(
+                model.Name,
+                serving,
+                quality,
+                now,
+                cancellationToken
+            )
+            : await reader.ReadAsOneVersionAsync(
+                ModelRoutes.Resolve(model, ""),
+                serving,
+                quality,
+                now,
+                cancellationToken
+            );
+        var changes = new DefaultQualityAlerts(state.Alerts, state.ForgottenThrough, now)
+        {
+            Retraining = retraining,
+        }.Evaluate(tasks, windows, closedThrough, QualityPolicies.FeedbackPeriodOf(serving));
 
         // A user's rule cannot know that one class has arrived alone.
         var caveats = ActiveAlerts(state)

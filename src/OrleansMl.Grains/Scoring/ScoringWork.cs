@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Scoring;
@@ -66,6 +67,17 @@ internal sealed class ScoringWork(
                 FeatureSources = job.Spec.FeatureSources,
                 Now = job.SubmittedAt,
                 AllowsOrder = true,
+                Kept = job.Spec.PredictionIds
+                    ? KeptColumns.Of(
+                        (
+                            await grains
+                                .GetGrain<IModelServingGrain>(job.Spec.Model.Name)
+                                .GetAsync(stop)
+                        )
+                            .Policy
+                            .Retraining
+                    )
+                    : [],
             };
             using var inputs = await signatures.OfRowsAsync(job.Spec.Model, rows, stop);
             if (job.Spec.WriteTo is { } destination)

@@ -1,6 +1,7 @@
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Services.Flows;
+using OrleansMl.Services.Retraining;
 
 namespace OrleansMl.Hosting.Flows;
 
@@ -13,6 +14,7 @@ internal static class WorkflowServiceCollectionExtensions
     )
     {
         services.AddHostedService<ClockJumps>();
+        services.AddRetraining();
 
         // A flow run only waits for its steps, so high concurrency is cheap.
         services.AddOrleansMlFlows(options =>

@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Lineage;
@@ -72,6 +73,17 @@ public sealed class FlowSteps(
         ArgumentNullException.ThrowIfNull(plan);
         if (plan.Document.Triggers.Any(trigger => trigger.Kinds is not null))
             await upgrade.RequireFinishedAsync("triggers", "kinds", cancellationToken);
+
+        if (plan.Document.Triggers.Any(trigger => trigger.Outcomes is not null))
+            await upgrade.RequireFinishedAsync("triggers", "outcomes", cancellationToken);
+        if (
+            plan
+                .Steps.Select(step => step.Document.Do)
+                .Intersect(RetrainingFlow.StepTypes)
+                .FirstOrDefault() is
+            { } type
+        )
+            await upgrade.RequireFinishedAsync("do", type, cancellationToken);
 
         var known = StepValues.Of(plan);
         var promotions = plan

@@ -55,6 +55,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         // Shared by all steps; each step sets its own id and document.
         var baseCall = new StepCall(work.Id, "", $"flow/{work.Document.Flow}")
         {
+            Run = work.Id,
             IsFirst = work.Attempt == 1,
             FlowHasPromotionStep = PromotionGatedModels.HasPromotionStep(plan),
         };

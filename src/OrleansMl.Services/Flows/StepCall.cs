@@ -14,4 +14,7 @@ public sealed record StepCall(string Id, string Document, string By)
 
     /// <summary>Whether the flow has a promotion step.</summary>
     public bool FlowHasPromotionStep { get; init; }
+
+    /// <summary>The ID of the flow's run.</summary>
+    internal string Run { get; init; } = "";
 }

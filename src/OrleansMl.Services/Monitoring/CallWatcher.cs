@@ -77,7 +77,7 @@ internal sealed partial class CallWatcher(
         || route.Call.IsUnmonitored
         || PredictionLog.FindPolicy(route) is null
             ? Task.CompletedTask
-            : predictions.WaitForCapacityAsync(request);
+            : predictions.WaitAsync(route, request);
 
     public async Task FlushAsync(string model, CancellationToken cancellationToken)
     {

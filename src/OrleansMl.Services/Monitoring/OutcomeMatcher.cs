@@ -15,8 +15,16 @@ internal sealed class OutcomeMatcher(
     IClusterUpgrade? upgrade = null
 )
 {
-    // After this long, a prediction has either been written or been lost.
-    private static readonly TimeSpan WriteGracePeriod = TimeSpan.FromMinutes(1);
+    /// <summary>After this long, a prediction has either been written or been lost.</summary>
+    public static readonly TimeSpan WriteGracePeriod = TimeSpan.FromMinutes(1);
+
+    public static UnavailableException CreateSilentPeerError(string model) =>
+        new(
+            $"A silo that may hold recent predictions of model '{model}' did not respond. Report the outcomes again; none counts twice."
+        )
+        {
+            IsOutage = true,
+        };
 
     /// <summary>Returns a status for each outcome.</summary>
     /// <exception cref="UnavailableException">A silo that may have one of the rows did not respond. A repetition is safe.</exception>
@@ -99,13 +107,7 @@ internal sealed class OutcomeMatcher(
             cancellationToken
         );
         if (responses.Contains(null) && statuses.Contains(JoinStatus.Unknown))
-            throw new UnavailableException(
-                $"A silo that may hold recent predictions of model '{context.Model}' did not respond. Report the outcomes again; none counts twice."
-            )
-            {
-                IsOutage = true,
-            };
-
+            throw CreateSilentPeerError(context.Model);
         return statuses;
     }
 }

@@ -9,6 +9,7 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Serving.Forecasts;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Services.Operations;
@@ -31,7 +32,10 @@ internal sealed partial class PredictionLog(
     IGrainFactory grains,
     IOptions<WatchOptions> options,
     TimeProvider time,
-    ILogger<PredictionLog> logger
+    ILogger<PredictionLog> logger,
+    ServedInputs inputs,
+    CycleTriggers cycles,
+    IOutcomeRowStore? outcomeRows = null
 ) : IDisposable
 {
     private const int MaxRows = 10_000;
@@ -40,7 +44,7 @@ internal sealed partial class PredictionLog(
 
     private readonly ConcurrentQueue<Waiting> _queue = new();
     private readonly PredictionBacklog _backlog = new(options.Value, time);
-    private readonly PredictionRetention _retention = new(store, time, logger);
+    private readonly PredictionRetention _retention = new(store, outcomeRows, time, logger);
     private readonly Channel<bool> _flushRequests = Channel.CreateBounded<bool>(1);
     private readonly SemaphoreSlim _flushing = new(1, 1);
 
@@ -76,8 +80,16 @@ internal sealed partial class PredictionLog(
             return;
 
         var context = ForecastContext.Of(request);
-        var bytes = (context?.Bytes ?? 0) + TensorCopy.SizeOf(outputs);
-        if (!route.AwaitsStorage && !_backlog.Admits(request, bytes))
+        var retraining = QualityPolicies.RetrainingOf(route.Snapshot.Serving.Policy);
+        var bytes =
+            (context?.Bytes ?? 0)
+            + TensorCopy.SizeOf(outputs)
+            + (retraining is null ? 0 : TensorCopy.SizeOf(request.Inputs));
+        if (
+            !route.AwaitsStorage
+            && retraining is not { Durable: true }
+            && !_backlog.Admits(request, bytes)
+        )
         {
             losses.AddOverflow(route.Version.Name);
             return;
@@ -98,13 +110,42 @@ internal sealed partial class PredictionLog(
                 rows,
                 bytes
             )
+            {
+                Served = retraining is null
+                    ? null
+                    : new(route.Call, TensorCopy.Of(request.Inputs), retraining.Key),
+            }
         );
         if (_backlog.NeedsFlush && _failed.Count == 0)
             _flushRequests.Writer.TryWrite(true);
     }
 
-    public Task WaitForCapacityAsync(InferenceRequest request) =>
-        _backlog.WaitForCapacityAsync(request);
+    /// <inheritdoc cref="IInferenceObserver.WaitForCapacityAsync"/>
+    public Task WaitAsync(in InferenceRoute route, InferenceRequest request) =>
+        QualityPolicies.RetrainingOf(route.Snapshot.Serving.Policy) is { Durable: true }
+            ? StoreAsync(route.Version.Name, [route.Prediction], CancellationToken.None)
+            : _backlog.WaitForCapacityAsync(request);
+
+    /// <summary>Returns once this silo holds none of these predictions in memory alone. Concurrent callers share a write.</summary>
+    /// <exception cref="UnavailableException">They could not be stored.</exception>
+    public async Task StoreAsync(
+        string model,
+        IReadOnlyList<PredictionId> ids,
+        CancellationToken cancellationToken
+    )
+    {
+        if (IsPending())
+            await FlushAsync(IsPending, cancellationToken);
+        if (IsPending())
+            throw new UnavailableException(
+                $"A prediction of model '{model}' could not be stored. The silo's log has the cause."
+            )
+            {
+                IsOutage = true,
+            };
+
+        bool IsPending() => ids.Any(id => pending.CountRows(model, id) > 0);
+    }
 
     /// <summary>Writes and deletes predictions until the silo stops.</summary>
     public async Task RunAsync(CancellationToken stoppingToken)
@@ -113,7 +154,7 @@ internal sealed partial class PredictionLog(
             time.RepeatAsync(options.Value.PredictionPeriod, FlushAsync, stoppingToken),
             time.RepeatAsync(
                 options.Value.PredictionPeriod,
-                _retention.CleanUpAsync,
+                token => Task.WhenAll(_retention.CleanUpAsync(token), cycles.NotifyAsync(token)),
                 stoppingToken
             ),
             time.RepeatAsync(WarningPeriod, losses.LogAsync, stoppingToken),
@@ -123,11 +164,29 @@ internal sealed partial class PredictionLog(
     }
 
     /// <summary>Writes queued predictions. A write that fails temporarily is kept for the next flush.</summary>
-    public async Task FlushAsync(CancellationToken cancellationToken)
+    public Task FlushAsync(CancellationToken cancellationToken) =>
+        FlushAsync(isNeeded: () => true, cancellationToken);
+
+    /// <summary>Writes queued predictions, and returns the models whose predictions are left unwritten.</summary>
+    public async Task<string[]> TryFlushAsync(CancellationToken cancellationToken)
+    {
+        await FlushAsync(cancellationToken);
+        return [.. _failed];
+    }
+
+    /// <summary>Checks whether the last flush left predictions of a model unwritten.</summary>
+    public bool HasFailed(string model) => _failed.Contains(model);
+
+    public void Dispose() => _flushing.Dispose();
+
+    private async Task FlushAsync(Func<bool> isNeeded, CancellationToken cancellationToken)
     {
         await _flushing.WaitAsync(cancellationToken);
         try
         {
+            if (!isNeeded())
+                return;
+
             for (var left = _queue.Count; left > 0 && _queue.TryDequeue(out var waiting); left--)
             {
                 if (!_taken.TryGetValue(waiting.Version.Name, out var same))
@@ -161,11 +220,6 @@ internal sealed partial class PredictionLog(
             _flushing.Release();
         }
     }
-
-    /// <summary>Checks whether the last flush left predictions of a model unwritten.</summary>
-    public bool HasFailed(string model) => _failed.Contains(model);
-
-    public void Dispose() => _flushing.Dispose();
 
     private async Task FlushOnRequestAsync(CancellationToken stoppingToken)
     {
@@ -205,6 +259,7 @@ internal sealed partial class PredictionLog(
             {
                 pending.Remove(model, waiting.Id);
                 waiting.Outputs.Release();
+                waiting.Served?.Inputs.Release();
             }
             _backlog.Remove(calls, batch.Sum(waiting => waiting.Bytes));
         }
@@ -270,17 +325,27 @@ internal sealed partial class PredictionLog(
 
             var id = waiting.Id.ToString();
             var at = DateTimeOffset.FromUnixTimeMilliseconds(waiting.Id.Milliseconds);
-            for (var row = 0; row < values.Count; row++)
-                rows.Add(
+            var logged = values.Select(
+                (value, row) =>
                     new LoggedPrediction(
                         id,
                         row,
                         waiting.Version.Version,
                         waiting.Reference,
                         at,
-                        values[row]
+                        value
                     )
-                );
+            );
+            rows.AddRange(
+                waiting.Served is { } served
+                    ? await inputs.AddToAsync(
+                        [.. logged],
+                        waiting.Version,
+                        served,
+                        cancellationToken
+                    )
+                    : logged
+            );
         }
         if (rows.Count == 0)
             return;
@@ -296,6 +361,8 @@ internal sealed partial class PredictionLog(
             cancellationToken
         );
         _retention.Count(model, newest, rows.Count);
+        if (QualityPolicies.RetrainingOf(newest) is { DefaultOutcome: not null } retraining)
+            cycles.Note(model, retraining);
         if (joined > 0)
             await grains.GetGrain<IModelWatchGrain>(model).OutcomesAsync(cancellationToken);
     }
@@ -322,5 +389,8 @@ internal sealed partial class PredictionLog(
         TensorCopy Outputs,
         int Rows,
         long Bytes
-    );
+    )
+    {
+        public ServedRequest? Served { get; init; }
+    }
 }

@@ -2,12 +2,14 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Retraining;
 
 namespace OrleansMl.Services.Monitoring;
 
 /// <summary>Deletes old and surplus predictions of the models that this silo writes, without delaying those writes.</summary>
 internal sealed partial class PredictionRetention(
     IQualityStore store,
+    IOutcomeRowStore? outcomeRows,
     TimeProvider time,
     ILogger logger
 )
@@ -43,10 +45,20 @@ internal sealed partial class PredictionRetention(
             var now = time.GetUtcNow();
             try
             {
+                var expired = now - QualityPolicies.FeedbackPeriodOf(policy);
+
+                // A prediction that is to get a default outcome stays until a cycle has given it one.
+                if (
+                    outcomeRows is not null
+                    && policy.Retraining is { IsStopped: true } or { DefaultOutcome: null }
+                )
+                    await outcomeRows.ForgetUnreportedAsync(model, expired, cancellationToken);
                 await store.ForgetAsync(
                     model,
-                    now - QualityPolicies.FeedbackPeriodOf(policy),
-                    quality.MaxPredictions,
+                    expired,
+                    QualityPolicies.RetrainingOf(policy) is null
+                        ? quality.MaxPredictions
+                        : int.MaxValue,
                     QualityClock.Oldest(quality, now),
                     cancellationToken
                 );

@@ -12,6 +12,7 @@ namespace OrleansMl.Services.Monitoring;
 /// <summary>Joins ground truth with logged predictions.</summary>
 internal sealed partial class QualityJoin(
     OutcomeMatcher matcher,
+    OutcomeRows rows,
     IQualityStore store,
     QualityReader reader,
     IGrainFactory grains,
@@ -27,14 +28,20 @@ internal sealed partial class QualityJoin(
         CanaryStatus? canary,
         IReadOnlyList<GroundTruthOutcome> outcomes,
         bool isRequired,
+        int latestVersion,
         CancellationToken cancellationToken
     )
     {
-        var tasks = await reader.FindTasksAsync(
-            model,
-            outcomes.Select(outcome => outcome.Version),
-            cancellationToken
-        );
+        var retraining = QualityPolicies.RetrainingOf(serving);
+        var versions = outcomes.Select(outcome => outcome.Version);
+        var tasks = retraining is null
+            ? await reader.FindTasksAsync(model, versions, cancellationToken)
+            : await reader.FindRetrainedTasksAsync(
+                model,
+                versions,
+                latestVersion,
+                cancellationToken
+            );
         if (
             isRequired
             && tasks.Values.FirstOrDefault(task => task.Unsupported is not null) is { } unsupported
@@ -70,24 +77,27 @@ internal sealed partial class QualityJoin(
             window,
             tasks.ToDictionary(task => task.Key, task => task.Value.Evaluator)
         );
-        var statuses = await matcher.JoinAsync(context, usable, cancellationToken);
+        var statuses = retraining is null
+            ? await matcher.JoinAsync(context, usable, cancellationToken)
+            : await rows.JoinAsync(context, retraining, usable, cancellationToken);
         List<GroundTruthOutcome> corrections =
         [
             .. usable.Where(
-                (outcome, index) => outcome.IsCorrection && statuses[index] is JoinStatus.Repeated
+                (outcome, index) =>
+                    retraining is null
+                    && outcome.IsCorrection
+                    && statuses[index] is JoinStatus.Repeated
             ),
         ];
-        var corrected =
+        var replaced =
             corrections.Count == 0
                 ? 0
                 : await store.CorrectAsync(context, corrections, cancellationToken);
-        if (corrected > 0 || statuses.Contains(JoinStatus.Joined))
-            await ReportAsync(model, cancellationToken);
         return new JoinResult
         {
             Joined = statuses.Count(status => status is JoinStatus.Joined),
-            Repeated = statuses.Count(status => status is JoinStatus.Repeated) - corrected,
-            Corrected = corrected,
+            Repeated = statuses.Count(status => status is JoinStatus.Repeated) - replaced,
+            Corrected = statuses.Count(status => status is JoinStatus.Corrected) + replaced,
             Unknown = outcomes.Count - statuses.Count(status => status is not JoinStatus.Unknown),
             Warning =
                 problems.Find(problem => problem is not null) ?? TableQueries.FindScattered(usable),
@@ -104,12 +114,13 @@ internal sealed partial class QualityJoin(
             if (serving.Watch?.Quality is null && PredictionId.Parse(outcome.Id).Experiment == 0)
                 return "Predictions outside the traffic experiment are stored only with a watch.quality section.";
             return tasks.TryGetValue(outcome.Version, out var task)
-                ? task.Check(outcome)
+                ? (outcome.IsUnobservable ? null : task.Check(outcome))
                 : Invariant($"Version {outcome.Version} was deleted.");
         }
     }
 
-    private async Task ReportAsync(string model, CancellationToken cancellationToken)
+    /// <summary>Notifies the model's monitor of joined outcomes.</summary>
+    public async Task ReportAsync(string model, CancellationToken cancellationToken)
     {
         try
         {

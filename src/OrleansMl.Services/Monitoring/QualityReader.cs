@@ -40,6 +40,69 @@ internal sealed class QualityReader(IQualityStore store, IModelSource models) : 
         return found;
     }
 
+    /// <summary>
+    /// Returns the tasks of a model with continuous training. Its outcomes outlive the versions that predicted them, so the latest
+    /// version's task stands in for that of a deleted one.
+    /// </summary>
+    public async Task<Dictionary<int, LiveTask>> FindRetrainedTasksAsync(
+        string model,
+        IEnumerable<int> versions,
+        int latest,
+        CancellationToken cancellationToken
+    )
+    {
+        var wanted = versions.ToHashSet();
+        var found = await FindTasksAsync(model, wanted, cancellationToken);
+        if (
+            found.Count == wanted.Count
+            || !(await FindTasksAsync(model, [latest], cancellationToken)).TryGetValue(
+                latest,
+                out var standIn
+            )
+        )
+            return found;
+
+        return wanted.ToDictionary(
+            version => version,
+            version => found.GetValueOrDefault(version, standIn)
+        );
+    }
+
+    /// <summary>Like <see cref="ReadByPredictionAsync"/>, with the outcomes of all versions, also deleted ones, under one version's number.</summary>
+    public async Task<(
+        List<QualityWindow> Windows,
+        Dictionary<int, LiveTask> Tasks
+    )> ReadAsOneVersionAsync(
+        ModelVersionId version,
+        ServingPolicy serving,
+        QualityPolicy quality,
+        DateTimeOffset now,
+        CancellationToken cancellationToken
+    )
+    {
+        var windows = await store.ReadByPredictionAsync(
+            version.Name,
+            QualityClock.OldestByPrediction(serving, quality, now),
+            quality.WindowSeconds,
+            cancellationToken
+        );
+        var tasks = await FindTasksAsync(
+            version.Name,
+            windows.Count == 0 ? [] : [version.Version],
+            cancellationToken
+        );
+        var merged = windows
+            .GroupBy(window => window.Begin)
+            .Select(same =>
+                same.First() with
+                {
+                    Version = version.Version,
+                    Tally = QualityMeasures.Sum(same.Select(window => window.Tally)),
+                }
+            );
+        return (tasks.Count == 0 ? [] : [.. merged], tasks);
+    }
+
     public async Task<Dictionary<int, TaskEvaluator>> FindEvaluatorsAsync(
         string model,
         IEnumerable<int> versions,

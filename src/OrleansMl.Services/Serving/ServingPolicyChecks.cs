@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Limits;
 using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Serving.Batching;
 using OrleansMl.Core.Serving.Sequences;
 using OrleansMl.Services.Serving.Traffic;
@@ -22,6 +23,7 @@ public static class ServingPolicyChecks
             .. DeclaredRanges.PolicyProblems(policy.Cache, "cache"),
             .. SequencePolicyChecks.Problems(policy.Sequences),
             .. WatchPolicyChecks.Problems(policy.Watch),
+            .. RetrainingPolicyChecks.Problems(policy.Retraining),
             .. LimitPolicyChecks.ProblemsOfModel(policy.Limits),
             .. policy.Device is { } device && !Enum.IsDefined(device)
                 ? [$"device: expected auto, cpu, cuda or webgpu, got {device}."]

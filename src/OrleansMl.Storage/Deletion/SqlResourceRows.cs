@@ -35,6 +35,7 @@ internal sealed class SqlResourceRows(Database database, ITrackingRetention trac
         "oml_quality_window",
         "oml_quality_experiment",
         "oml_quality_sums",
+        "oml_retraining",
     ];
 
     public Task TrashAsync(ResourceRef resource, CancellationToken cancellationToken) =>

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Text.Json;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Operations;
@@ -71,10 +72,18 @@ internal sealed class TableSearch(
             var cell = row.GetValue(i);
             if (cell is byte[] bytes && values.OccursIn(bytes))
                 yield return new(resource, row.GetName(i), "", IsErasable: false);
-            if (cell is not string text || !values.OccursIn(text))
+            var column = row.GetName(i);
+            if (
+                cell is not string text
+                || !(
+                    values.OccursIn(text)
+                    || (
+                        column == rule.Cells && JsonEraser.Concerns(values, JsonElement.Parse(text))
+                    )
+                )
+            )
                 continue;
 
-            var column = row.GetName(i);
             var isErasable = rule.DeletesRows
                 ? column != rule.Resource
                 : rule.Redacted.Contains(column)

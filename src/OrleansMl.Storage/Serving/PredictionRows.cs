@@ -19,13 +19,17 @@ internal sealed class PredictionRows(
     private const string Columns =
         "id, item, version, reference, predicted_at, value, label, actual, query_name, window_begin, window_seconds, in_sums";
     private const int ValueColumn = 5;
+
+    // A row with a new outcome awaits a cycle of continuous training, if its model has that.
+    private const string Reopen = "row_state = CASE WHEN kept.row_state IS NOT NULL THEN 0 END";
     private const string JoinOnConflict =
         "ON CONFLICT (model, id, item) DO UPDATE SET joined = 1, in_sums = 1, window_begin = @begin, window_seconds = @seconds";
 
     private const string UpsertPredictions = $"""
-        INSERT INTO oml_quality_prediction AS kept (model, joined, id, item, version, reference, predicted_at, value)
+        INSERT INTO oml_quality_prediction AS kept (model, joined, id, item, version, reference, predicted_at, value, inputs, row_key, row_state)
         SELECT @model, 0, given.* FROM @rows WHERE true
-        {JoinOnConflict}, version = excluded.version, reference = excluded.reference, predicted_at = excluded.predicted_at, value = excluded.value
+        {JoinOnConflict}, version = excluded.version, reference = excluded.reference, predicted_at = excluded.predicted_at, value = excluded.value,
+            inputs = excluded.inputs, row_key = excluded.row_key, row_state = excluded.row_state
         WHERE kept.value IS NULL
         RETURNING joined, id, item, label, actual, query_name
         """;
@@ -33,7 +37,7 @@ internal sealed class PredictionRows(
     private const string UpsertOutcomes = $"""
         INSERT INTO oml_quality_prediction AS kept (model, joined, reference, id, item, version, predicted_at, label, actual, query_name)
         SELECT @model, 0, '', given.* FROM @rows WHERE true
-        {JoinOnConflict}, label = excluded.label, actual = excluded.actual, query_name = excluded.query_name
+        {JoinOnConflict}, label = excluded.label, actual = excluded.actual, query_name = excluded.query_name, {Reopen}
         WHERE kept.joined = 0 AND kept.value IS NOT NULL
         RETURNING {Columns}
         """;
@@ -79,6 +83,9 @@ internal sealed class PredictionRows(
                 ("reference", Array.ConvertAll(rows, row => row.Reference)),
                 ("predicted_at", Array.ConvertAll(rows, row => row.At.ToUnixTimeMilliseconds())),
                 ("value", Array.ConvertAll(rows, row => DatabaseText.Json(row.Value))),
+                ("inputs", Array.ConvertAll(rows, row => row.Inputs)),
+                ("row_key", Array.ConvertAll(rows, row => row.Key)),
+                ("row_state", Array.ConvertAll(rows, row => row.Inputs is null ? null : (long?)0)),
             ],
             OnRow = row =>
             {
@@ -125,58 +132,82 @@ internal sealed class PredictionRows(
         return [.. byRequest.Select(reports => reports.Select(report => report.Status).ToArray())];
     }
 
-    /// <summary>Replaces the outcomes of rows that have a different one, and returns their number.</summary>
-    public async Task<int> CorrectAsync(
+    /// <summary>Applies outcomes that may replace earlier ones. Of several for one row, the last counts.</summary>
+    public async Task<JoinStatus[]> ReviseAsync(
         IReadOnlyList<GroundTruthOutcome> outcomes,
         CancellationToken cancellationToken
     )
     {
-        const string Replace =
-            $"UPDATE oml_quality_prediction SET label = @label, actual = @actual, query_name = @query WHERE {Row}";
-        List<(JoinedRow Before, JoinedRow After)> corrected = [];
-        var waiting = 0;
+        var statuses = new JoinStatus[outcomes.Count];
+        List<(JoinedRow Before, JoinedRow After)> changed = [];
         foreach (
-            var outcome in outcomes
+            var (index, outcome) in outcomes
+                .Index()
                 .Reverse()
-                .DistinctBy(each => (each.Id, each.Row))
-                .OrderBy(each => (each.Id, each.Row), KeyOrder)
+                .DistinctBy(each => (each.Item.Id, each.Item.Row))
+                .OrderBy(each => (each.Item.Id, each.Item.Row), KeyOrder)
         )
         {
-            var key = Key(outcome.Id, outcome.Row);
             var locked = await connection.QueryAsync(
-                $"UPDATE oml_quality_prediction SET joined = joined WHERE {Row} RETURNING {Columns}",
-                row => row.IsDBNull(ValueColumn) ? null : ReadRow(row),
+                $"UPDATE oml_quality_prediction SET joined = joined WHERE {Row} RETURNING {Columns}, joined, is_default",
+                row => new OutcomeRevision(
+                    row.IsDBNull(ValueColumn) ? null : ReadRow(row),
+                    row.GetInt64(12),
+                    IsDefault: !row.IsDBNull(13)
+                ),
                 cancellationToken,
-                key
+                Key(outcome.Id, outcome.Row)
             );
-            if (locked is [{ } before])
+            if (locked is not [var stored])
             {
-                if (before.Correct(outcome, context.Evaluators[outcome.Version]) is not { } after)
-                    continue;
-                corrected.Add((before, after));
+                statuses[index] = JoinStatus.Unknown;
+                continue;
             }
-            else
-                // An outcome that awaits its prediction has not been counted yet.
-                waiting += locked.Count;
 
-            await connection.RunAsync(
-                Replace,
-                cancellationToken,
-                [
-                    .. key,
-                    ("label", outcome.Label),
-                    ("actual", StoredNumbers.Format(outcome.Actual)),
-                    ("query", outcome.Query),
-                ]
-            );
+            (statuses[index], var after) = stored.Apply(outcome, context);
+            if (statuses[index] is JoinStatus.Repeated)
+                continue;
+
+            await ReplaceAsync(outcome, after, cancellationToken);
+            if (after is not null && (stored.Row!.Outcome ?? after.Outcome) is not null)
+                changed.Add((stored.Row, after));
         }
 
-        await CountAsync(corrected, [], cancellationToken);
-        return corrected.Count + waiting;
+        await CountAsync(changed, [], cancellationToken);
+        return statuses;
     }
 
     private static List<(JoinedRow Before, JoinedRow After)> AsNew(List<JoinedRow> joined) =>
         joined.ConvertAll(row => (row.WithoutOutcome(), row));
+
+    /// <param name="after">The row with the outcome; null if its prediction has yet to be stored.</param>
+    private Task<int> ReplaceAsync(
+        GroundTruthOutcome outcome,
+        JoinedRow? after,
+        CancellationToken cancellationToken
+    )
+    {
+        var counted = after switch
+        {
+            null => "",
+            { Outcome: null } =>
+                $", joined = {OutcomeRevision.Unobservable}, in_sums = NULL, window_begin = NULL, window_seconds = NULL",
+            _ =>
+                $", joined = 1, in_sums = {(after.IsInPredictionWindow ? "1" : "NULL")}, window_begin = @begin, window_seconds = @seconds",
+        };
+        return connection.RunAsync(
+            $"UPDATE oml_quality_prediction AS kept SET label = @label, actual = @actual, query_name = @query, is_default = NULL, {Reopen}{counted} WHERE {Row}",
+            cancellationToken,
+            [
+                .. Key(outcome.Id, outcome.Row),
+                ("label", outcome.Label),
+                ("actual", StoredNumbers.Format(outcome.Actual)),
+                ("query", outcome.Query),
+                ("begin", after?.Window?.Begin ?? 0),
+                ("seconds", (long)(after?.Window?.Seconds ?? 0)),
+            ]
+        );
+    }
 
     private async Task<List<JoinedRow>> JoinDistinctAsync(
         Report[] reports,
@@ -277,9 +308,12 @@ internal sealed class PredictionRows(
             );
             var sums = await experiment.LockAsync(connection, cancellationToken);
             var evaluator = context.Evaluators[arm.Key.Version];
+            // Independent rows are summed together, except in a canary, whose test needs the sums of each request.
             foreach (
                 var unit in arm.GroupBy(row =>
-                    row.After.Prediction.ForecastUnit ?? row.After.Prediction.Id
+                    evaluator.Unit is EvaluationUnit.Row && row.After.Prediction.CanaryStep is null
+                        ? ""
+                        : row.After.Prediction.ForecastUnit ?? row.After.Prediction.Id
                 )
             )
             {

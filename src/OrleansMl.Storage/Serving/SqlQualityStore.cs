@@ -63,8 +63,14 @@ internal sealed class SqlQualityStore(Database database, TimeProvider time) : IQ
     ) =>
         database.TransactAsync(
             "correct outcomes",
-            (connection, token) =>
-                new PredictionRows(database, connection, context).CorrectAsync(outcomes, token),
+            async (connection, token) =>
+            {
+                var statuses = await new PredictionRows(database, connection, context).ReviseAsync(
+                    [.. outcomes.Select(outcome => outcome with { IsCorrection = true })],
+                    token
+                );
+                return statuses.Count(status => status is JoinStatus.Corrected);
+            },
             cancellationToken
         );
 
@@ -189,14 +195,17 @@ internal sealed class SqlQualityStore(Database database, TimeProvider time) : IQ
             "delete predictions",
             async (connection, token) =>
             {
-                var newest = await connection.ScalarAsync(
-                    "SELECT predicted_at FROM oml_quality_prediction WHERE model = @model ORDER BY predicted_at DESC LIMIT 1 OFFSET @keep",
-                    token,
-                    ("model", model),
-                    ("keep", (long)keep)
-                );
+                var newest =
+                    keep == int.MaxValue
+                        ? null
+                        : await connection.ScalarAsync(
+                            "SELECT predicted_at FROM oml_quality_prediction WHERE model = @model ORDER BY predicted_at DESC LIMIT 1 OFFSET @keep",
+                            token,
+                            ("model", model),
+                            ("keep", (long)keep)
+                        );
                 var gone = await connection.RunAsync(
-                    "DELETE FROM oml_quality_prediction WHERE model = @model AND predicted_at < @before",
+                    "DELETE FROM oml_quality_prediction WHERE model = @model AND predicted_at < @before AND (row_state IS NULL OR row_state = 2)",
                     token,
                     ("model", model),
                     (

@@ -54,4 +54,8 @@ public sealed record RetrainingPolicy
     [Id(7)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStopped { get; init; }
+
+    /// <summary>How many new outcomes start a cycle, from 1 to 100,000. Null means a twentieth of the rows so far, from 50 to 5,000.</summary>
+    [Id(8)]
+    public int? MinOutcomes { get; init; }
 }

@@ -38,4 +38,11 @@ public interface IModelWatchGrain : IGrainWithStringKey
     /// <summary>Like <see cref="GetAlertsAsync"/>, but includes the drift and missing values that start flows without being alerts.</summary>
     [Alias("GetTriggers")]
     Task<IReadOnlyList<AlertSnapshot>> GetTriggersAsync(CancellationToken cancellationToken);
+
+    /// <summary>Replaces the active alerts of continuous training. Those that are left out are cleared.</summary>
+    [Alias("SetRetrainingAlerts")]
+    Task SetRetrainingAlertsAsync(
+        IReadOnlyList<AlertSnapshot> alerts,
+        CancellationToken cancellationToken
+    );
 }

@@ -10,4 +10,8 @@ public sealed record CheckedFeedback(
     IReadOnlyList<FeedbackEntry> Entries,
     IReadOnlyList<GroundTruthOutcome> Truths,
     int Late
-);
+)
+{
+    /// <summary>The number of outcomes whose key no stored prediction has.</summary>
+    public int UnknownKeys { get; init; }
+}

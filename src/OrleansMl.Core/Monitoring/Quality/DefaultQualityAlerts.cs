@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Watching;
 
 namespace OrleansMl.Core.Monitoring.Quality;
@@ -17,6 +18,12 @@ public sealed class DefaultQualityAlerts(
     private readonly List<AlertSnapshot> _raised = [];
     private readonly List<AlertSnapshot> _cleared = [];
 
+    /// <summary>
+    /// The settings if the windows are those of a model with continuous training, whose versions are too short-lived to be judged one by
+    /// one. All windows must then have the champion's version.
+    /// </summary>
+    public RetrainingPolicy? Retraining { get; init; }
+
     /// <summary>Returns the changes. <see cref="AlertChanges.Standing"/> also holds updated alerts of other kinds, and cleared ones.</summary>
     /// <param name="windows">The windows of predictions, oldest first.</param>
     /// <param name="closedThrough">The end of the last window whose inputs have been checked.</param>
@@ -30,14 +37,15 @@ public sealed class DefaultQualityAlerts(
         foreach (var (version, task) in tasks)
         {
             var incidents = alerts
-                .Where(alert => alert.Version == version && alert.Kind is AlertKinds.Input)
+                .Where(alert => IsOf(alert, version) && alert.Kind is AlertKinds.Input)
                 .ToList();
             var diagnosis = new QualityDiagnosis(
                 task,
                 windows,
                 incidents,
                 closedThrough,
-                feedbackPeriod
+                feedbackPeriod,
+                Retraining
             );
             foreach (var incident in incidents)
             {
@@ -119,6 +127,9 @@ public sealed class DefaultQualityAlerts(
     private static bool IsAlike(QualityFinding finding, string? kind, string? cause) =>
         finding.Kind == kind && (kind is AlertKinds.Quality || finding.Cause == cause);
 
+    private bool IsOf(AlertSnapshot alert, int version) =>
+        Retraining is not null || alert.Version == version;
+
     private void Reconcile(
         LiveTask task,
         List<(OutcomeBlock Block, QualityFinding Finding)> run,
@@ -130,7 +141,7 @@ public sealed class DefaultQualityAlerts(
         var since = run[0].Block.From;
         var overlapping = alerts
             .Where(alert =>
-                alert.Version == task.Version.Version
+                IsOf(alert, task.Version.Version)
                 && IsAlike(finding, alert.Kind, alert.Cause)
                 && alert.Since < last.To
                 && alert.Until > since
@@ -146,6 +157,7 @@ public sealed class DefaultQualityAlerts(
             active ?? DiagnosedAlerts.Create(task.Version, finding.Kind, finding.Cause, since, now)
         ) with
         {
+            Version = task.Version.Version,
             Cause = finding.Cause,
             Message = finding.Message,
             Metric = finding.Metric,

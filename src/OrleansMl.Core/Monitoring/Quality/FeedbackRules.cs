@@ -20,6 +20,7 @@ public static class FeedbackRules
 
     /// <summary>Checks outcomes; those that are too late are left out and counted.</summary>
     /// <param name="canaryStep">The step of a running canary, in which an outcome without a prediction ID counts.</param>
+    /// <param name="period">How long outcomes are accepted; null for the policy's feedback window.</param>
     /// <exception cref="InvalidInputException">An outcome is invalid. The message gives its index.</exception>
     /// <exception cref="NotFoundException">An outcome refers to a version that does not exist.</exception>
     public static CheckedFeedback Check(
@@ -28,7 +29,8 @@ public static class FeedbackRules
         long experiment,
         int latestVersion,
         DateTimeOffset now,
-        int? canaryStep = null
+        int? canaryStep = null,
+        TimeSpan? period = null
     )
     {
         ArgumentNullException.ThrowIfNull(outcomes);
@@ -40,9 +42,17 @@ public static class FeedbackRules
         List<FeedbackEntry> entries = [];
         List<GroundTruthOutcome> truths = [];
         var late = 0;
-        var oldest = now - TimeSpan.FromSeconds(policy.FeedbackWindowSeconds);
+        var unknownKeys = 0;
+        var oldest = now - (period ?? TimeSpan.FromSeconds(policy.FeedbackWindowSeconds));
         for (var i = 0; i < outcomes.Count; i++)
         {
+            // A key that was found has been replaced by its prediction.
+            if (outcomes[i] is { Key: not null })
+            {
+                unknownKeys++;
+                continue;
+            }
+
             var entry = Check(outcomes[i], Invariant($"outcomes[{i}]"), policy, experiment, now);
             if (entry.Version > latestVersion)
                 throw new NotFoundException(
@@ -68,7 +78,7 @@ public static class FeedbackRules
             if (ReadGroundTruth(outcomes[i], Invariant($"outcomes[{i}]")) is { } truth)
                 truths.Add(truth);
         }
-        return new CheckedFeedback(entries, truths, late);
+        return new CheckedFeedback(entries, truths, late) { UnknownKeys = unknownKeys };
     }
 
     private static FeedbackEntry Check(
@@ -81,7 +91,11 @@ public static class FeedbackRules
     {
         if (outcome is null)
             throw new InvalidInputException($"{place}: expected an object, got null.");
-        if (outcome is { Value: null, Label: null, Actual: null, Spans: null })
+        if (outcome is { Unobservable: true } and not { Label: null, Actual: null, Spans: null })
+            throw new InvalidInputException(
+                $"{place}: expected either 'unobservable' or the ground truth, not both."
+            );
+        if (outcome is { Value: null, Label: null, Actual: null, Spans: null, Unobservable: false })
             throw new InvalidInputException(
                 $"{place}: expected an outcome in the field 'value', or the ground truth in the field 'label', 'actual' or 'spans'."
             );
@@ -155,7 +169,7 @@ public static class FeedbackRules
 
     private static GroundTruthOutcome? ReadGroundTruth(OutcomeReport outcome, string place)
     {
-        if (outcome is { Label: null, Actual: null, Spans: null })
+        if (outcome is { Label: null, Actual: null, Spans: null, Unobservable: false })
             return null;
         if (outcome.Prediction is not { IsNone: false } prediction)
             throw new InvalidInputException(

@@ -27,4 +27,7 @@ public sealed record GroundTruthOutcome(
 
     /// <summary>Whether a silo has yet to store the predicted row. The outcome is then held until it has.</summary>
     public bool IsEarly { get; init; }
+
+    /// <summary>Whether the row has no outcome and must never get one.</summary>
+    public bool IsUnobservable => Label is null && Actual is null;
 }

@@ -70,7 +70,7 @@ public interface IQualityStore
     /// <summary>Adds the statistics of rows that were joined elsewhere to a window. They count in no experiment.</summary>
     Task CountAsync(string model, QualityWindow window, CancellationToken cancellationToken);
 
-    /// <summary>Deletes predictions that predate a cutoff or exceed the number to keep, and windows that start before a cutoff in seconds since 1970.</summary>
+    /// <summary>Deletes predictions that predate a cutoff or exceed the number to keep, unless continuous training awaits them, and windows that start before a cutoff in seconds since 1970.</summary>
     Task ForgetAsync(
         string model,
         DateTimeOffset before,

@@ -11,4 +11,7 @@ public enum JoinStatus
 
     /// <summary>It was counted, or will be when its prediction is stored.</summary>
     Joined,
+
+    /// <summary>It replaced a different outcome.</summary>
+    Corrected,
 }

@@ -18,6 +18,12 @@ public sealed record LoggedPrediction(
     PredictedValue Value
 )
 {
+    /// <summary>The row as it was served, as a JSON object; null unless the model has continuous training.</summary>
+    public string? Inputs { get; init; }
+
+    /// <summary>The value by which the application reports the row's outcome, or null.</summary>
+    public string? Key { get; init; }
+
     /// <summary>The traffic experiment that chose the version; 0 if none did.</summary>
     public long Experiment => PredictionId.TryParse(Id, null, out var id) ? id.Experiment : 0;
 

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Metrics;
@@ -20,6 +21,7 @@ internal sealed class QualityDiagnosis
     private const double MinCoveredTime = 0.75;
 
     private readonly LiveTask _task;
+    private readonly RetrainingPolicy? _retraining;
     private readonly IReadOnlyList<QualityWindow> _all;
     private readonly IReadOnlyList<AlertSnapshot> _incidents;
     private readonly List<OutcomeBlock> _blocks;
@@ -36,9 +38,11 @@ internal sealed class QualityDiagnosis
         IReadOnlyList<QualityWindow> all,
         IReadOnlyList<AlertSnapshot> incidents,
         DateTimeOffset closedThrough,
-        TimeSpan feedbackPeriod
+        TimeSpan feedbackPeriod,
+        RetrainingPolicy? retraining = null
     )
     {
+        _retraining = retraining;
         _task = task;
         _all = all;
         _incidents = incidents;
@@ -65,8 +69,12 @@ internal sealed class QualityDiagnosis
     private void Judge(OutcomeBlock block, bool isClosed)
     {
         var measured = _metric is null ? null : block.Measure(_task.Evaluator, _metric, _classes);
+
+        // An update's test score covers a few rows of one period, so only the recent past is a fair reference.
         double? test =
-            _metric is not null && _task.FindTestScore(_metric.Name) is { } score
+            _retraining is null
+            && _metric is not null
+            && _task.FindTestScore(_metric.Name) is { } score
                 ? OutcomeBlock.LossOf(_metric, score.Value)
                 : null;
         double? recent =
@@ -203,7 +211,7 @@ internal sealed class QualityDiagnosis
                 block.IsComplete || OutcomeSums.FindOnlyClass(block.Sums) != label
             ) + 1;
         var wait =
-            first == 0
+            first == 0 && _retraining?.DefaultOutcome is null
                 ? TimeSpan.FromSeconds((double)QualityClock.OneClassWindows * _all[0].Seconds)
                 : feedbackPeriod;
         if (first == _blocks.Count || closedThrough - _blocks[first].From < wait)

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 
@@ -9,6 +10,7 @@ public static class QualityPolicies
 {
     private static readonly QualityPolicy Default = new();
     private static readonly TrafficPolicy NoRouting = new();
+    private static readonly TimeSpan DefaultWait = TimeSpan.FromDays(60);
 
     /// <summary>Returns how predictions are stored, or null if they are not. An A/B test or a canary with a quality rule implies the defaults.</summary>
     public static QualityPolicy? Of(ServingPolicy policy) =>
@@ -23,9 +25,46 @@ public static class QualityPolicies
     public static TrafficPolicy? TrafficOf(ServingPolicy policy) =>
         policy.Traffic ?? (policy.Watch?.Quality is null ? null : NoRouting);
 
-    /// <summary>Returns how long after a prediction its outcome is accepted.</summary>
-    public static TimeSpan FeedbackPeriodOf(ServingPolicy policy) =>
-        TimeSpan.FromSeconds((policy.Traffic ?? NoRouting).FeedbackWindowSeconds);
+    /// <summary>Returns the settings of continuous training; null if it is off.</summary>
+    public static RetrainingPolicy? RetrainingOf(ServingPolicy policy) =>
+        policy.Retraining is { IsStopped: false } active ? active : null;
+
+    public static TimeSpan WaitOf(RetrainingPolicy policy) =>
+        policy.WaitSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : DefaultWait;
+
+    /// <summary>Returns the time before which a prediction must lie for its outcome to be learned.</summary>
+    public static DateTimeOffset MatureBefore(RetrainingPolicy policy, DateTimeOffset now) =>
+        policy.DefaultOutcome is null ? DateTimeOffset.MaxValue : now - WaitOf(policy);
+
+    /// <summary>Returns how long after a prediction its outcome is accepted. A default outcome can be replaced for as long as it was awaited.</summary>
+    public static TimeSpan FeedbackPeriodOf(ServingPolicy policy)
+    {
+        var period = TimeSpan.FromSeconds((policy.Traffic ?? NoRouting).FeedbackWindowSeconds);
+        return RetrainingOf(policy) is { } retraining
+            ? new[]
+            {
+                period,
+                WaitOf(retraining) * (retraining.DefaultOutcome is null ? 1 : 2),
+            }.Max()
+            : period;
+    }
+
+    /// <summary>
+    /// Completes a new policy. One that omits continuous training keeps it, because earlier clients do not know that section. Continuous
+    /// training needs every prediction to be stored.
+    /// </summary>
+    public static ServingPolicy KeepRetraining(ServingPolicy current, ServingPolicy next)
+    {
+        next = next with { Retraining = next.Retraining ?? current.Retraining };
+        if (RetrainingOf(next) is null)
+            return next;
+
+        var watch = next.Watch ?? new();
+        return next with
+        {
+            Watch = watch with { Quality = (watch.Quality ?? Default) with { Sample = 1 } },
+        };
+    }
 
     /// <summary>Lists the metrics that a policy names, with their keys.</summary>
     public static IEnumerable<(string Key, string Metric)> ListMetrics(ServingPolicy policy)

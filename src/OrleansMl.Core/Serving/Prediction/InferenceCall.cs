@@ -30,4 +30,7 @@ public readonly record struct InferenceCall(
 
     /// <summary>Whether the call is a part of another prediction, which accounts for its latency and errors.</summary>
     public bool IsNested { get; init; }
+
+    /// <summary>The columns that continuous training stores in addition to the inputs; null if there are none.</summary>
+    public IReadOnlyList<KeptColumn>? Kept { get; init; }
 }

@@ -47,6 +47,7 @@ internal sealed class PredictionStream(
         var source = table.Source with
         {
             AllowsOrder = true,
+            Kept = KeptColumns.Of(route.Snapshot.Serving.Policy.Retraining),
             Target = QueryReading.Text(context.Request, "target"),
         };
         using var rowInputs = await signatures.OfRowsAsync(version, source, aborted);

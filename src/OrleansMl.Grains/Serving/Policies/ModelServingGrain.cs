@@ -15,6 +15,7 @@ using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Projects;
+using OrleansMl.Services.Retraining;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Acceleration;
 using OrleansMl.Services.Serving.Residency;
@@ -66,6 +67,10 @@ internal sealed partial class ModelServingGrain(
                 return command.Answer;
         }
 
+        change = change with
+        {
+            Policy = QualityPolicies.KeepRetraining(current.Policy, change.Policy),
+        };
         var problems = ServingPolicyChecks.Problems(change.Policy);
         if (problems.Count > 0)
             throw new InvalidInputException(string.Join(' ', problems));
@@ -96,6 +101,15 @@ internal sealed partial class ModelServingGrain(
         )
             throw new InvalidInputException(
                 $"cache: not supported for pipeline '{Model}', because cached predictions would become stale when one of its models changes. Enable caching on the pipeline's models instead."
+            );
+
+        // Only the model's retraining grain checks these settings against the model, and creates the flow that they need.
+        if (
+            !IsUnchanged(current.Policy.Retraining, change.Policy.Retraining)
+            && RequestContext.Get(RetrainingSwitch.Header) is null
+        )
+            throw new InvalidInputException(
+                $"retraining: this section cannot be changed in the serving policy. Omit it, and use 'oml model retrain {Model}' with --continuous or --stop."
             );
 
         var deviceWarnings = CheckDevice(model, change.Policy.Device);

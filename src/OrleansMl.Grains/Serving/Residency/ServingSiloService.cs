@@ -29,6 +29,7 @@ internal sealed class ServingSiloService(
     ServingCounters counters,
     WarmSilos warm,
     PendingPredictions pending,
+    Lazy<PredictionLog> predictions,
     GrainRebalancer rebalancer
 ) : GrainService(id, silo, loggers), IServingSiloService
 {
@@ -75,6 +76,9 @@ internal sealed class ServingSiloService(
         PredictionId[] ids,
         CancellationToken cancellationToken
     ) => Task.FromResult(Array.ConvertAll(ids, id => pending.CountRows(model, id)));
+
+    public Task<string[]> StorePredictionsAsync(CancellationToken cancellationToken) =>
+        Task.Run(() => predictions.Value.TryFlushAsync(cancellationToken), cancellationToken);
 
     public Task<IReadOnlyList<VersionStatistics>> StatisticsAsync(
         string? model,

@@ -18,27 +18,42 @@ internal sealed record FeedbackContext(
     public async Task<FeedbackResult> StoreAsync(
         IReadOnlyList<OutcomeReport> outcomes,
         QualityJoin join,
+        OutcomeRows rows,
         IFeedbackStore feedback,
         DateTimeOffset now,
         CancellationToken cancellationToken
     )
     {
-        var (entries, groundTruth, late) = FeedbackRules.Check(
+        var retraining = QualityPolicies.RetrainingOf(Serving);
+        outcomes = await rows.ResolveKeysAsync(Model, retraining, outcomes, cancellationToken);
+        var valid = FeedbackRules.Check(
             outcomes,
             Traffic,
             State.Experiment,
             LatestVersion,
             now,
-            CanaryTransitions.IsActive(State.Canary) ? State.Canary!.Step : null
+            CanaryTransitions.IsActive(State.Canary) ? State.Canary!.Step : null,
+            QualityPolicies.FeedbackPeriodOf(Serving)
         );
+        var (entries, groundTruth, late) = valid;
+
         var quality = await join.JoinAsync(
             Model,
             Serving,
             State.Canary,
             groundTruth,
             isRequired: outcomes.Any(outcome => outcome.Value is null),
+            LatestVersion,
             cancellationToken
         );
+        if (valid.UnknownKeys > 0)
+            quality = (quality ?? new()) with
+            {
+                Unknown = (quality?.Unknown ?? 0) + valid.UnknownKeys,
+            };
+        if (retraining is not null && late + (quality?.Unknown ?? 0) is > 0 and var lost)
+            await rows.CountUnknownAsync(Model, lost, cancellationToken);
+
         var counted =
             entries.Count == 0 ? 0 : await feedback.RecordAsync(Model, entries, cancellationToken);
         List<FeedbackEntry> corrections = [.. entries.Where(entry => entry.IsCorrection)];

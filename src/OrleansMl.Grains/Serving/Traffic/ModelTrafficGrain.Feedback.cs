@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Monitoring.Quality;
 
 namespace OrleansMl.Grains.Serving.Traffic;
 
@@ -15,6 +16,7 @@ internal sealed partial class ModelTrafficGrain
     private Task<FeedbackContext>? _nextContext;
     private Task? _nextEvaluation;
     private bool _hasUnreadOutcomes;
+    private bool _hasUnreportedGroundTruth;
     private DateTimeOffset _feedbackCleanedAt;
 
     public async Task<FeedbackResult> FeedbackAsync(
@@ -26,6 +28,7 @@ internal sealed partial class ModelTrafficGrain
         var storing = current.StoreAsync(
             outcomes,
             join,
+            outcomeRows,
             feedback,
             time.GetUtcNow(),
             cancellationToken
@@ -44,7 +47,9 @@ internal sealed partial class ModelTrafficGrain
         // A repeated outcome may be one whose first call failed after its commit.
         var hasValues = result.Counted + result.Repeated + result.Corrected > 0;
         _hasUnreadOutcomes |= hasValues;
-        if (hasValues || result.Quality?.Joined + result.Quality?.Corrected > 0)
+        var hasGroundTruth = result.Quality?.Joined + result.Quality?.Corrected > 0;
+        _hasUnreportedGroundTruth |= hasGroundTruth;
+        if (hasValues || hasGroundTruth)
             await (_nextEvaluation ??= EvaluateOutcomesAsync());
 
         var now = time.GetUtcNow();
@@ -53,7 +58,7 @@ internal sealed partial class ModelTrafficGrain
             _feedbackCleanedAt = now;
             await feedback.ForgetAsync(
                 Model,
-                now - TimeSpan.FromSeconds(current.Traffic.FeedbackWindowSeconds),
+                now - QualityPolicies.FeedbackPeriodOf(current.Serving),
                 cancellationToken
             );
         }
@@ -80,6 +85,11 @@ internal sealed partial class ModelTrafficGrain
     {
         using var turn = await EnterSharedAsync();
         _nextEvaluation = null;
+        if (_hasUnreportedGroundTruth)
+        {
+            _hasUnreportedGroundTruth = false;
+            await join.ReportAsync(Model, CancellationToken.None);
+        }
 
         if (_hasUnreadOutcomes)
         {

@@ -28,6 +28,7 @@ internal sealed partial class ModelTrafficGrain(
         IPersistentState<ModelTrafficState> storage,
     IFeedbackStore feedback,
     QualityJoin join,
+    OutcomeRows outcomeRows,
     QualityReader qualities,
     RoutePush push,
     RuleAudit audit,

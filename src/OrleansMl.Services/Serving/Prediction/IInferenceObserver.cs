@@ -19,7 +19,11 @@ public interface IInferenceObserver
     /// <summary>Called for a request, or rows of a table, that got no prediction because they are invalid. Must not block or throw.</summary>
     void OnRejection(in InferenceRoute route, RejectionCount rejection) { }
 
-    /// <summary>Delays a response for a limited time if predictions arrive faster than they can be stored. Must not throw.</summary>
+    /// <summary>
+    /// Delays a response until its prediction is stored if the model's policy demands that, and otherwise for a limited time if predictions
+    /// arrive faster than they can be stored.
+    /// </summary>
+    /// <exception cref="Contracts.UnavailableException">A prediction that must be durable could not be stored.</exception>
     Task WaitForCapacityAsync(in InferenceRoute route, InferenceRequest request) =>
         Task.CompletedTask;
 

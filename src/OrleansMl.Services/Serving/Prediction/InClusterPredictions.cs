@@ -37,7 +37,11 @@ public sealed class InClusterPredictions(ModelPredictor models, ModelSignatures 
     )
     {
         var route = await RouteAsync(call, cancellationToken);
-        var signature = await signatures.OfCallsAsync(route.Version, cancellationToken);
+        var signature = await signatures.DescribeAsync(
+            route.Version,
+            route.Snapshot.Serving.Policy,
+            cancellationToken
+        );
         return new ModelDescription
         {
             Model = route.Version.Name,

@@ -78,6 +78,8 @@ public sealed class ModelPredictor(
                 || (
                     signatures.HasNoFeatures(route.Version)
                     && !signatures.NeedsPreparation(route.Version)
+                    && route.Snapshot.Serving.Policy.Retraining
+                        is not ({ Key: not null } or { Keep.Count: > 0 })
                 )
                     ? PredictCoreAsync(route, request, cancellationToken)
                     : PrepareAndPredictAsync(route, request, cancellationToken)
@@ -215,6 +217,13 @@ public sealed class ModelPredictor(
             var forecast = await PredictCoreAsync(route, request, cancellationToken);
             return ForecastContext.Of(request)?.AddNotes(forecast, signature.Outputs[0].Name)
                 ?? forecast;
+        }
+
+        if (route.Snapshot.Serving.Policy.Retraining is { } retraining)
+        {
+            var accepted = await signatures.OfCallersAsync(route.Version, cancellationToken);
+            (request, var kept) = KeptColumns.Take(request, signature, accepted, retraining);
+            route = route with { Call = route.Call with { Kept = kept } };
         }
 
         if (signatures.NeedsPreparation(route.Version))

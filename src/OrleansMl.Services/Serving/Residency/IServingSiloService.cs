@@ -37,6 +37,10 @@ internal interface IServingSiloService : IGrainService
         CancellationToken cancellationToken
     );
 
+    /// <summary>Stores the silo's predictions now, and returns the models for which that failed.</summary>
+    [Alias("StorePredictions")]
+    Task<string[]> StorePredictionsAsync(CancellationToken cancellationToken);
+
     [Alias("Statistics")]
     Task<IReadOnlyList<VersionStatistics>> StatisticsAsync(
         string? model,

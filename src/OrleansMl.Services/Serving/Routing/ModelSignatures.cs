@@ -44,6 +44,31 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
             : signature;
     }
 
+    /// <summary>Returns what a request may send: also the columns that the model's continuous training keeps.</summary>
+    /// <exception cref="NotFoundException">No such version.</exception>
+    public async ValueTask<ModelSignature> OfCallersAsync(
+        ModelVersionId version,
+        ServingPolicy policy,
+        CancellationToken cancellationToken
+    ) => KeptColumns.AddTo(await OfCallersAsync(version, cancellationToken), policy.Retraining);
+
+    /// <summary>Returns the signature that describes a served version to its callers.</summary>
+    /// <exception cref="NotFoundException">No such version.</exception>
+    public async ValueTask<ModelSignature> DescribeAsync(
+        ModelVersionId version,
+        ServingPolicy policy,
+        CancellationToken cancellationToken
+    )
+    {
+        var signature = await OfCallsAsync(version, cancellationToken);
+        return KeptColumns.Of(policy.Retraining) is [_, ..] kept
+            ? signature with
+            {
+                KeptColumns = kept,
+            }
+            : signature;
+    }
+
     /// <summary>Returns what callers of a version must send: keys in place of the features that are looked up by them.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
     public async ValueTask<ModelSignature> OfCallsAsync(

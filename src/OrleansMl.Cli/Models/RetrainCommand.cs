@@ -1,0 +1,114 @@
+using System.CommandLine;
+using OrleansMl.Contracts.Serving.Retraining;
+using OrleansMl.Contracts.Work;
+
+namespace OrleansMl.Cli.Models;
+
+internal static class RetrainCommand
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
+    public static Command Build()
+    {
+        var command = new Command(
+            "retrain",
+            "Update a model from its reported outcomes: continuously, or one cycle now."
+        );
+        var model = command.Argument<string>(
+            "MODEL",
+            "The name of a trained classifier or regression."
+        );
+        var continuous = command.Option<bool>(
+            "--continuous",
+            "Turn continuous training on, or change the settings that you name."
+        );
+        var stop = command.Option<bool>(
+            "--stop",
+            "Turn continuous training off. Its rows and versions stay."
+        );
+        var status = command.Option<bool>(
+            "--status",
+            "Print what the last cycle did and what the next one waits for, and start none."
+        );
+        var accept = command.Option<bool>(
+            "--accept",
+            "Learn the rows of the last incident that were held back, because their change is real."
+        );
+        var follow = command.Option<bool>(
+            "--follow",
+            "Wait for the cycle, and exit with code 1 if it fails."
+        );
+        var settings = new RetrainSettings(command);
+        command.Examples(
+            "oml model retrain parcels-late --continuous",
+            "oml model retrain clicks --continuous --key impression --keep user --default-outcome no --wait 1h",
+            "oml model retrain parcels-late --follow"
+        );
+        command.Validates(result =>
+        {
+            if (new[] { continuous, stop, status, accept }.Count(result.GetValue) > 1)
+                result.AddError(
+                    "specify at most one of --continuous, --stop, --status and --accept."
+                );
+            else if (result.GetValue(follow) && (result.GetValue(stop) || result.GetValue(status)))
+                result.AddError("--follow waits for a cycle, but --stop and --status start none.");
+            else if (!result.GetValue(continuous) && settings.FindGiven(result) is { } setting)
+                result.AddError(
+                    $"{setting} is a setting of continuous training, so it needs --continuous."
+                );
+        });
+
+        return command.Runs(async session =>
+        {
+            var name = session.Get(model);
+            var models = session.Client.Models;
+            var current = await (
+                session.Get(continuous) ? StartAsync(session, name, settings)
+                : session.Get(stop) ? models.StopRetrainingAsync(name, session.Stopping)
+                : session.Get(status) ? models.GetRetrainingAsync(name, session.Stopping)
+                : models.RetrainAsync(name, session.Get(accept), session.Stopping)
+            );
+            var hasFailed = false;
+            if (session.Get(follow) && current.Run is { } run)
+            {
+                var ended = await WaitAsync(session, current.Flow, run);
+                hasFailed = ended.Phase is not WorkPhase.Succeeded;
+                current = await models.GetRetrainingAsync(name, session.Stopping) with
+                {
+                    Run = run,
+                };
+            }
+
+            session.Result(current, $"{name}: {current.Summary}");
+            if (session.Get(continuous))
+                session.Note(
+                    $"Predictions with outcomes become rows of the dataset '{current.Dataset}'. 'oml flow show {current.Flow}' prints the flow."
+                );
+            return hasFailed ? ExitCodes.Failed : ExitCodes.Done;
+        });
+    }
+
+    private static async Task<RetrainingStatus> StartAsync(
+        CliSession session,
+        string model,
+        RetrainSettings settings
+    )
+    {
+        var serving = await session.Client.Models.GetServingAsync(model, session.Stopping);
+        return await session.Client.Models.StartRetrainingAsync(
+            model,
+            settings.Apply(session, serving.Policy.Retraining ?? new()),
+            session.Stopping
+        );
+    }
+
+    // A run that waits for an earlier one has no task yet.
+    private static async Task<WorkSnapshot> WaitAsync(CliSession session, string flow, string run)
+    {
+        while ((await session.Client.Flows.GetAsync(flow, session.Stopping)).Pending?.Job == run)
+            await Task.Delay(Pause, session.Environment.TimeProvider, session.Stopping);
+        return await session
+            .Client.Work.WatchAsync(run, session.Stopping)
+            .LastAsync(session.Stopping);
+    }
+}

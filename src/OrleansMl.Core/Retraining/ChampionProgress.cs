@@ -1,0 +1,19 @@
+namespace OrleansMl.Core.Retraining;
+
+/// <summary>The attempts to replace one champion.</summary>
+public sealed record ChampionProgress
+{
+    public int Champion { get; init; }
+
+    /// <summary>The usual served loss when it became the champion; null if that is unknown.</summary>
+    public double? Loss { get; init; }
+
+    /// <summary>How many updates were begun.</summary>
+    public int Attempts { get; init; }
+
+    /// <summary>The version of the dataset that the last update learned.</summary>
+    public int Dataset { get; init; }
+
+    /// <summary>The version that was trained from scratch, because the champion is no basis for updates; null if there is none.</summary>
+    public int? Basis { get; init; }
+}

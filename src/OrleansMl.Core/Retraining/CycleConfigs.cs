@@ -1,0 +1,128 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.Configuration;
+
+namespace OrleansMl.Core.Retraining;
+
+/// <summary>Derives the training configurations of a cycle from that of the champion.</summary>
+public static class CycleConfigs
+{
+    private const string Inputs = "input_features";
+
+    // The other keys describe a first training. An update takes its model from its start version.
+    private static readonly string[] UpdateKeys =
+    [
+        Inputs,
+        "output_features",
+        "compute",
+        "row_class",
+    ];
+
+    // The stored rows have their features already, and the flow decides on the promotion.
+    private static readonly string[] RemovedKeys =
+    [
+        "name",
+        "features",
+        "time",
+        "promotion",
+        "rows",
+        "replay",
+        "consolidation",
+        "distillation",
+        "refit",
+    ];
+
+    /// <summary>Returns the configuration that learns the rows which were added since a version's training.</summary>
+    public static string OfUpdate(
+        RetrainedTask champion,
+        DatasetManifest rows,
+        ModelVersionId start
+    )
+    {
+        var root = Keep(Read(champion.Config.Source), UpdateKeys.Contains);
+        return Write(root, champion, rows, ("start_from", Text($"{start}")), ("rows", Word("new")));
+    }
+
+    /// <summary>Returns the configuration that repeats the first training on other rows.</summary>
+    /// <param name="first">The first training's configuration.</param>
+    /// <param name="refits">Whether the held-out rows are learned too.</param>
+    public static string OfTraining(
+        RetrainedTask champion,
+        DatasetManifest rows,
+        string first,
+        bool refits
+    )
+    {
+        var model = champion.Version.Id.Name;
+        var isFineTuned =
+            TrainingConfigParser.TryParse(first, out var config, out _)
+            && config.StartFrom is { } start
+            && start.Model.Split('@')[0] != model;
+        var root = Keep(
+            Read(first),
+            key =>
+                !RemovedKeys.Contains(key)
+                && (key != "start_from" || isFineTuned)
+                && (key != "cross_validation" || !refits)
+        );
+        return refits
+            ? Write(root, champion, rows, ("refit", Word("true")))
+            : Write(root, champion, rows);
+    }
+
+    private static string Write(
+        MappingNode root,
+        RetrainedTask champion,
+        DatasetManifest rows,
+        params (string Key, DocumentNode Value)[] own
+    )
+    {
+        List<(string Key, DocumentNode Value)> entries =
+        [
+            ("model", Text(champion.Version.Id.Name)),
+            ("dataset", Text($"{rows.Id}")),
+            .. own,
+        ];
+        var lineage = champion.Version.Lineage;
+        if (
+            lineage.Data is { Time: { } time } data
+            && data.Inputs.Any(input => input.Feature is not null)
+        )
+            entries.Add(("time", Text(time)));
+
+        // Training must not choose again among the columns, or it would change what callers send.
+        if (root.Find(Inputs) is { } chosen and not SequenceNode)
+        {
+            var unused = rows
+                .Schema.Select(column => column.Name)
+                .Except([.. champion.Inputs, champion.Label]);
+            var except = new SequenceNode(1, 1, [.. unused.Select(Text)]);
+            entries.Add((Inputs, DocumentWriter.Put(chosen, "except", except)));
+        }
+
+        return DocumentWriter.Write(
+            entries.Aggregate(
+                root,
+                (document, entry) =>
+                    (MappingNode)DocumentWriter.Put(document, entry.Key, entry.Value)
+            )
+        );
+    }
+
+    private static MappingNode Keep(MappingNode root, Func<string, bool> keeps) =>
+        root with
+        {
+            Entries = [.. root.Entries.Where(entry => keeps(entry.Key.Text))],
+        };
+
+    private static ScalarNode Word(string text) => new(1, 1, text, Quoted: false);
+
+    private static ScalarNode Text(string text) => new(1, 1, text, Quoted: true);
+
+    private static MappingNode Read(string yaml)
+    {
+        var limits = TrainingConfigLimits.Default;
+        return (MappingNode)DocumentReader.Read(yaml, limits, new DocumentParseContext(limits))!;
+    }
+}

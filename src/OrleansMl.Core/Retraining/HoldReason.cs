@@ -1,0 +1,18 @@
+namespace OrleansMl.Core.Retraining;
+
+/// <summary>Why rows are held back.</summary>
+/// <param name="Cause">A stable code, such as <c>placeholder</c> or <c>inverted_labels</c>.</param>
+/// <param name="Message">One or more sentences.</param>
+public sealed record HoldReason(string Cause, string Message)
+{
+    public const string RolledBack = "rolled_back";
+
+    /// <summary>Whether sound rows practically never look like this.</summary>
+    internal bool IsCertain { get; init; } = true;
+
+    /// <summary>The columns at fault; empty if the labels are.</summary>
+    public IReadOnlyList<string> Inputs { get; init; } = [];
+
+    /// <summary>What an acceptance covers: the change of these inputs or of the labels, whose symptoms may vary.</summary>
+    public IEnumerable<string> Subjects => Inputs.Count > 0 ? Inputs : [""];
+}

@@ -1,0 +1,86 @@
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Incidents;
+using OrleansMl.Core.Monitoring.Inputs;
+
+namespace OrleansMl.Core.Retraining;
+
+/// <summary>Looks for broken inputs in successive blocks of new rows, with the detector that monitoring uses. Not thread-safe.</summary>
+public sealed class InputScreen
+{
+    // The detector knows a jump only from the blocks before it.
+    private const int PrecedingBlocks = 3;
+    private const int MinBlockRows = 32;
+
+    private readonly SamplePlan _plan;
+    private readonly IncidentDetector _detector;
+
+    // The newest sound rows, followed by the new ones.
+    private readonly double[][] _values;
+    private readonly int _first;
+    private IReadOnlyList<ColumnMemory>? _memory;
+    private BlockFindings? _findings;
+
+    /// <param name="history">Sound rows in their order, with the columns of the plan's inputs.</param>
+    /// <param name="added">The new rows, with the same columns.</param>
+    public InputScreen(SamplePlan plan, IReadOnlyList<DatasetBatch> history, DatasetBatch added)
+    {
+        _plan = plan;
+        _first = history.Sum(batch => batch.Rows);
+        _values =
+        [
+            .. plan.Inputs.Select(
+                (input, column) =>
+                    history
+                        .Append(added)
+                        .SelectMany(batch =>
+                            Enumerable
+                                .Range(0, batch.Rows)
+                                .Select(row => (double)input.Encode(batch.Columns[column], row))
+                        )
+                        .ToArray()
+            ),
+        ];
+        _detector = new IncidentDetector(
+            [.. plan.Inputs.Select(input => input.Sampled)],
+            Slice(0, _first)
+        );
+    }
+
+    /// <summary>Returns the faults of the next block, the certain ones first.</summary>
+    internal IEnumerable<HoldReason> Check(int start, int end)
+    {
+        var rows = Math.Max(end - start, MinBlockRows);
+        for (
+            var block = Math.Min(PrecedingBlocks, _first / rows);
+            _findings is null && block > 0;
+            block--
+        )
+            _memory = _detector
+                .Check(Slice(_first - (block * rows), _first - ((block - 1) * rows)), _memory)
+                .Remember([]);
+
+        // A few rows are checked together with those before them.
+        _findings = _detector.Check(Slice(Math.Max(0, _first + end - rows), _first + end), _memory);
+        return _findings
+            .Incidents.Where(incident =>
+                incident.IsCertain
+                || incident.Cause is not (IncidentCause.Jump or IncidentCause.NewCategories)
+            )
+            .OrderBy(incident => !incident.IsCertain)
+            .Select(incident => new HoldReason(
+                InputAlerts.NameOf(incident.Cause),
+                $"{incident.Description}."
+            )
+            {
+                IsCertain = incident.IsCertain,
+                Inputs = [.. incident.Columns.Select(column => _plan.Inputs[column].Column.Name)],
+            });
+    }
+
+    /// <summary>Ends the block. The values of one that is learned become the normal ones.</summary>
+    internal void Conclude(bool isHeld) =>
+        _memory = _findings!.Remember(isHeld ? _findings.Incidents : []);
+
+    private double[][] Slice(int start, int end) =>
+        Array.ConvertAll(_values, column => column[start..end]);
+}

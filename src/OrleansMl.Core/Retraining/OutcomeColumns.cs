@@ -1,0 +1,101 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving.Retraining;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Tensors;
+
+namespace OrleansMl.Core.Retraining;
+
+/// <summary>The columns of the datasets that continuous training writes.</summary>
+public static class OutcomeColumns
+{
+    public static DatasetColumn Id { get; } = Create("prediction_id", ColumnKind.Text);
+
+    public static DatasetColumn Row { get; } = Create("prediction_row", ColumnKind.Integer);
+
+    public static DatasetColumn Time { get; } = Create("predicted_at", ColumnKind.Date);
+
+    /// <summary>The cause for which a row is held back. Only the held dataset has it.</summary>
+    public static DatasetColumn Cause { get; } = Create("held_cause", ColumnKind.Text);
+
+    public static bool IsOwn(string name) =>
+        name == Id.Name || name == Row.Name || name == Time.Name || name == Cause.Name;
+
+    /// <summary>Returns the columns for outcomes that follow some rows: theirs, the kept ones and those of the prediction.</summary>
+    public static IReadOnlyList<DatasetColumn> Of(
+        IReadOnlyList<DatasetColumn> earlier,
+        RetrainedTask task,
+        RetrainingPolicy policy
+    )
+    {
+        var trained = task.Inputs.Concat(task.Weights).Append(task.Label).ToHashSet();
+        var kept = KeptColumns.Of(policy).Except(trained).ToList();
+
+        // Columns that no request has stay too, because an erasure finds the earlier rows by them. A key may be any text.
+        var columns = earlier
+            .Where(column =>
+                !IsOwn(column.Name) && (trained.Contains(column.Name) || IsScalar(column))
+            )
+            .Select(column =>
+                kept.Contains(column.Name) && column.Kind is not ColumnKind.Date
+                    ? Create(column.Name, ColumnKind.Text)
+                    : column
+            );
+        return
+        [
+            .. columns.UnionBy(
+                kept.Select(name => Create(name, ColumnKind.Text)),
+                column => column.Name
+            ),
+            Id,
+            Row,
+            Time,
+        ];
+    }
+
+    /// <summary>Returns how many of a dataset's rows are outcomes.</summary>
+    public static long CountOutcomes(DatasetManifest? rows) =>
+        rows?.Statistics.Sum(split =>
+            split.Rows
+            - split.Columns.Where(column => column.Column == Id.Name).Sum(column => column.Missing)
+        )
+        ?? 0;
+
+    /// <summary>Returns whether two lists of columns store their values alike.</summary>
+    public static bool AreSame(
+        IReadOnlyList<DatasetColumn> one,
+        IReadOnlyList<DatasetColumn> other
+    ) =>
+        one.Select(column => (column.Name, column.Kind))
+            .SequenceEqual(other.Select(column => (column.Name, column.Kind)));
+
+    /// <summary>Returns the prediction of each row; a null ID for the rows of the first training.</summary>
+    public static (string Id, long Row)[] Identify(
+        DatasetBatch batch,
+        IReadOnlyList<DatasetColumn> schema
+    )
+    {
+        var ids = batch.Columns[IndexOf(schema, Id.Name)].Texts!;
+        var rows = batch.Columns[IndexOf(schema, Row.Name)].Integers!;
+        return [.. Enumerable.Range(0, batch.Rows).Select(row => (ids[row]!, rows[row]))];
+    }
+
+    /// <summary>Returns the position of a column; -1 if there is none.</summary>
+    public static int IndexOf(IReadOnlyList<DatasetColumn> schema, string name) =>
+        schema.ToList().FindIndex(column => column.Name == name);
+
+    private static bool IsScalar(DatasetColumn column) =>
+        column.Kind
+            is ColumnKind.Number
+                or ColumnKind.Integer
+                or ColumnKind.Boolean
+                or ColumnKind.Text
+                or ColumnKind.Date;
+
+    private static DatasetColumn Create(string name, ColumnKind kind) =>
+        new()
+        {
+            Name = name,
+            Kind = kind,
+            Nullable = true,
+        };
+}

@@ -1,0 +1,12 @@
+using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Training.Evaluators;
+
+namespace OrleansMl.Core.Retraining;
+
+/// <summary>A stored prediction that a cycle has claimed.</summary>
+/// <param name="Truth">Null if the outcome was withdrawn as unobservable.</param>
+/// <param name="IsRepeated">Whether it was claimed before, so that a dataset may have its row already.</param>
+public sealed record OutcomeRow(LoggedPrediction Prediction, GroundTruth? Truth, bool IsRepeated)
+{
+    public (string Id, long Row) Identity => (Prediction.Id, Prediction.Row);
+}

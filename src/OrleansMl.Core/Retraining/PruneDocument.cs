@@ -1,0 +1,15 @@
+using OrleansMl.Contracts.Documents;
+
+namespace OrleansMl.Core.Retraining;
+
+/// <summary>The arguments of the step that deletes old versions of continuous training.</summary>
+public sealed record PruneDocument : CycleStepDocument
+{
+    public const int DefaultKeep = 10;
+
+    [Key(
+        "How many of the versions that continuous training created are kept, in addition to those in use."
+    )]
+    [Range(2, 500)]
+    public int Keep { get; init; } = DefaultKeep;
+}

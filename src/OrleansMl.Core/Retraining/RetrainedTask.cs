@@ -1,0 +1,97 @@
+using System.Globalization;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Tasks.Classification;
+
+namespace OrleansMl.Core.Retraining;
+
+/// <summary>What continuous training needs to know of a version that it can update.</summary>
+public sealed class RetrainedTask
+{
+    private RetrainedTask(ModelVersionSnapshot version, TrainingConfig config, LiveTask live)
+    {
+        Version = version;
+        Config = config;
+        Live = live;
+    }
+
+    public ModelVersionSnapshot Version { get; }
+
+    public TrainingConfig Config { get; }
+
+    public LiveTask Live { get; }
+
+    /// <summary>The column that the version predicts.</summary>
+    public string Label => Config.Outputs[0].Column;
+
+    /// <summary>The columns that weight a row in training, and that no input holds.</summary>
+    public IEnumerable<string> Weights =>
+        new[] { Config.Outputs[0].SampleWeight, Config.Outputs[0].Exposure }
+            .OfType<string>()
+            .Except(Inputs);
+
+    public IEnumerable<string> Inputs =>
+        TrainedColumns.SignatureOf(Version).Inputs.Select(input => input.Column ?? input.Name);
+
+    public bool IsClassifier => Live.Evaluator is ClassificationEvaluator;
+
+    public bool IsBinary => Config.Outputs[0].Type is FeatureType.Binary;
+
+    public IReadOnlyList<string> Classes =>
+        Version.Signature.ClassLabels is [_, ..] named ? named : ["false", "true"];
+
+    /// <exception cref="InvalidInputException">Outcomes cannot update the version. The message says why.</exception>
+    public static RetrainedTask Of(ModelVersionSnapshot version)
+    {
+        if (
+            version.Lineage is not { Config: { } yaml, Dataset: not null, Bundle: null }
+            || !TrainingConfigParser.TryParse(yaml, out var config, out _)
+        )
+            throw Reject("it was not trained on a dataset of this cluster");
+
+        var task = new RetrainedTask(version, config, new LiveTask(version));
+        return FindObstacle(task) is { } obstacle ? throw Reject(obstacle) : task;
+
+        InvalidInputException Reject(string reason) =>
+            new(
+                $"Continuous training needs a classifier or a regression of one column of a table. {version.Id} cannot be updated from its outcomes, because {reason}."
+            );
+    }
+
+    /// <summary>Returns a label as the model spells it, or as it is if it matches no class.</summary>
+    public string? SpellLabel(OutcomeRow row) =>
+        row.Truth?.AsText() is { } text && IsClassifier
+            ? row.Prediction.Value.MatchClass(text)
+            : row.Truth?.AsNumber()?.ToString("R", CultureInfo.InvariantCulture);
+
+    private static string? FindObstacle(RetrainedTask task)
+    {
+        var (version, config) = (task.Version, task.Config);
+        if (
+            config.Outputs
+                is not [{ Type: FeatureType.Binary or FeatureType.Category or FeatureType.Number }]
+            || task.Live.Unsupported is not null
+        )
+            return "it predicts several outputs, or neither a class nor a number";
+        if (version.Lineage.Privacy is not null)
+            return "it was trained with differential privacy, which stored requests would undo";
+        if (VersionKinds.LearnedOutsideDataset(version))
+            return "it has learned from events or devices, whose rows no dataset has";
+        if (
+            version.Signature.Inputs.FirstOrDefault(input =>
+                input.Kind is ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Tensor
+            ) is
+            { } large
+        )
+            return $"its input '{large.Name}' is an image or a tensor, which is not stored";
+        return task.Inputs.Append(task.Label).FirstOrDefault(OutcomeColumns.IsOwn) is { } reserved
+            ? $"it uses the column '{reserved}', whose name is reserved"
+            : null;
+    }
+}

@@ -1,0 +1,30 @@
+using System.Security.Cryptography;
+using System.Text;
+using OrleansMl.Contracts;
+
+namespace OrleansMl.Core.Retraining;
+
+/// <summary>The names of the flow and the datasets that continuous training creates for a model.</summary>
+public static class RetrainingNames
+{
+    private const int MaxFlowLength = 40;
+    private const int HashLength = 8;
+
+    public static string Flow(string model) => Join(model, "retraining", MaxFlowLength);
+
+    public static string Dataset(string model) => Join(model, "outcomes", ResourceName.MaxLength);
+
+    public static string HeldDataset(string model) =>
+        Join(model, "held-outcomes", ResourceName.MaxLength);
+
+    // The beginning of a name decides its project, so a long one loses its end.
+    private static string Join(string model, string suffix, int maxLength)
+    {
+        var name = $"{model}-{suffix}";
+        if (name.Length <= maxLength)
+            return name;
+
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
+        return $"{name[..(maxLength - HashLength - 1)]}-{hash[..HashLength]}";
+    }
+}

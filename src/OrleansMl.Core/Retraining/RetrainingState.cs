@@ -1,0 +1,76 @@
+using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving.Retraining;
+using OrleansMl.Contracts.Serving.Watching;
+
+namespace OrleansMl.Core.Retraining;
+
+/// <summary>What a model's continuous training remembers between cycles. It is stored as JSON.</summary>
+public sealed record RetrainingState
+{
+    private const int RowsPerOutcome = 20;
+    private const int FewestOutcomes = 50;
+    private const int MostOutcomes = 5_000;
+
+    /// <summary>When it was first turned on; null if it never was.</summary>
+    public DateTimeOffset? CreatedAt { get; init; }
+
+    /// <summary>How often outcomes were collected.</summary>
+    public long Cycles { get; init; }
+
+    /// <summary>The outcomes that could not be joined. The store counts them apart from the other properties.</summary>
+    [JsonIgnore]
+    public long UnknownOutcomes { get; init; }
+
+    /// <summary>The outcomes that the last cycle left, because they were all of one class.</summary>
+    public long OneClassOutcomes { get; init; }
+
+    /// <summary>The rows of the user's own latest training, with which the dataset begins.</summary>
+    public DatasetVersionId? Source { get; init; }
+
+    /// <summary>The version of the dataset that copied them.</summary>
+    public int SourceCopy { get; init; }
+
+    /// <summary>That training's configuration.</summary>
+    public string Config { get; init; } = "";
+
+    /// <summary>The rows of the dataset after the last cycle.</summary>
+    public long Rows { get; init; }
+
+    public ScreenMemory Screen { get; init; } = new();
+
+    /// <summary>The incidents that can be accepted, oldest first.</summary>
+    public IReadOnlyList<HeldIncident> Incidents { get; init; } = [];
+
+    /// <summary>Whether the next cycle accepts the last incident.</summary>
+    public bool Accepts { get; init; }
+
+    /// <summary>The command that last set <see cref="Accepts"/>, so that its repetition accepts no further incident.</summary>
+    public string? AcceptedBy { get; init; }
+
+    /// <summary>The active alert on held rows.</summary>
+    public AlertSnapshot? HeldAlert { get; init; }
+
+    /// <summary>The active alert on updates that do not help.</summary>
+    public AlertSnapshot? StalledAlert { get; init; }
+
+    /// <summary>When a cycle last corrected so many learned labels that the versions before it are no basis for updates.</summary>
+    public DateTimeOffset? CorrectedAt { get; init; }
+
+    /// <summary>The versions that cycles trained and have not deleted, oldest first.</summary>
+    public IReadOnlyList<CycleVersion> Versions { get; init; } = [];
+
+    /// <summary>The rollbacks of the versions up to this one have been dealt with.</summary>
+    public int ReviewedThrough { get; init; }
+
+    public ChampionProgress Progress { get; init; } = new();
+
+    public CalibrationState Calibration { get; init; } = new();
+
+    /// <summary>The flow's runs that have not been deleted, oldest first.</summary>
+    public IReadOnlyList<string> Runs { get; init; } = [];
+
+    /// <summary>Returns how many new outcomes start a cycle.</summary>
+    public int CountNeeded(RetrainingPolicy policy) =>
+        policy.MinOutcomes ?? (int)Math.Clamp(Rows / RowsPerOutcome, FewestOutcomes, MostOutcomes);
+}

@@ -1,0 +1,14 @@
+namespace OrleansMl.Core.Retraining;
+
+/// <summary>What the check of new rows remembers from cycle to cycle.</summary>
+public sealed record ScreenMemory
+{
+    /// <summary>The served losses of the latest sound blocks of rows, oldest first.</summary>
+    public IReadOnlyList<double> Losses { get; init; } = [];
+
+    /// <summary>For how many rows in succession something has looked wrong.</summary>
+    public long SuspectRows { get; init; }
+
+    /// <summary>The <see cref="HoldReason.Subjects"/> whose change a user has accepted, for as long as it stands out.</summary>
+    public IReadOnlyList<string> Accepted { get; init; } = [];
+}

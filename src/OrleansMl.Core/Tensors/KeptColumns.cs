@@ -1,0 +1,126 @@
+using System.Runtime.CompilerServices;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Retraining;
+
+namespace OrleansMl.Core.Tensors;
+
+/// <summary>The columns that requests may send for continuous training to store, although the model does not take them.</summary>
+public static class KeptColumns
+{
+    public const int MaxKeyLength = 200;
+
+    // An entry lives as long as the version's signature is cached.
+    private static readonly ConditionalWeakTable<ModelSignature, ModelSignature> Extended = [];
+
+    public static IReadOnlyList<string> Of(RetrainingPolicy? policy) =>
+        policy is { Key: { } key } ? [.. policy.Keep.Prepend(key).Distinct()] : policy?.Keep ?? [];
+
+    /// <summary>Returns whether a value can be a key. PostgreSQL's text cannot contain NUL.</summary>
+    public static bool IsKey(string value) =>
+        value.Length is > 0 and <= MaxKeyLength && !value.Contains('\0', StringComparison.Ordinal);
+
+    /// <summary>Returns what callers may send, with a further input for each kept column that no other one takes.</summary>
+    public static ModelSignature AddTo(ModelSignature callers, RetrainingPolicy? policy)
+    {
+        var columns = Of(policy);
+        if (columns.Count == 0)
+            return callers;
+        if (
+            Extended.TryGetValue(callers, out var known)
+            && known.KeptColumns!.SequenceEqual(columns)
+        )
+            return known;
+
+        var added = columns
+            .Where(column =>
+                callers.Inputs.All(input => input.Name != column && input.Column != column)
+            )
+            .Select(column => new TensorSignature
+            {
+                Name = column,
+                Datatype = TensorDatatypes.Bytes,
+                Shape = [-1, 1],
+                AllowsMissing = true,
+            });
+        var extended = callers with
+        {
+            Inputs = [.. callers.Inputs, .. added],
+            KeptColumns = columns,
+        };
+        Extended.AddOrUpdate(callers, extended);
+        return extended;
+    }
+
+    /// <summary>Reads the kept columns and the keys of feature views, and removes the tensors that no lookup needs.</summary>
+    /// <param name="model">The inputs of the model's file.</param>
+    /// <param name="callers">Those inputs, the keys of the model's views and its time column.</param>
+    /// <exception cref="InvalidInputException">A column has the wrong type or length, or a key is too long.</exception>
+    public static (InferenceRequest Request, IReadOnlyList<KeptColumn> Kept) Take(
+        InferenceRequest request,
+        ModelSignature model,
+        ModelSignature callers,
+        RetrainingPolicy policy
+    )
+    {
+        var named = Of(policy);
+        var hasViews = model.Inputs.Any(input => input.Feature is not null);
+        List<InferenceTensor> rest = [];
+        List<KeptColumn> kept = [];
+        foreach (var tensor in request.Inputs)
+        {
+            var column = LookupKeys.ColumnOf(tensor.Name);
+            var accepted = callers.Inputs.FirstOrDefault(input => input.Name == tensor.Name);
+            var isLookup = accepted is null
+                ? hasViews && column != tensor.Name
+                : model.Inputs.All(input => input.Name != tensor.Name);
+            var isKept = accepted is null && named.Contains(column);
+            if (isLookup || !isKept)
+                rest.Add(tensor);
+            if (
+                (isKept || (isLookup && ElementTexts.CanRead(tensor)))
+                && !kept.Exists(other => other.Column == column)
+            )
+                kept.Add(
+                    new(
+                        column,
+                        Read(
+                            tensor,
+                            accepted?.Kind is ColumnKind.Date,
+                            column == policy.Key,
+                            request
+                        )
+                    )
+                );
+        }
+
+        return (request with { Inputs = rest }, kept);
+    }
+
+    private static string?[] Read(
+        InferenceTensor tensor,
+        bool areDates,
+        bool isKey,
+        InferenceRequest request
+    )
+    {
+        var values = ElementTexts.Of(tensor, areDates);
+        if (
+            request
+                .Inputs.Select(TensorElement.Rows)
+                .FirstOrDefault(rows => rows != values.Length, -1)
+            is >= 0
+                and var expected
+        )
+            throw new InvalidInputException(
+                $"'{tensor.Name}': expected {expected} values, one per row, got {values.Length}."
+            );
+        if (isKey && Array.Find(values, value => value is not null && !IsKey(value)) is { } invalid)
+            throw new InvalidInputException(
+                $"'{tensor.Name}': expected a key of at most {MaxKeyLength} characters without NUL (U+0000), got {invalid.Length} characters."
+            );
+        return values;
+    }
+}

@@ -1,0 +1,79 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using OrleansMl.Contracts.Serving.Retraining;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Security;
+using OrleansMl.Services.Serving.Routing;
+
+namespace OrleansMl.Gateway.Models;
+
+/// <summary>Endpoints for a model's continuous training.</summary>
+internal static class RetrainingEndpoints
+{
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        var retraining = routes
+            .MapGroup("/api/v1/models")
+            .InArea("Traffic")
+            .Needs(Permission.Read, ModelScope.Route)
+            .OwnerOnly();
+        retraining
+            .MapGet("/{model}/retraining", GetAsync)
+            .WithName("getModelRetraining")
+            .WithSummary("Show what a model's continuous training did last, and what it waits for");
+        retraining
+            .MapPut("/{model}/retraining", StartAsync)
+            .Needs(Permission.Operate, ModelScope.None)
+            .Audited("model.retraining.start", "model", "model")
+            .WithName("startModelRetraining")
+            .WithSummary("Turn continuous training on, or change its settings")
+            .Accepts<RetrainingPolicy>("application/json");
+        retraining
+            .MapDelete("/{model}/retraining", StopAsync)
+            .Needs(Permission.Operate, ModelScope.Route)
+            .Audited("model.retraining.stop", "model", "model")
+            .WithName("stopModelRetraining")
+            .WithSummary("Turn continuous training off");
+        retraining
+            .MapPost("/{model}/retraining/runs", RunAsync)
+            .Needs(Permission.Operate, ModelScope.Route)
+            .Audited("model.retraining.run", "model", "model")
+            .WithName("retrainModel")
+            .WithSummary("Start a cycle of continuous training on all acknowledged outcomes")
+            .Accepts<RetrainingRequest>("application/json");
+    }
+
+    private static async Task<RetrainingStatus> GetAsync(string model, HttpContext context)
+    {
+        var grain = await context.OfModelAsync<IModelRetrainingGrain>(model);
+        return await grain.GetAsync(context.RequestAborted);
+    }
+
+    private static async Task<RetrainingStatus> StartAsync(
+        string model,
+        ModelRoutes modelRoutes,
+        HttpContext context
+    )
+    {
+        var policy = await RequestBodies.ReadJsonAsync<RetrainingPolicy>(context);
+        var grain = await context.OfModelAsync<IModelRetrainingGrain>(model);
+        var status = await grain.StartAsync(policy, Caller.Name(context), context.RequestAborted);
+        modelRoutes.Invalidate(model);
+        return status;
+    }
+
+    private static async Task<RetrainingStatus> StopAsync(string model, HttpContext context)
+    {
+        var grain = await context.OfModelAsync<IModelRetrainingGrain>(model);
+        return await grain.StopAsync(Caller.Name(context), context.RequestAborted);
+    }
+
+    private static async Task<RetrainingStatus> RunAsync(string model, HttpContext context)
+    {
+        var request = await RequestBodies.ReadJsonAsync<RetrainingRequest>(context);
+        var grain = await context.OfModelAsync<IModelRetrainingGrain>(model);
+        return await grain.RunAsync(request, context.RequestAborted);
+    }
+}

@@ -1,0 +1,19 @@
+using OrleansMl.Core.Operations;
+
+namespace OrleansMl.Services.Retraining;
+
+/// <summary>What a cycle did with its outcomes.</summary>
+internal sealed record CollectedRows(
+    long Added = 0,
+    long Held = 0,
+    long Corrected = 0,
+    string? HoldNote = null
+)
+{
+    public IEnumerable<string?> Describe() =>
+        [
+            Added > 0 ? $"Added {Plurals.Count(Added, "row")}." : null,
+            Corrected > 0 ? $"Corrected {Plurals.Count(Corrected, "row")}." : null,
+            HoldNote,
+        ];
+}

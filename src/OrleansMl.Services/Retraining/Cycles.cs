@@ -1,0 +1,90 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Models;
+using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Retraining;
+using OrleansMl.Services.Serving.Routing;
+
+namespace OrleansMl.Services.Retraining;
+
+/// <summary>Gives the steps of a cycle their model, and stores what they find.</summary>
+internal sealed class Cycles(IGrainFactory grains, IOutcomeRowStore store)
+{
+    public const string Champion = PromotionPolicy.ChampionAlias;
+
+    /// <exception cref="ConflictException">Continuous training is off.</exception>
+    /// <exception cref="InvalidInputException">The champion cannot be updated.</exception>
+    /// <exception cref="NotFoundException">The model was deleted.</exception>
+    public async Task<Cycle> OpenAsync(string model, CancellationToken cancellationToken)
+    {
+        var grain = grains.GetGrain<IModelGrain>(model);
+        var serving = (
+            await grains.GetGrain<IModelServingGrain>(model).GetAsync(cancellationToken)
+        ).Policy;
+        var policy = QualityPolicies.RetrainingOf(serving) ?? throw CreateOffError(model);
+
+        // Without a champion, each new version would serve before it is judged.
+        await grain.KeepChampionAsync(
+            "continuous training judges each newer version",
+            $"flow/{RetrainingNames.Flow(model)}",
+            cancellationToken
+        );
+        var (snapshot, served) = await FindServedAsync(model, cancellationToken);
+        return new(
+            snapshot,
+            serving,
+            policy,
+            RetrainedTask.Of(served),
+            await store.GetStateAsync(model, cancellationToken)
+        );
+    }
+
+    /// <summary>Returns a model, and the version that serves it by default.</summary>
+    /// <exception cref="NotFoundException">There is none.</exception>
+    public async Task<(ModelSnapshot Model, ModelVersionSnapshot Served)> FindServedAsync(
+        string model,
+        CancellationToken cancellationToken
+    )
+    {
+        var grain = grains.GetGrain<IModelGrain>(model);
+        var snapshot =
+            await grain.GetAsync(cancellationToken)
+            ?? throw new NotFoundException($"Model '{model}' was not found.");
+        var id = ModelRoutes.Resolve(snapshot, "");
+        return (
+            snapshot,
+            await grain.GetVersionAsync(id.Version, cancellationToken)
+                ?? throw new NotFoundException($"Model version {id} was not found.")
+        );
+    }
+
+    public async Task<Cycle> ChangeAsync(
+        Cycle cycle,
+        Func<RetrainingState, RetrainingState> change,
+        CancellationToken cancellationToken
+    ) =>
+        cycle with
+        {
+            State = await store.ChangeStateAsync(cycle.Model, change, cancellationToken),
+        };
+
+    /// <summary>Makes the state's alerts the model's active ones.</summary>
+    public Task PublishAlertsAsync(
+        string model,
+        RetrainingState state,
+        CancellationToken cancellationToken
+    ) =>
+        grains
+            .GetGrain<IModelWatchGrain>(model)
+            .SetRetrainingAlertsAsync(
+                new[] { state.HeldAlert, state.StalledAlert }.OfType<AlertSnapshot>().ToArray(),
+                cancellationToken
+            );
+
+    public static ConflictException CreateOffError(string model) =>
+        new(
+            $"Continuous training is off for model '{model}', so its inputs are not stored. Turn it on with 'oml model retrain {model} --continuous'."
+        );
+}

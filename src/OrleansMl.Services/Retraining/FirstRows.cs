@@ -1,0 +1,129 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Security;
+
+namespace OrleansMl.Services.Retraining;
+
+/// <summary>Begins a model's dataset of outcomes with a copy of the rows of the user's own latest training, features included.</summary>
+internal sealed class FirstRows(
+    IGrainFactory grains,
+    Cycles cycles,
+    OutcomeDatasets datasets,
+    IProjects projects
+)
+{
+    /// <summary>Returns the rows that a version was trained on.</summary>
+    /// <exception cref="InvalidInputException">They no longer exist.</exception>
+    public async Task<DatasetManifest> FindAsync(
+        ModelVersionSnapshot version,
+        CancellationToken cancellationToken
+    )
+    {
+        var id = version.Lineage.Dataset!.Value;
+        projects.Require(version.Id.Name, ResourceUse.Read(ResourceKind.Dataset, id.Name));
+        return await grains
+                .GetGrain<IDatasetGrain>(id.Name)
+                .GetVersionAsync(id.Version, cancellationToken)
+            ?? throw new InvalidInputException(
+                $"{version.Id} cannot be updated, because its training rows, {id}, were deleted. Train the model again."
+            );
+    }
+
+    /// <summary>
+    /// Returns the dataset with the columns that the champion and the policy need. If the user has promoted a training of their own, its
+    /// rows replace those of the previous one, and all outcomes stay.
+    /// </summary>
+    public async Task<(Cycle Cycle, DatasetManifest Rows, string? Note)> PrepareAsync(
+        Cycle cycle,
+        CancellationToken cancellationToken
+    )
+    {
+        var version = cycle.Champion.Version;
+        var trained = version.Lineage.Dataset!.Value;
+        var rows = await datasets.FindAsync(cycle.Dataset, version: null, cancellationToken);
+        if (rows is not null && (trained.Name == cycle.Dataset || trained == cycle.State.Source))
+        {
+            var needed = OutcomeColumns.Of(rows.Schema, cycle.Champion, cycle.Policy);
+            if (!OutcomeColumns.AreSame(rows.Schema, needed))
+                rows = await datasets.RewriteAsync(
+                    cycle.Dataset,
+                    cycle.Model,
+                    rows,
+                    needed,
+                    [.. ShardPart.Of(rows)],
+                    cancellationToken
+                );
+            return (cycle, rows!, null);
+        }
+
+        var source = await FindAsync(version, cancellationToken);
+
+        // An earlier key stays, so that an erasure still finds the outcomes by it.
+        var schema = OutcomeColumns.Of(
+            [.. source.Schema.UnionBy(rows?.Schema ?? [], column => column.Name)],
+            cycle.Champion,
+            cycle.Policy
+        );
+        var first = ShardPart
+            .Of(source)
+            .Select(part =>
+                part with
+                {
+                    Schema = [.. part.Schema.Where(column => !OutcomeColumns.IsOwn(column.Name))],
+                }
+            );
+        var outcomes = ShardPart
+            .Of(rows)
+            .Select(part => part with { Change = batch => KeepOutcomes(batch, schema) });
+        List<ShardPart> parts =
+        [
+            .. first
+                .Concat(outcomes)
+                .Select(part => part with { Shard = part.Shard with { SinceVersion = 0 } }),
+        ];
+        var copy = (
+            await datasets.RewriteAsync(
+                cycle.Dataset,
+                cycle.Model,
+                rows,
+                schema,
+                parts,
+                cancellationToken
+            )
+        )!;
+        cycle = await cycles.ChangeAsync(
+            cycle,
+            state =>
+                state with
+                {
+                    Source = trained,
+                    SourceCopy = copy.Id.Version,
+                    Config = version.Lineage.Config!,
+                    Progress = new(),
+                    Screen = new(),
+                    Calibration = new(),
+                },
+            cancellationToken
+        );
+        return (
+            cycle,
+            copy,
+            $"Copied the {Plurals.Count(source.Rows, "row")} of {trained}, on which {version.Id} was trained."
+        );
+    }
+
+    private static DatasetBatch KeepOutcomes(
+        DatasetBatch batch,
+        IReadOnlyList<DatasetColumn> schema
+    )
+    {
+        var predictions = OutcomeColumns.Identify(batch, schema);
+        return BatchRows.Where(batch, schema, row => predictions[row].Id is not null);
+    }
+}

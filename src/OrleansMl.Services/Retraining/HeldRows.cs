@@ -1,0 +1,244 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Retraining;
+using static System.FormattableString;
+
+namespace OrleansMl.Services.Retraining;
+
+/// <summary>
+/// Keeps rows out of training in a dataset of their own, with an alert. A move adds the rows that its target lacks before it removes them
+/// from their source, so it can be repeated after a crash.
+/// </summary>
+internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProvider time)
+{
+    private const int MaxIncidents = 100;
+
+    /// <summary>Holds rows back.</summary>
+    /// <param name="reasons">The reason for each row of the batches.</param>
+    /// <returns>The cycle, and a sentence about the rows.</returns>
+    public async Task<(Cycle Cycle, string Note)> AddAsync(
+        Cycle cycle,
+        DatasetManifest? held,
+        IReadOnlyList<DatasetColumn> schema,
+        IReadOnlyList<DatasetBatch> batches,
+        IReadOnlyList<HoldReason> reasons,
+        CancellationToken cancellationToken
+    )
+    {
+        // Columns that the other dataset has lost stay, because an erasure may need them.
+        IReadOnlyList<DatasetColumn> columns =
+        [
+            .. schema.UnionBy(held?.Schema ?? [OutcomeColumns.Cause], column => column.Name),
+        ];
+        List<DatasetBatch> marked = [];
+        foreach (var batch in batches)
+        {
+            var first = marked.Sum(each => each.Rows);
+            marked.Add(
+                OutcomeBatches.Replace(
+                    OutcomeBatches.Project(batch, schema, columns),
+                    columns,
+                    OutcomeColumns.Cause.Name,
+                    (row, _) => reasons[first + row].Cause
+                )
+            );
+        }
+
+        var added = await datasets.AppendAsync(
+            cycle.HeldDataset,
+            cycle.Model,
+            held,
+            columns,
+            marked,
+            cancellationToken
+        );
+        var main = reasons.GroupBy(reason => reason.Cause).MaxBy(same => same.Count())!.First();
+        var finding = $"Held back {Plurals.Count(reasons.Count, "row")}. {main.Message}";
+        var subjects = reasons.SelectMany(reason => reason.Subjects).Distinct().ToList();
+        var now = time.GetUtcNow();
+        return (await cycles.ChangeAsync(cycle, Record, cancellationToken), finding);
+
+        RetrainingState Record(RetrainingState state)
+        {
+            // A second cause is a second incident, so that accepting one does not accept the other.
+            var continued =
+                state is { HeldAlert: { } active, Incidents: [.., var last] }
+                && (active.Cause is HoldReason.RolledBack) == (main.Cause is HoldReason.RolledBack)
+                && last.Subjects.Intersect(main.Subjects).Any()
+                    ? last
+                    : null;
+            var incident = new HeldIncident(
+                continued?.FirstVersion ?? added.Id.Version,
+                [.. subjects.Union(continued?.Subjects ?? [])]
+            );
+            var alert = continued is null
+                ? DiagnosedAlerts.Create(
+                    cycle.Champion.Version.Id,
+                    AlertKinds.Retraining,
+                    main.Cause,
+                    now,
+                    now
+                )
+                : state.HeldAlert!;
+            return state with
+            {
+                Incidents =
+                [
+                    .. state
+                        .Incidents.SkipLast(continued is null ? 0 : 1)
+                        .TakeLast(MaxIncidents - 1),
+                    incident,
+                ],
+                HeldAlert = alert with
+                {
+                    Version = cycle.Champion.Version.Id.Version,
+                    Cause = main.Cause,
+                    Severity = AlertSeverities.Warning,
+                    Feature = main.Inputs is [var input, ..] ? input : null,
+                    Inputs = main.Inputs.Count > 0 ? main.Inputs : null,
+                    Value = alert.Value + reasons.Count,
+                    Until = now,
+                    Message = Invariant(
+                        $"Continuous training holds back {Plurals.Count((long)alert.Value + reasons.Count, "row")} in the dataset '{cycle.HeldDataset}'. {main.Message} If the rows are right, run 'oml model retrain {cycle.Model} --accept'."
+                    ),
+                },
+            };
+        }
+    }
+
+    /// <summary>Moves the rows that some versions of the dataset added out of training.</summary>
+    /// <returns>The cycle, and a sentence about the rows; null if there are none.</returns>
+    public async Task<(Cycle Cycle, string? Note)> TakeAsync(
+        Cycle cycle,
+        int after,
+        int through,
+        HoldReason reason,
+        CancellationToken cancellationToken
+    )
+    {
+        var rows = (await datasets.FindAsync(cycle.Dataset, version: null, cancellationToken))!;
+        var held = await datasets.FindAsync(cycle.HeldDataset, version: null, cancellationToken);
+        var parts = ShardPart
+            .Of(rows)
+            .ToLookup(part =>
+                part.Shard.SinceVersion > after && part.Shard.SinceVersion <= through
+            );
+        if (!parts.Contains(true))
+            return (cycle, null);
+
+        string? note = null;
+        if (await ReadMissingAsync(parts[true], held, cancellationToken) is [_, ..] batches)
+            (cycle, note) = await AddAsync(
+                cycle,
+                held,
+                rows.Schema,
+                batches,
+                [.. Enumerable.Repeat(reason, batches.Sum(batch => batch.Rows))],
+                cancellationToken
+            );
+        await datasets.RewriteAsync(
+            cycle.Dataset,
+            cycle.Model,
+            rows,
+            rows.Schema,
+            [.. parts[false]],
+            cancellationToken
+        );
+        return (cycle, note);
+    }
+
+    /// <summary>Moves the rows of the last incident into training, and lets further rows with the same change pass.</summary>
+    public async Task<(Cycle Cycle, DatasetManifest Rows, string Note)> AcceptAsync(
+        Cycle cycle,
+        DatasetManifest rows,
+        CancellationToken cancellationToken
+    )
+    {
+        var held = await datasets.FindAsync(cycle.HeldDataset, version: null, cancellationToken);
+        var incident = cycle.State.Incidents is [.., var last] ? last : null;
+        var parts = ShardPart
+            .Of(held)
+            .ToLookup(part => part.Shard.SinceVersion >= incident?.FirstVersion);
+        if (await ReadMissingAsync(parts[true], rows, cancellationToken) is [_, ..] batches)
+            rows = await datasets.AppendAsync(
+                cycle.Dataset,
+                cycle.Model,
+                rows,
+                rows.Schema,
+                batches.ConvertAll(batch =>
+                    OutcomeBatches.Project(batch, held!.Schema, rows.Schema)
+                ),
+                cancellationToken
+            );
+        if (parts.Contains(true))
+            await datasets.RewriteAsync(
+                cycle.HeldDataset,
+                cycle.Model,
+                held,
+                held!.Schema,
+                [.. parts[false]],
+                cancellationToken
+            );
+
+        cycle = await cycles.ChangeAsync(
+            cycle,
+            state =>
+                state with
+                {
+                    Accepts = false,
+                    HeldAlert = null,
+                    Incidents = [.. state.Incidents.SkipLast(1)],
+                    Screen = state.Screen with
+                    {
+                        Accepted = [.. state.Screen.Accepted.Union(incident?.Subjects ?? [])],
+                    },
+                },
+            cancellationToken
+        );
+        return (
+            cycle,
+            rows,
+            $"Accepted {Plurals.Count(parts[true].Sum(part => part.Shard.Rows), "held row")}."
+        );
+    }
+
+    private async Task<List<DatasetBatch>> ReadMissingAsync(
+        IEnumerable<ShardPart> parts,
+        DatasetManifest? target,
+        CancellationToken cancellationToken
+    )
+    {
+        List<(
+            DatasetBatch Batch,
+            IReadOnlyList<DatasetColumn> Schema,
+            (string Id, long Row)[] Predictions
+        )> read = [];
+        foreach (var part in parts)
+            read.AddRange(
+                (await datasets.ReadAsync(part.Shard, part.Schema, cancellationToken)).Select(
+                    batch => (batch, part.Schema, OutcomeColumns.Identify(batch, part.Schema))
+                )
+            );
+
+        var moved = await datasets.LocateAsync(
+            target,
+            read.SelectMany(each => each.Predictions).ToHashSet(),
+            cancellationToken
+        );
+        return
+        [
+            .. read.Select(each =>
+                    BatchRows.Where(
+                        each.Batch,
+                        each.Schema,
+                        row => !moved.ContainsKey(each.Predictions[row])
+                    )
+                )
+                .Where(batch => batch.Rows > 0),
+        ];
+    }
+}

@@ -1,0 +1,102 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
+using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Retraining;
+using OrleansMl.Services.Deletion;
+using OrleansMl.Services.Flows;
+
+namespace OrleansMl.Services.Retraining;
+
+/// <summary>Purges the old versions and flow runs that cycles created. Versions that users trained, pinned or gave an alias stay.</summary>
+internal sealed class PruneStep(
+    Cycles cycles,
+    Lazy<IDeletions> deletions,
+    OutcomeDatasets datasets,
+    TimeProvider time
+) : CycleStep<PruneDocument>(cycles, time)
+{
+    private const int KeptRuns = 30;
+
+    public override string Name => RetrainingFlow.Prune;
+
+    public override IReadOnlyList<string> ResultFields => ["deleted"];
+
+    protected override async Task<StepResult> RunAsync(
+        StepCall call,
+        Cycle cycle,
+        PruneDocument document,
+        CancellationToken stop
+    )
+    {
+        var model = cycle.Snapshot;
+
+        // The previous champion is the target of a rollback.
+        HashSet<int?> needed =
+        [
+            .. model.Aliases.Values,
+            .. model.RowClasses?.Earlier.Select(each => each.Version) ?? [],
+            model.History.FirstOrDefault(move => move.Alias == Cycles.Champion)?.From,
+            cycle.State.Progress.Champion == cycle.Champion.Version.Id.Version
+                ? cycle.State.Progress.Basis
+                : null,
+        ];
+        List<int> deleted = [];
+        foreach (
+            var version in cycle
+                .State.Versions.SkipLast(document.Keep)
+                .Select(each => each.Version)
+                .Where(version => !needed.Contains(version))
+        )
+        {
+            if (
+                await TryPurgeAsync(
+                    new ResourceRef(DeletionKinds.Model, cycle.Model).At(version),
+                    call,
+                    stop
+                )
+            )
+                deleted.Add(version);
+        }
+
+        var runs = cycle.State.Runs.Union([call.Run]).ToList();
+        foreach (var run in runs.SkipLast(KeptRuns))
+            await TryPurgeAsync(new ResourceRef(DeletionKinds.Task, run), call, stop);
+
+        await Cycles.ChangeAsync(
+            cycle,
+            state =>
+                state with
+                {
+                    Versions = [.. state.Versions.ExceptBy(deleted, each => each.Version)],
+                    Runs = [.. runs.TakeLast(KeptRuns)],
+                },
+            stop
+        );
+        await datasets.PruneAsync(cycle.Dataset, stop);
+        await datasets.PruneAsync(cycle.HeldDataset, stop);
+        return Describe(new { deleted }, []);
+    }
+
+    /// <summary>Returns false if the resource is in use or pinned.</summary>
+    private async Task<bool> TryPurgeAsync(
+        ResourceRef resource,
+        StepCall call,
+        CancellationToken stop
+    )
+    {
+        try
+        {
+            await deletions.Value.DeleteAsync(
+                resource,
+                new DeleteOptions { Purge = true },
+                call.By,
+                stop
+            );
+            return true;
+        }
+        catch (Exception error) when (error is ConflictException or NotFoundException)
+        {
+            return error is NotFoundException;
+        }
+    }
+}

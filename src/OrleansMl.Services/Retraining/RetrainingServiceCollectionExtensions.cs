@@ -1,0 +1,26 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Services.Deletion;
+using OrleansMl.Services.Flows;
+
+namespace OrleansMl.Services.Retraining;
+
+internal static class RetrainingServiceCollectionExtensions
+{
+    /// <summary>Registers the steps of continuous training, and what turns it on.</summary>
+    public static IServiceCollection AddRetraining(this IServiceCollection services) =>
+        services
+            .AddSingleton(provider => new Lazy<IDeletions>(provider.GetRequiredService<IDeletions>))
+            .AddSingleton<Cycles>()
+            .AddSingleton<OutcomeDatasets>()
+            .AddSingleton<FirstRows>()
+            .AddSingleton<HeldRows>()
+            .AddSingleton<RowCorrections>()
+            .AddSingleton<OutcomeChecks>()
+            .AddSingleton<FirstCalibration>()
+            .AddSingleton<RetrainingSwitch>()
+            .AddSingleton<RetrainingStatuses>()
+            .AddFlowStep<CollectStep>()
+            .AddFlowStep<ReviewStep>()
+            .AddFlowStep<UpdateStep>()
+            .AddFlowStep<PruneStep>();
+}

@@ -1,0 +1,168 @@
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Flows;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Retraining;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Retraining;
+using OrleansMl.Services.Monitoring;
+using static System.FormattableString;
+
+namespace OrleansMl.Services.Retraining;
+
+/// <summary>Describes a model's continuous training. What a cycle did is read from its flow's run, so it also holds for an edited flow.</summary>
+internal sealed class RetrainingStatuses(
+    IGrainFactory grains,
+    IOutcomeRowStore store,
+    OutcomeDatasets datasets,
+    CycleTriggers triggers
+)
+{
+    /// <param name="run">The run that the request started; null for the latest.</param>
+    /// <exception cref="NotFoundException">No such model.</exception>
+    public async Task<RetrainingStatus> GetAsync(
+        string model,
+        string? run,
+        CancellationToken cancellationToken
+    )
+    {
+        var snapshot =
+            await grains.GetGrain<IModelGrain>(model).GetAsync(cancellationToken)
+            ?? throw new NotFoundException($"Model '{model}' was not found.");
+        var serving = (
+            await grains.GetGrain<IModelServingGrain>(model).GetAsync(cancellationToken)
+        ).Policy;
+        var status = new RetrainingStatus
+        {
+            Model = model,
+            Summary = "Continuous training is off.",
+            Flow = RetrainingNames.Flow(model),
+            Dataset = RetrainingNames.Dataset(model),
+            HeldDataset = RetrainingNames.HeldDataset(model),
+            Champion = snapshot.Aliases.TryGetValue(Cycles.Champion, out var champion)
+                ? champion
+                : null,
+        };
+        if (serving.Retraining is not { } policy)
+            return status;
+
+        var flow = await grains.GetGrain<IFlowGrain>(status.Flow).GetAsync(cancellationToken);
+        var latest = flow?.Run is { } id
+            ? await grains.GetGrain<IWorkGrain>(id).GetAsync(cancellationToken)
+            : null;
+        var state = await store.GetStateAsync(model, cancellationToken);
+        status = status with
+        {
+            Run = run ?? flow?.Run,
+            Rows = OutcomeColumns.CountOutcomes(
+                await datasets.FindAsync(status.Dataset, version: null, cancellationToken)
+            ),
+            HeldRows = OutcomeColumns.CountOutcomes(
+                await datasets.FindAsync(status.HeldDataset, version: null, cancellationToken)
+            ),
+            UnknownOutcomes = state.UnknownOutcomes,
+        };
+        if (policy.IsStopped)
+            return status;
+
+        status = status with
+        {
+            Policy = policy,
+            PendingOutcomes = await triggers.CountAsync(
+                model,
+                policy,
+                long.MaxValue,
+                cancellationToken
+            ),
+            Calibration = state.Calibration.Find(policy),
+            IsRunning = flow?.Pending is not null || latest is { EndedAt: null },
+        };
+        string?[] sentences =
+        [
+            await DescribeLastAsync(flow, cancellationToken),
+            DescribeNext(status, state, flow),
+        ];
+        return status with
+        {
+            Summary = string.Join(' ', sentences.OfType<string>()).ReplaceLineEndings(" "),
+        };
+    }
+
+    private static string DescribeNext(
+        RetrainingStatus status,
+        RetrainingState state,
+        FlowSnapshot? flow
+    )
+    {
+        if (flow is null)
+            return $"No cycle starts, because the flow '{status.Flow}' was deleted.";
+        if (status.IsRunning)
+            return "A cycle is running.";
+        if (flow.IsPaused)
+            return $"No cycle starts automatically, because the flow '{status.Flow}' is paused.";
+        if (state.OneClassOutcomes > 0)
+            return Invariant(
+                $"Waiting for outcomes of another class, because all {state.OneClassOutcomes:N0} new ones are alike. If the others are never reported, set --default-outcome and --wait."
+            );
+
+        var policy = status.Policy!;
+        var age = policy.DefaultOutcome is null
+            ? ""
+            : $" of predictions older than {DurationText.Format(QualityPolicies.WaitOf(policy))}";
+        var schedule =
+            status.PendingOutcomes > 0 && flow.Next is [var next, ..]
+                ? Invariant($", or until {next.UtcDateTime:yyyy-MM-dd HH:mm} UTC")
+                : "";
+        return Invariant(
+            $"Waiting for outcomes{age}: {status.PendingOutcomes:N0} of {state.CountNeeded(policy):N0}{schedule}."
+        );
+    }
+
+    private static string? Describe(FlowStep step)
+    {
+        if (step.Phase is FlowStepPhase.Failed or FlowStepPhase.Refused)
+            return $"The step '{step.Name}' failed: {step.Reason?.TrimEnd('.')}.";
+        if (
+            step
+            is not {
+                Phase: FlowStepPhase.Succeeded,
+                Result: { ValueKind: JsonValueKind.Object } result
+            }
+        )
+            return null;
+        if (
+            !result.TryGetProperty("isPromoted", out var isPromoted)
+            || !result.TryGetProperty("model", out var version)
+        )
+            return step.Reason;
+
+        return isPromoted.GetBoolean()
+            ? $"Promoted {version}."
+            : $"Did not promote {version}: {step.Reason?.TrimEnd('.')}.";
+    }
+
+    private async Task<string?> DescribeLastAsync(
+        FlowSnapshot? flow,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            flow?.Firings.FirstOrDefault(firing => firing.Succeeded is not null)?.Job is not { } id
+            || await grains.GetGrain<IWorkGrain>(id).GetAsync(cancellationToken) is not { } task
+            || (task.Result ?? task.Checkpoint) is not { } json
+        )
+            return null;
+
+        var steps = JsonSerializer
+            .Deserialize<FlowRun>(json, ContractsJson.Options)!
+            .Steps.Select(Describe)
+            .OfType<string>()
+            .Distinct();
+        return Invariant(
+            $"Last cycle ({task.SubmittedAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC): {string.Join(' ', steps)}"
+        );
+    }
+}

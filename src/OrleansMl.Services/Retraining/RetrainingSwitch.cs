@@ -1,0 +1,222 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Flows;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Retraining;
+using OrleansMl.Contracts.Serving.Schedules;
+using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Retraining;
+using OrleansMl.Services.Operations;
+
+namespace OrleansMl.Services.Retraining;
+
+/// <summary>Turns a model's continuous training on and off, and starts its cycles.</summary>
+internal sealed class RetrainingSwitch(
+    IGrainFactory grains,
+    Cycles cycles,
+    IOutcomeRowStore store,
+    FirstRows firstRows,
+    TimeProvider time,
+    IClusterUpgrade? upgrade = null
+)
+{
+    /// <summary>Marks a change of the serving policy whose section <c>retraining</c> has been checked.</summary>
+    public const string Header = "oml.retraining";
+
+    /// <inheritdoc cref="IModelRetrainingGrain.StartAsync"/>
+    /// <returns>The first cycle's run; null if nothing has changed.</returns>
+    public async Task<string?> StartAsync(
+        string model,
+        RetrainingPolicy policy,
+        string by,
+        CancellationToken cancellationToken
+    )
+    {
+        if (RetrainingPolicyChecks.Problems(policy).ToList() is [_, ..] invalid)
+            throw new InvalidInputException(string.Join(' ', invalid));
+        await upgrade.RequireFinishedAsync("continuous training", "retraining", cancellationToken);
+
+        var (_, served) = await cycles.FindServedAsync(model, cancellationToken);
+        var task = RetrainedTask.Of(served);
+        if (RetrainingPolicyChecks.Problems(policy, task).ToList() is [_, ..] unsuitable)
+            throw new InvalidInputException(string.Join(' ', unsuitable));
+
+        await firstRows.FindAsync(served, cancellationToken);
+        await RequireFreeNamesAsync(model, cancellationToken);
+        await grains
+            .GetGrain<IModelGrain>(model)
+            .KeepChampionAsync(
+                "continuous training judges each newer version",
+                by,
+                cancellationToken
+            );
+        var state = await store.ChangeStateAsync(
+            model,
+            state => state with { CreatedAt = state.CreatedAt ?? time.GetUtcNow() },
+            cancellationToken
+        );
+
+        // The flow comes first, so that a failure in between leaves no stored inputs that nothing collects.
+        var flow = FlowOf(model);
+        var existing =
+            await flow.GetAsync(cancellationToken)
+            ?? await flow.SetAsync(RetrainingFlow.Write(model), by, expected: 0, cancellationToken);
+        var next = policy with { Keep = [.. policy.Keep.Union(task.Weights)], IsStopped = false };
+        var before = await ChangePolicyAsync(model, _ => next, by, cancellationToken);
+        if (before is not { IsStopped: false } && existing.IsPaused)
+            await flow.PauseAsync(paused: false, cancellationToken);
+
+        var isCurrent =
+            AreEqual(before, next)
+            && (
+                served.Lineage.Dataset == state.Source
+                || served.Lineage.Dataset!.Value.Name == RetrainingNames.Dataset(model)
+            );
+        return isCurrent
+            ? null
+            : await FireAsync(model, Guid.NewGuid().ToString("N"), cancellationToken);
+    }
+
+    /// <inheritdoc cref="IModelRetrainingGrain.StopAsync"/>
+    public async Task StopAsync(string model, string by, CancellationToken cancellationToken)
+    {
+        if (await FindPolicyAsync(model, cancellationToken) is null)
+            return;
+
+        if (await FlowOf(model).GetAsync(cancellationToken) is not null)
+            await FlowOf(model).PauseAsync(paused: true, cancellationToken);
+        var state = await store.ChangeStateAsync(
+            model,
+            state => state with { HeldAlert = null, StalledAlert = null },
+            cancellationToken
+        );
+        await cycles.PublishAlertsAsync(model, state, cancellationToken);
+        await ChangePolicyAsync(
+            model,
+            current => current! with { IsStopped = true },
+            by,
+            cancellationToken
+        );
+    }
+
+    /// <inheritdoc cref="IModelRetrainingGrain.RunAsync"/>
+    public async Task<string?> RunAsync(
+        string model,
+        RetrainingRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        if (await FindPolicyAsync(model, cancellationToken) is null)
+            throw Cycles.CreateOffError(model);
+        if (await FlowOf(model).GetAsync(cancellationToken) is null)
+            throw new ConflictException(
+                $"The flow '{RetrainingNames.Flow(model)}' was deleted. Create it again with 'oml model retrain {model} --continuous'."
+            );
+
+        var command = request.CommandId ?? Guid.NewGuid().ToString("N");
+
+        if (request.Accept)
+            await store.ChangeStateAsync(model, Accept, cancellationToken);
+        return await FireAsync(model, command, cancellationToken);
+
+        RetrainingState Accept(RetrainingState state) =>
+            state switch
+            {
+                _ when state.AcceptedBy == command => state,
+                { Incidents.Count: 0 } => throw new ConflictException(
+                    $"Model '{model}' has no held rows to accept."
+                ),
+                _ => state with { Accepts = true, AcceptedBy = command },
+            };
+    }
+
+    private static bool AreEqual(RetrainingPolicy? one, RetrainingPolicy other) =>
+        one is not null
+        && one with { Keep = other.Keep } == other
+        && one.Keep.SequenceEqual(other.Keep);
+
+    private IFlowGrain FlowOf(string model) =>
+        grains.GetGrain<IFlowGrain>(RetrainingNames.Flow(model));
+
+    private async Task<RetrainingPolicy?> FindPolicyAsync(
+        string model,
+        CancellationToken cancellationToken
+    ) =>
+        QualityPolicies.RetrainingOf(
+            (await grains.GetGrain<IModelServingGrain>(model).GetAsync(cancellationToken)).Policy
+        );
+
+    // A run that is already waiting starts later, so it too collects every outcome that has been acknowledged.
+    private async Task<string?> FireAsync(
+        string model,
+        string command,
+        CancellationToken cancellationToken
+    )
+    {
+        var firing = await FlowOf(model).RunAsync(command, ask: null, cancellationToken);
+        if (firing.Outcome is FiringOutcome.Failed)
+            throw new ConflictException(
+                $"The cycle of model '{model}' could not be started: {firing.Error}"
+            );
+        if (firing.Outcome is not FiringOutcome.Overlapped)
+            return firing.Job;
+
+        var flow = await FlowOf(model).GetAsync(cancellationToken);
+        return flow?.Pending?.Job ?? flow?.Run;
+    }
+
+    /// <summary>Returns the settings before the change.</summary>
+    private async Task<RetrainingPolicy?> ChangePolicyAsync(
+        string model,
+        Func<RetrainingPolicy?, RetrainingPolicy> change,
+        string by,
+        CancellationToken cancellationToken
+    )
+    {
+        var grain = grains.GetGrain<IModelServingGrain>(model);
+        var current = await grain.GetAsync(cancellationToken);
+        var next = change(current.Policy.Retraining);
+        if (AreEqual(current.Policy.Retraining, next))
+            return current.Policy.Retraining;
+
+        RequestContext.Set(Header, true);
+        await grain.SetAsync(
+            new()
+            {
+                CommandId = Guid.NewGuid().ToString("N"),
+                Policy = current.Policy with { Retraining = next },
+                Expected = current.Revision,
+                By = by,
+            },
+            cancellationToken
+        );
+        return current.Policy.Retraining;
+    }
+
+    private async Task RequireFreeNamesAsync(string model, CancellationToken cancellationToken)
+    {
+        foreach (
+            var name in new[] { RetrainingNames.Dataset(model), RetrainingNames.HeldDataset(model) }
+        )
+        {
+            if (
+                await grains.GetGrain<IDatasetGrain>(name).GetAsync(cancellationToken)
+                    is { Versions.Count: > 0 } dataset
+                && dataset.Latest?.Source != OutcomeDatasets.SourcePrefix + model
+            )
+                throw new ConflictException(
+                    $"Continuous training of model '{model}' writes the dataset '{name}', which contains other data. Delete that dataset, or choose another model name."
+                );
+        }
+
+        if (
+            await FlowOf(model).GetAsync(cancellationToken) is { } flow
+            && !flow.Document.Contains(RetrainingFlow.Collect, StringComparison.Ordinal)
+        )
+            throw new ConflictException(
+                $"Continuous training of model '{model}' runs as the flow '{flow.Name}', but a flow of that name exists and has no step '{RetrainingFlow.Collect}'. Delete or rename it."
+            );
+    }
+}
