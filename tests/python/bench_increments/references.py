@@ -1,5 +1,7 @@
 """Six ways to keep a model current with LightGBM's and scikit-learn's defaults. None of them holds rows out."""
 
+import itertools
+
 import lightgbm
 import numpy as np
 import pandas as pd
@@ -34,12 +36,15 @@ def predict(table: Table, kind: str, train: pd.DataFrame, test: pd.DataFrame, in
     return probabilities.reindex(columns=table.classes, fill_value=0).to_numpy()
 
 
-def replay(table: Table, kind: str, strategy: str) -> float:
+def replay(table: Table, kind: str, strategy: str, late_rows: int = 0) -> float:
+    """`late_rows` is how many of the newest rows after the first period have no label yet."""
     periods = table.periods()
+    ends = np.maximum(np.cumsum([len(period) for period in periods]) - late_rows, len(periods[0]))
+    labeled = [table.rows.iloc[start:end] for start, end in itertools.pairwise([0, *ends])]
     inputs = table.inputs + ([POSITION] if strategy == "with t" else [])
     predictions = []
     for last in range(1, PERIODS - 1):
-        known = periods[: last + 1]
+        known = [rows for rows in labeled[: last + 1] if len(rows)]
         used = {"never updated": known[:1], "last period": known[-1:], "last three": known[-3:]}.get(strategy, known)
         train = pd.concat(used)
         ages = (train[POSITION].max() - train[POSITION].to_numpy()) / len(periods[0])

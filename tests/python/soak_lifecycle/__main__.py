@@ -73,17 +73,25 @@ def run(options: argparse.Namespace, logs: Path, verdicts: list[Verdict], cleanu
     Year(cluster, administrator, subjects, options.seed).run(weeks)
 
 
+def build(projects: list[str]) -> None:
+    for project in projects:
+        subprocess.run(["dotnet", "build", ROOT / project, "-c", "Release", "--nologo", "-v", "quiet"], check=True)
+
+
+def create_logs(seed: int) -> Path:
+    output = ROOT / "artifacts/soak"
+    output.mkdir(parents=True, exist_ok=True)
+    logs = Path(tempfile.mkdtemp(prefix=f"lifecycle-{seed}-", dir=output))
+    print(f"logs: {logs}")
+    return logs
+
+
 def main() -> int:
     options = parse_options()
     if not options.no_build and not options.checkout:
-        for project in PROJECTS:
-            subprocess.run(["dotnet", "build", ROOT / project, "-c", "Release", "--nologo", "-v", "quiet"], check=True)
+        build(PROJECTS)
 
-    output = ROOT / "artifacts/soak"
-    output.mkdir(parents=True, exist_ok=True)
-    logs = Path(tempfile.mkdtemp(prefix=f"lifecycle-{options.seed}-", dir=output))
-    print(f"logs: {logs}")
-
+    logs = create_logs(options.seed)
     verdicts = [Verdict(name) for name in SUBJECTS if name in (options.only or SUBJECTS)]
     try:
         with ExitStack() as cleanup:

@@ -52,6 +52,7 @@ class Api:
     def __init__(self, urls: list[str], key: str, journal: Path, warnings: list[str]) -> None:
         self.urls = urls
         self.key = key
+        self.last_url = urls[0]
         self._turns = itertools.cycle(urls)
         self._journal = journal
         self._warnings = warnings
@@ -82,7 +83,8 @@ class Api:
         content = None if body is None else body.encode()
 
         def attempt() -> bytes | None:
-            request = urllib.request.Request(f"{next(self._turns)}/api/v1/{path}", content, headers, method=method)
+            self.last_url = next(self._turns)
+            request = urllib.request.Request(f"{self.last_url}/api/v1/{path}", content, headers, method=method)
             try:
                 with OPENER.open(request, timeout=TIMEOUT_SECONDS) as response:
                     return response.read() or b"null"

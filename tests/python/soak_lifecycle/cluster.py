@@ -41,11 +41,22 @@ class Cluster:
         self._backup = self._data / "backup"
         self._database = self._start_database(cleanup) if silos > 1 else None
         cleanup.callback(self._stop_all, signal.SIGKILL)
-        self._start_missing()
+        self.start_missing()
+
+    @property
+    def process_ids(self) -> list[int]:
+        return [process.pid for process in self._processes.values()]
+
+    def folder_of(self, silo: int) -> Path:
+        return self._data / f"silo-{silo}"
+
+    def query(self, statement: str) -> str:
+        """Runs SQL on PostgreSQL, and returns a line per row."""
+        return self._run("with-database", self._database, "psql", "-At", "-c", statement)
 
     def restart(self, silo: int, stop: signal.Signals) -> None:
-        self._stop(silo, stop)
-        self._start_missing()
+        self.stop(silo, stop)
+        self.start_missing()
 
     def back_up(self) -> None:
         self._backup.unlink(missing_ok=True)
@@ -67,7 +78,7 @@ class Cluster:
             self._database = ";".join([*others, f"Database={name}"])
         else:
             self._run("restore", self._backup, "--to", self._data / "silo-0")
-        self._start_missing()
+        self.start_missing()
 
     def _start_database(self, cleanup: ExitStack) -> str:
         # PostgreSQL may run as another user.
@@ -82,11 +93,12 @@ class Cluster:
         }
         return self._run("postgres", "start", self._data / "postgres", str(find_port()))
 
-    def _start_missing(self) -> None:
-        for silo in range(len(self.urls)):
-            if silo not in self._processes:
-                self._launch(silo)
-        wait_for("the silos to be ready", lambda: all(map(self._is_ready, self._processes)))
+    def start_missing(self) -> None:
+        missing = [silo for silo in range(len(self.urls)) if silo not in self._processes]
+        for silo in missing:
+            self._launch(silo)
+        if missing:
+            wait_for("the silos to be ready", lambda: all(map(self._is_ready, self._processes)))
 
     def _launch(self, silo: int) -> None:
         name = f"silo-{silo}"
@@ -108,14 +120,14 @@ class Cluster:
         except OSError:
             return False
 
-    def _stop(self, silo: int, stop: signal.Signals) -> None:
+    def stop(self, silo: int, stop: signal.Signals) -> None:
         self._processes[silo].send_signal(stop)
         wait_for(f"silo-{silo} to exit", lambda: self._processes[silo].poll() is not None)
         del self._processes[silo]
 
     def _stop_all(self, stop: signal.Signals) -> None:
         for silo in list(self._processes):
-            self._stop(silo, stop)
+            self.stop(silo, stop)
 
     def _run(self, script: str, *arguments: str | Path) -> str:
         command = [self._checkout / "scripts" / script, *arguments]

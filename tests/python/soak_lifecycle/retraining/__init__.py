@@ -1,0 +1,1 @@
+"""`scripts/soak lifecycle --table`: replays real tables through continuous training."""

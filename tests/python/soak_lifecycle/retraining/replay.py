@@ -1,0 +1,277 @@
+"""Takes one model through a table's windows."""
+
+import argparse
+import random
+import signal
+import time
+from collections import Counter
+from dataclasses import dataclass
+from typing import Any
+
+import numpy as np
+import pandas as pd
+from bench_increments.tables import POSITION, TARGET, Table
+from bench_monitoring.faults import Fault
+
+import orleansml
+
+from ..api import Api
+from ..cluster import Cluster
+from .application import IDS, Application, Batch, find_wrong_rows
+from .costs import CYCLE_ROWS, Costs
+from .loop import Loop
+from .tables import KEY, PERSON, rarer_class
+
+PERSONS = 25
+AFTER_PREDICTION = "after a prediction"
+IN_CYCLE = "in a cycle"
+
+
+@dataclass
+class Setup:
+    """What the replays share. `application` has only the role `predictor`."""
+
+    options: argparse.Namespace
+    cluster: Cluster
+    client: orleansml.Client
+    operator: Api
+    application: Api
+
+
+class Restarts:
+    """Stops silos at seeded moments. One of several stays down for the rest of the window."""
+
+    def __init__(self, setup: Setup, windows: int, generator: random.Random) -> None:
+        self.done: Counter[str] = Counter()
+        self._setup = setup
+        self._random = generator
+        chosen = sorted(generator.sample(range(windows - 1), setup.options.restarts))
+        self._planned = [(window, [AFTER_PREDICTION, IN_CYCLE][turn % 2]) for turn, window in enumerate(chosen)]
+        self._last_window = -1
+
+    def after_prediction(self, window: int) -> None:
+        if self._is_due(window, AFTER_PREDICTION):
+            self._stop(window, self._setup.cluster.urls.index(self._setup.application.last_url))
+
+    def after_report(self, window: int, loop: Loop) -> None:
+        if self._is_due(window, IN_CYCLE) and loop.wait_for_start():
+            time.sleep(self._random.uniform(0, 1))
+            self._stop(window, self._random.randrange(len(self._setup.cluster.urls)))
+
+    def _is_due(self, window: int, moment: str) -> bool:
+        return window > self._last_window and any(at <= window and when == moment for at, when in self._planned[:1])
+
+    def _stop(self, window: int, silo: int) -> None:
+        cluster = self._setup.cluster
+        is_alone = len(cluster.urls) == 1
+        stop = signal.SIGTERM if is_alone and self.done.total() % 3 == 2 else signal.SIGKILL
+        what = f"{stop.name} {self._planned.pop(0)[1]}"
+        self._setup.operator.log(f"window {window}: silo-{silo} gets {what}")
+        (cluster.restart if is_alone else cluster.stop)(silo, stop)
+        self.done[what] += 1
+        self._last_window = window
+
+
+class Replay:
+    def __init__(self, setup: Setup, table: Table, model: str, windows: list[pd.DataFrame], faults: dict[int, Fault]):
+        self.table, self.model, self.windows, self.faults = table, model, windows, faults
+        self.failures: list[str] = []
+        self.notes: list[str] = []
+        self.held = pd.DataFrame(columns=["window", "held_cause"])
+        self._setup, self._options = setup, setup.options
+        self._application = Application(setup.application, model, table)
+        self._restarts = Restarts(setup, len(windows), random.Random(f"{setup.options.seed} {model}"))
+        self._costs = Costs(setup.cluster, setup.operator) if setup.options.cycles else None
+        self._has_default = bool(setup.options.positives or setup.options.block)
+        self._columns = table.inputs + [KEY] * setup.options.positives + [PERSON] * setup.options.erase
+        self._served: list[pd.DataFrame] = []
+        self._predicted: list[np.ndarray] = []
+        self._erased = f"{model}-person-0"
+        self._erased_outcomes = 0
+        self._last_old_version: int | None = None
+        self._parents: dict[int, int | None] = {}
+
+    def run(self) -> "Replay":
+        self._train()
+        loop = Loop(self._setup.operator, self.model, self._choose_policy())
+        for step in range(len(self.windows) + self._options.delay):
+            self._take_step(step, loop)
+
+        if self._has_default:
+            time.sleep(self._choose_policy()["waitSeconds"])
+        loop.run_now()
+        self._verify(loop)
+        return self
+
+    def predictions(self) -> tuple[pd.DataFrame, np.ndarray]:
+        """Returns the true rows of the last eight periods with their `window`, and what was served for them."""
+        rows = pd.concat([window.assign(window=number) for number, window in enumerate(self.windows)])
+        is_scored = rows.index >= self.table.periods()[2].index[0]
+        return rows[is_scored], np.concatenate(self._predicted)[is_scored]
+
+    def _train(self) -> None:
+        first = self._identify(self.table.periods()[0])
+        kept = [PERSON] * self._options.erase
+        self._setup.client.import_dataset(self.model, first[[*self.table.inputs, *kept, TARGET]])
+        config = {
+            "model": self.model,
+            "dataset": self.model,
+            "model_type": "trees",
+            "input_features": {"except": kept},
+            "output_features": [{"name": TARGET, "type": "category" if self.table.classes else "number"}],
+        }
+        self._setup.client.train(config, progress=False)
+
+    def _choose_policy(self) -> dict[str, Any]:
+        options, policy = self._options, {}
+        if self._has_default:
+            (common,) = set(self.table.classes) - {rarer_class(self.table)}
+            policy |= {"defaultOutcome": common, "waitSeconds": int(np.ceil((options.delay + 0.7) * options.pace))}
+        if options.positives:
+            policy["key"] = KEY
+        if options.erase:
+            policy["keep"] = [PERSON]
+        if options.cycles:
+            policy["minOutcomes"] = CYCLE_ROWS
+        return policy
+
+    def _identify(self, rows: pd.DataFrame) -> pd.DataFrame:
+        """Adds keys and persons. The erased person does not return."""
+        numbers = rows.index % PERSONS
+        if self._last_old_version is not None:
+            numbers = numbers.where(numbers != 0, PERSONS)
+        persons = [f"{self.model}-person-{number}" for number in numbers]
+        return rows.drop(columns=POSITION).assign(**{KEY: rows.index.astype(str), PERSON: persons})
+
+    def _take_step(self, step: int, loop: Loop) -> None:
+        start = time.monotonic()
+        if step < len(self.windows):
+            self._predict(step)
+            self._restarts.after_prediction(step)
+        if self._options.erase and step == len(self.windows) // 2:
+            self._erase()
+        if step >= self._options.delay:
+            self._report(self._served[step - self._options.delay])
+            self._restarts.after_report(step, loop)
+
+        if self._has_default:
+            # The waiting time is real, so these windows cannot wait for a cycle.
+            loop.count_cycles()
+            time.sleep(max(0, start + self._options.pace - time.monotonic()))
+        else:
+            loop.settle()
+        self._setup.cluster.start_missing()
+        self._note_parents()
+        if self._costs and step >= self._options.delay:
+            self._costs.note_cycle(loop, is_last=step == len(self.windows) + self._options.delay - 1)
+
+    def _predict(self, window: int) -> None:
+        rows = self._identify(self.windows[window]).assign(window=window, blocked=False)
+        if window in self.faults:
+            rows = self.faults[window].apply(rows)
+        served, predicted = self._application.predict(rows, self._columns)
+        if self._options.block:
+            risk = pd.Series(predicted[:, self.table.classes.index(rarer_class(self.table))], served.index)
+            served["blocked"] = risk.rank(method="first", ascending=False) <= self._options.block * len(served)
+            self._application.report(served[served.blocked], by_key=self._options.positives, unobservable=True)
+        self._served.append(served)
+        self._predicted.append(predicted)
+
+    def _report(self, rows: pd.DataFrame) -> None:
+        rows = rows[~rows.blocked]
+        if self._options.erase:
+            self._report_of_erased(rows[rows[PERSON] == self._erased])
+            rows = rows[rows[PERSON] != self._erased]
+        if self._options.positives:
+            silent = rows[rows[TARGET] != rarer_class(self.table)]
+            self._application.batches.append(Batch(silent, len(silent)))
+            rows = rows.drop(silent.index)
+        self._application.report(rows, by_key=self._options.positives)
+
+    def _report_of_erased(self, rows: pd.DataFrame) -> None:
+        unknown = self._application.report(rows)
+        if self._last_old_version is not None:
+            self._erased_outcomes += unknown
+            if unknown < len(rows):
+                self.failures.append(f"{len(rows) - unknown} outcomes of the erased person were acknowledged")
+
+    def _erase(self) -> None:
+        self._setup.cluster.start_missing()
+        receipt = self._setup.client.erase(PERSON, self._erased)
+        self.failures += [f"the erasure left {place}" for place in receipt.raw["remaining"]]
+        self._last_old_version = self._setup.operator.get(f"models/{self.model}")["latestVersion"]
+        for batch in self._application.batches:
+            if (batch.rows[PERSON] == self._erased).all():
+                batch.expected = 0
+
+    def _note_parents(self) -> None:
+        """Reads the lineage of the versions after the erasure before they are pruned."""
+        if self._last_old_version is None:
+            return
+        latest = self._setup.operator.get(f"models/{self.model}")["latestVersion"]
+        for version in range(max(self._parents, default=self._last_old_version) + 1, latest + 1):
+            parent = self._setup.operator.get(f"models/{self.model}/versions/{version}")["lineage"].get("parent")
+            self._parents[version] = int(parent.rpartition("@")[2]) if parent else None
+
+    def _verify(self, loop: Loop) -> None:
+        status, client = loop.status(), self._setup.client
+        names = [status["dataset"], status["heldDataset"]][: 2 if status["heldRows"] else 1]
+        everything = pd.concat([client.export_dataset(name) for name in names], ignore_index=True)
+        stored = everything.dropna(subset=IDS[0])
+        self.failures += loop.errors + find_wrong_rows(self._application.batches, stored, [*self._columns, TARGET])
+        if len(stored) != status["rows"] + status["heldRows"] or status["pendingOutcomes"]:
+            self.failures.append(f"the datasets have {len(stored):,} outcome rows, but the status is {status}")
+
+        served = pd.concat(self._served)
+        if "held_cause" in stored:
+            self.held = stored.dropna(subset="held_cause")[[*IDS, "held_cause"]].merge(served, on=IDS)
+        self._describe(loop, len(stored))
+        self._verify_unknown(loop, status["unknownOutcomes"])
+        if self._options.block:
+            learned = len(stored.merge(served[served.blocked], on=IDS))
+            self.notes.append(f"blocked: {served.blocked.sum():,} rows, of which {learned:,} became rows")
+        if self._options.erase:
+            self._verify_erasure([everything, client.export_dataset(self.model)], status["champion"])
+        if self._costs:
+            self._costs.judge(self.notes, self.failures)
+
+    def _describe(self, loop: Loop, rows: int) -> None:
+        alerts = self._setup.operator.get(f"models/{self.model}/alerts")
+        causes = Counter(f"{each.get('kind') or 'rule'}/{each.get('cause') or each['rule']}" for each in alerts)
+        self.notes += [
+            f"{list_counts(loop.counts)}, outcome rows {rows:,}",
+            f"held rows: {list_counts(Counter(self.held['held_cause']))}",
+            f"alerts: {list_counts(causes)}",
+        ]
+        if self._restarts.done:
+            self.notes.append(f"restarts: {list_counts(self._restarts.done)}; missed starts {loop.missed_starts}")
+
+    def _verify_unknown(self, loop: Loop, counted: int) -> None:
+        unknown = self._application.unknown
+        if unknown or counted:
+            self.notes.append(f"unknown outcomes: {unknown:,}, in the status {counted:,}")
+        if counted < unknown:
+            self.failures.append(f"{unknown:,} outcomes were unknown, but the status counts {counted:,}")
+        if unknown > self._erased_outcomes and not self._restarts.done:
+            advice = "; a slow machine needs a longer --pace" if self._has_default else ""
+            self.failures.append(f"{unknown - self._erased_outcomes:,} outcomes were unknown without a kill{advice}")
+        if loop.missed_starts and not self._restarts.done:
+            self.failures.append(f"{loop.missed_starts} times, a cycle was due but did not start")
+
+    def _verify_erasure(self, datasets: list[pd.DataFrame], champion: int) -> None:
+        self._note_parents()
+        old = self._last_old_version
+        self.notes.append(
+            f"erasure after version {old}: {self._erased_outcomes} late outcomes were unknown, "
+            f"{len(self._parents)} versions followed, and the champion is {champion}"
+        )
+        if remaining := sum((rows[PERSON] == self._erased).sum() for rows in datasets):
+            self.failures.append(f"{remaining} rows of the erased person remain")
+        if heirs := [version for version, parent in self._parents.items() if parent and parent <= old]:
+            self.failures.append(f"versions {heirs} descend from one that was trained before the erasure")
+        if not self._parents or not self._erased_outcomes:
+            self.failures.append("inconclusive: no version or no late outcome followed the erasure")
+
+
+def list_counts(counts: Counter[str]) -> str:
+    return ", ".join(f"{name} {count:,}" for name, count in counts.items()) or "none"
