@@ -35,6 +35,7 @@ from .model_version import ModelVersion
 from .privacy_budget import PrivacyBudget
 from .quantization import Quantization
 from .report import Report
+from .retraining import Retraining
 from .run import Run
 from .screening import Screening
 from .search import Search
@@ -91,6 +92,9 @@ copy_model = _default.copy_model
 predict = _default.predict
 report_outcomes = _default.report_outcomes
 get_quality = _default.get_quality
+retrain = _default.retrain
+get_retraining = _default.get_retraining
+stop_retraining = _default.stop_retraining
 get_model = _default.get_model
 list_models = _default.list_models
 list_versions = _default.list_versions
@@ -145,6 +149,7 @@ __all__ = [
     "Quantization",
     "RateLimitError",
     "Report",
+    "Retraining",
     "Run",
     "S3Prefix",
     "Screening",
@@ -183,6 +188,7 @@ __all__ = [
     "get_learner",
     "get_model",
     "get_quality",
+    "get_retraining",
     "get_run",
     "get_task",
     "import_bundle",
@@ -207,6 +213,7 @@ __all__ = [
     "remove_retention",
     "report_outcomes",
     "restore",
+    "retrain",
     "revoke_erasure",
     "run_notebook",
     "run_script",
@@ -217,6 +224,7 @@ __all__ = [
     "set_alias",
     "set_dataset_privacy",
     "set_retention",
+    "stop_retraining",
     "submit",
     "sync_dataset",
     "train",

@@ -8,6 +8,7 @@ import numpy as np
 import numpy.typing as npt
 import pandas as pd
 
+from . import _frames, _kept_columns
 from ._bodies import json_body, plain_time
 from ._predictions import ID_COLUMNS
 from ._transport import Json, Transport, api
@@ -18,6 +19,7 @@ Column: TypeAlias = "str | pd.Series[Any] | npt.NDArray[Any] | Sequence[Any]"
 
 _PER_REQUEST = 1_000
 _GROUND_TRUTH = {"label", "actual", "spans"}
+_NO_OUTCOME = {"query", "key"}
 _NOT_RECORDED = {
     "skipped": "{} row(s) have no prediction ID or no outcome",
     "unknown": "{} outcome(s) have the wrong type or match no stored prediction",
@@ -59,31 +61,48 @@ def report(
 
 
 def _outcomes_of(predictions: pd.DataFrame, fields: Mapping[str, Column]) -> list[Json]:
-    if not isinstance(predictions, pd.DataFrame) or not set(ID_COLUMNS) <= set(predictions.columns):
+    if not isinstance(predictions, pd.DataFrame) or not (
+        "key" in fields or set(ID_COLUMNS) <= set(predictions.columns)
+    ):
         raise InvalidInputError(
-            f"predictions: expected a DataFrame with the columns {ID_COLUMNS}. Call predict with ids=True."
+            f"predictions: expected a DataFrame with the columns {ID_COLUMNS}. Call predict with ids=True, "
+            "or pass key= for a model whose continuous training has a key."
         )
-    if not set(fields) - {"query"} or len(_GROUND_TRUTH & set(fields)) > 1:
+    if not set(fields) - _NO_OUTCOME or len(_GROUND_TRUTH & set(fields)) > 1:
         raise InvalidInputError(
             "Expected label (the true class) or actual (the true number) or spans (the true entities), a value, or both."
         )
 
     columns = {field: _values_of(field, column, predictions) for field, column in fields.items()}
     outcomes = []
-    for i, (prediction, row) in enumerate(zip(*(predictions[name] for name in ID_COLUMNS), strict=True)):
+    for i, subject in enumerate(_subjects_of(predictions, columns.get("key"))):
         known = {field: values[i] for field, values in columns.items() if values[i] is not None}
-        if set(known) - {"query"} and not pd.isna(prediction):
-            # A prediction ID covers many rows, and values are deduplicated by `id`, whose default is that ID.
-            key = {"id": f"{prediction}/{int(row)}"} if row else {}
-            outcomes.append({"prediction": prediction, "row": int(row)} | key | known)
+        if "unobservable" in known:
+            known = {field: value for field, value in known.items() if field not in _GROUND_TRUTH}
+        if subject and set(known) - _NO_OUTCOME:
+            outcomes.append(subject | known)
     return outcomes
+
+
+def _subjects_of(predictions: pd.DataFrame, keys: list[str | None] | None) -> list[Json]:
+    """Returns the fields that identify each row's prediction; none if it has no ID or key."""
+    if keys is not None:
+        return [{"key": key} if key else {} for key in keys]
+
+    # A prediction ID covers many rows, and values are deduplicated by `id`, whose default is that ID.
+    return [
+        {}
+        if pd.isna(prediction)
+        else {"prediction": prediction, "row": int(row)} | ({"id": f"{prediction}/{int(row)}"} if row else {})
+        for prediction, row in zip(*(predictions[name] for name in ID_COLUMNS), strict=True)
+    ]
 
 
 def _values_of(field: str, column: Column, predictions: pd.DataFrame) -> list[Any]:
     if isinstance(column, str):
-        if column not in predictions.columns:
+        if column not in predictions.columns and column not in predictions.index.names:
             raise InvalidInputError(f"{field}: the predictions have no column {column!r}.")
-        column = predictions[column]
+        column = predictions[column] if column in predictions.columns else _frames.columns_of(predictions)[column]
     if isinstance(column, pd.Series) and not column.index.equals(predictions.index):
         if not (column.index.is_unique and predictions.index.is_unique):
             raise InvalidInputError(f"{field}: a repeated index cannot be aligned. Pass an array instead.")
@@ -95,6 +114,10 @@ def _values_of(field: str, column: Column, predictions: pd.DataFrame) -> list[An
 
     if field == "spans":
         return list(column)
+    if field == "key":
+        return [_kept_columns.text_of(value) for value in column]
+    if field == "unobservable":
+        return [None if pd.isna(value) else _flag(field, value) or None for value in column]
     is_text = field in ("label", "query")
     return [None if pd.isna(value) else _label(value) if is_text else _number(field, value) for value in column]
 
@@ -114,6 +137,12 @@ def _label(value: Any) -> str:
     if isinstance(value, bool | np.bool_):
         return str(value).lower()
     return str(plain_time(value) if isinstance(value, pd.Timestamp | np.datetime64) else value)
+
+
+def _flag(field: str, value: Any) -> bool:
+    if value not in (True, False):
+        raise InvalidInputError(f"{field}: expected booleans, got {value!r}.")
+    return bool(value)
 
 
 def _number(field: str, value: Any) -> float:

@@ -13,7 +13,7 @@ import numpy as np
 import numpy.typing as npt
 import pandas as pd
 
-from . import _frames, _image_rows, _instances, _references
+from . import _frames, _image_rows, _instances, _kept_columns, _references
 from ._bodies import Body, json_body
 from ._prediction_frame import PredictionFrame
 from ._transport import TRANSFER_TIMEOUT, Json, Transport, api, new_id, read_json
@@ -69,22 +69,29 @@ def predict(
     if isinstance(rows, list) and rows and isinstance(rows[0], Mapping):
         rows = pd.DataFrame(rows)
 
-    if ids and request_key is None:
+    index = rows.index if isinstance(rows, pd.DataFrame | pd.Series) else None
+    version = _find_version(transport, name, reference)
+    kept: set[str] = set()
+    if isinstance(rows, pd.DataFrame) and _may_have_kept_columns(rows, reference, version):
+        rows, kept = _kept_columns.prepare(rows, _describe(transport, name, reference))
+
+    # Only predictions with IDs are stored, and an outcome can find any of them by its key.
+    needs_ids = ids or bool(kept)
+    if needs_ids and request_key is None:
         # The key keeps all requests of this call on one version of a split or canary.
         request_key = new_id()
 
-    call = _Call(transport, name, reference, key_headers(request_key), ids)
-    version = _find_version(transport, name, reference)
+    call = _Call(transport, name, reference, key_headers(request_key), needs_ids)
 
-    if images := _image_rows.find(rows, version, columns_read_by(version) if version else None):
+    if images := _image_rows.find(rows, version, columns_read_by(version) | kept if version else None):
         scored = _score_images(call, images)
     elif not isinstance(rows, pd.DataFrame):
         scored = _score_arrays(call, _instances.arrays_of(rows))
     elif version is None:
         scored = _score_frame(call, rows, len(rows))
-    elif arrays := _arrays_with_vectors(rows, version):
+    elif arrays := _arrays_with_vectors(rows, columns_read_by(version) | kept):
         scored = _score_arrays(call, arrays)
-    elif ids:
+    elif needs_ids:
         scored = _score_frame(call, rows, max(len(rows), 1))
     elif len(rows) and has_traffic_policy(transport, name, reference):
         scored = _score_frame_as_traffic(call, rows, version["signature"]["inputs"])
@@ -99,7 +106,6 @@ def predict(
         version = _find_version(transport, name, call.version)
 
     builder = PredictionFrame(version and version["signature"], _training_data(transport, version))
-    index = rows.index if isinstance(rows, pd.DataFrame | pd.Series) else None
     frame = _collect(scored, builder, index, errors, ids)
     frame.attrs["model"] = version["id"] if version else "@".join(filter(None, [name, call.version]))
     if call.prediction_id:
@@ -128,8 +134,7 @@ def _score_frame_as_traffic(call: _Call, frame: pd.DataFrame, inputs: list[Json]
         first = list(_score_arrays(call, {name: values[:count] for name, values in arrays.items()}))
     except InvalidInputError as error:
         # The route for tables converts more values, and can skip rows. The policy still chooses the version.
-        segments = [call.name] if call.reference is None else [call.name, "versions", call.reference]
-        path = "/v2/models/" + "/".join(quote(segment, safe="") for segment in segments)
+        path = _description_path(call.name, call.reference)
         call.version = call.transport.call("GET", path, read_json, headers=call.headers)["versions"][0]
 
         yield from _score_frame(call, frame, CHUNK_ROWS)
@@ -168,6 +173,28 @@ def _find_version(transport: Transport, name: str, reference: str | None) -> Jso
         return None
 
 
+def _may_have_kept_columns(frame: pd.DataFrame, reference: str | None, version: Json | None) -> bool:
+    # A request for a version number is not stored, and only a version that the cluster trained is retrained.
+    if len(frame) == 0 or (reference or "").isdecimal():
+        return False
+    return version is None or bool(version["lineage"].get("run"))
+
+
+def _description_path(name: str, reference: str | None) -> str:
+    segments = [name] if reference is None else [name, "versions", reference]
+    return "/v2/models/" + "/".join(quote(segment, safe="") for segment in segments)
+
+
+def _describe(transport: Transport, name: str, reference: str | None) -> Json:
+    """Returns the signature of the served version, which the role 'predictor' may read too."""
+    try:
+        found = transport.call("GET", _description_path(name, reference), read_json, headers={"Prefer": "signature"})
+    except (PermissionDeniedError, NotFoundError):
+        # The prediction itself reports these.
+        return {}
+    return found.get("signature") or {}
+
+
 def _training_data(transport: Transport, version: Json | None) -> Json | None:
     """The target column's kind is recorded only in the training dataset."""
     if version is None or not version["lineage"].get("run") or not version["lineage"].get("dataset"):
@@ -187,9 +214,8 @@ def columns_read_by(version: Json) -> set[str]:
     return wanted
 
 
-def _arrays_with_vectors(frame: pd.DataFrame, version: Json) -> _instances.Arrays | None:
+def _arrays_with_vectors(frame: pd.DataFrame, wanted: set[str]) -> _instances.Arrays | None:
     """Returns the model's columns if one of them holds vectors or tensors, which are sent as JSON."""
-    wanted = columns_read_by(version)
     columns = {
         name: values.to_numpy(object) for name, values in _frames.columns_of(frame[:1]).items() if name in wanted
     }

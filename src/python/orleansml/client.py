@@ -12,6 +12,7 @@ from .calls.labelings import LabelingCalls
 from .calls.learners import LearnerCalls
 from .calls.manual_labels import ManualLabelCalls
 from .calls.reports import ReportCalls
+from .calls.retraining import RetrainingCalls
 from .calls.training import TrainingCalls
 
 
@@ -27,6 +28,7 @@ class Client(
     LearnerCalls,
     ManualLabelCalls,
     ReportCalls,
+    RetrainingCalls,
     TrainingCalls,
 ):
     """A connection to a cluster. It is thread-safe and needs no closing.

@@ -43,7 +43,8 @@ class ModelCalls(TaskCalls):
         A traffic policy chooses one version for all rows; calls with the same `request_key` stay on one version of a
         split or canary. The result's `attrs` hold the version in `model` and, if the policy counted the call, the
         `prediction_id` of its first request. With `ids=True`, every row gets the columns `prediction_id` and
-        `prediction_row`, which `report_outcomes` needs.
+        `prediction_row`, which `report_outcomes` needs. A DataFrame's columns that continuous training stores, such as
+        its key, are sent too.
         """
         name, reference = _references.split(model_id(model))
         return _predictions.predict(self._transport, name, reference, rows, errors, request_key, ids)
@@ -58,6 +59,8 @@ class ModelCalls(TaskCalls):
         value: "_outcomes.Column | None" = None,
         spans: "_outcomes.Column | None" = None,
         query: "_outcomes.Column | None" = None,
+        key: "_outcomes.Column | None" = None,
+        unobservable: "_outcomes.Column | bool" = False,
         correct: bool = False,
     ) -> dict[str, int]:
         """Reports what happened to rows from `predict(..., ids=True)`, or from the output of `oml predict --file`.
@@ -68,11 +71,16 @@ class ModelCalls(TaskCalls):
         sequence with one element per row. Reporting a row again has no effect, unless `correct` is set: the
         outcome then replaces the earlier one, and counts as `corrected`.
 
+        With continuous training, `key` gives each row's value of the model's key column in place of a prediction ID.
+        `unobservable` marks all rows, or those where it is true, as never having an outcome; their labels are not sent.
+
         Returns the number of outcomes that were `joined` with their predictions, `counted` in an experiment,
         `repeated`, `unknown` or `late`, and of the rows that were `skipped` for lack of an ID or an outcome.
         """
         name, _ = _references.split(model_id(model))
-        fields = given(label=label, actual=actual, value=value, spans=spans, query=query)
+        fields = given(label=label, actual=actual, value=value, spans=spans, query=query, key=key)
+        if unobservable is not False:
+            fields["unobservable"] = [True] * len(predictions) if unobservable is True else unobservable
         return _outcomes.report(self._transport, name, predictions, fields, correct)
 
     def get_quality(self, name: str) -> pd.DataFrame:

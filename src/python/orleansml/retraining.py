@@ -1,0 +1,62 @@
+"""The state of a model's continuous training."""
+
+from ._display import Displayed
+from ._transport import Json
+
+
+class Retraining(Displayed):
+    """What a model's continuous training did last, and what it waits for."""
+
+    def __init__(self, raw: Json) -> None:
+        self.raw = raw
+        """The status as the HTTP API returned it."""
+
+    @property
+    def summary(self) -> str:
+        return str(self.raw["summary"])
+
+    @property
+    def continuous(self) -> bool:
+        """Whether continuous training is on."""
+        return self.raw.get("policy") is not None
+
+    @property
+    def running(self) -> bool:
+        """Whether a cycle is running or about to start."""
+        return bool(self.raw["isRunning"])
+
+    @property
+    def champion(self) -> int | None:
+        return self.raw.get("champion")
+
+    @property
+    def dataset(self) -> str:
+        """The dataset with the first training's rows, followed by the predictions that have outcomes."""
+        return str(self.raw["dataset"])
+
+    @property
+    def held_dataset(self) -> str:
+        """The dataset with the rows that are held back. It exists only while there are any."""
+        return str(self.raw["heldDataset"])
+
+    @property
+    def rows(self) -> int:
+        """The outcomes that are rows of `dataset`."""
+        return int(self.raw["rows"])
+
+    @property
+    def held_rows(self) -> int:
+        return int(self.raw["heldRows"])
+
+    @property
+    def pending_outcomes(self) -> int:
+        """The outcomes that the next cycle would turn into rows, counted up to 100,000."""
+        return int(self.raw["pendingOutcomes"])
+
+    @property
+    def unknown_outcomes(self) -> int:
+        """The reported outcomes whose prediction was unknown or too old."""
+        return int(self.raw["unknownOutcomes"])
+
+    def _title(self) -> str:
+        return f"{self.raw['model']}: {self.summary}"

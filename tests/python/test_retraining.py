@@ -1,0 +1,88 @@
+"""Continuous training from Python."""
+
+import uuid
+from datetime import timedelta
+
+import numpy as np
+import pandas as pd
+import pytest
+
+import orleansml
+
+
+def draw(count, first=0):
+    random = np.random.default_rng(first)
+    a, b = random.normal(size=(2, count))
+    late = np.where(a - b + random.normal(size=count) > 0, "late", "early")
+    return pd.DataFrame({"a": a, "b": b, "y": late, "order": first + np.arange(count)})
+
+
+@pytest.fixture
+def client(silo):
+    return orleansml.Client(silo.url, silo.key)
+
+
+@pytest.fixture
+def model(client):
+    name = f"retrained-{uuid.uuid4().hex[:8]}"
+    client.import_dataset(name, draw(500).drop(columns="order"))
+    config = {"model": name, "dataset": name, "model_type": "trees", "input_features": {"except": []}}
+    client.train(config | {"output_features": [{"name": "y", "type": "category"}]}, progress=False)
+    return name
+
+
+def test_settings_that_are_not_named_stay(client, model):
+    assert not client.get_retraining(model).continuous
+
+    client.retrain(model, continuous=True, key="order", keep="user", wait="2h", default_outcome="early")
+    assert not client.stop_retraining(model).continuous
+    status = client.retrain(model, continuous=True, wait=timedelta(days=1), default_outcome="", min_outcomes=70)
+
+    policy = status.raw["policy"]
+    named = [policy.get(name) for name in ("key", "keep", "waitSeconds", "defaultOutcome", "minOutcomes")]
+    assert named == ["order", ["user"], 86_400, None, 70]
+    assert repr(status).startswith(f"{model}: Last cycle")
+
+
+@pytest.mark.parametrize("role", ["admin", "predictor"])
+def test_outcomes_by_key_become_rows_unless_they_are_unobservable(silo, client, model, role):
+    client.retrain(model, continuous=True, key="order", keep=["user"], min_outcomes=10_000)
+    secret = silo.http("POST", "/api/v1/keys", {"name": model, "roles": [role]})[1]["secret"]
+    application = orleansml.Client(silo.url, secret)
+    # More rows than one JSON request takes.
+    rows = draw(2_100, first=1_000).assign(user=7.0, declined=lambda frame: frame.order % 10 == 0)
+
+    predicted = application.predict(model, rows.astype({"order": float}).set_index("order")[["a", "b", "user"]])
+    counts = application.report_outcomes(model, rows, key="order", label="y", unobservable="declined")
+    status = client.retrain(model)
+
+    assert list(predicted.index) == list(rows.order)
+    assert counts["unknown"] == counts["skipped"] == 0
+    stored = client.export_dataset(status.dataset).dropna(subset="prediction_id")
+    observed = rows[~rows.declined]
+    assert dict(zip(stored.order, stored.y)) == dict(zip(observed.order.astype(str), observed.y))
+    assert set(stored.user) == {"7"}
+    assert status.rows == len(observed)
+
+
+def test_a_missing_or_unknown_key_is_counted(client, model):
+    client.retrain(model, continuous=True, key="order")
+    client.predict(model, draw(2).drop(columns="y"))
+
+    with pytest.warns(orleansml.DataWarning):
+        counts = client.report_outcomes(model, pd.DataFrame({"order": [1, None, 9]}), key="order", unobservable=True)
+
+    assert (counts["skipped"], counts["unknown"]) == (1, 1)
+
+
+@pytest.mark.parametrize(
+    ("arguments", "message"),
+    [
+        ({"key": "order"}, "needs continuous=True"),
+        ({"continuous": True, "accept": True}, "not both"),
+        ({"continuous": True, "wait": "soon"}, "expected a duration"),
+    ],
+)
+def test_invalid_arguments_are_rejected(client, arguments, message):
+    with pytest.raises(orleansml.InvalidInputError, match=message):
+        client.retrain("anything", **arguments)
