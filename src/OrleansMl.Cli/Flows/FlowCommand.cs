@@ -38,6 +38,18 @@ internal static class FlowCommand
                 FlowText.Show
             ),
             One.Shows(
+                "print",
+                "Print a flow's definition, which 'oml flow create' accepts after an edit.",
+                (session, name) => session.Client.Flows.GetAsync(name, session.Stopping),
+                (session, flow) =>
+                {
+                    foreach (
+                        var line in flow.Document.TrimEnd().ReplaceLineEndings("\n").Split('\n')
+                    )
+                        session.Line(line);
+                }
+            ),
+            One.Shows(
                 "next",
                 "Show upcoming runs with their times and triggers.",
                 (session, name) => session.Client.Flows.GetAsync(name, session.Stopping),

@@ -82,7 +82,7 @@ internal static class RetrainCommand
             session.Result(current, $"{name}: {current.Summary}");
             if (session.Get(continuous))
                 session.Note(
-                    $"Predictions with outcomes become rows of the dataset '{current.Dataset}'. 'oml flow show {current.Flow}' prints the flow."
+                    $"Predictions with outcomes become rows of the dataset '{current.Dataset}'. 'oml flow print {current.Flow}' prints the flow."
                 );
             return hasFailed ? ExitCodes.Failed : ExitCodes.Done;
         });

@@ -16,6 +16,9 @@ public sealed record Incident(
     /// <summary>Whether sound data practically never looks like this. Other incidents may be natural, so their effect decides.</summary>
     public bool IsCertain { get; init; }
 
+    /// <summary>The description with its final punctuation.</summary>
+    public string Sentence => Description.EndsWith('?') ? Description : $"{Description}.";
+
     /// <summary>The value that gives the fault away, such as the placeholder; null if there is none.</summary>
     public double? Value { get; init; }
 

@@ -6,6 +6,7 @@ namespace OrleansMl.Core.Retraining;
 public sealed record HoldReason(string Cause, string Message)
 {
     public const string RolledBack = "rolled_back";
+    public const string UnknownLabels = "unknown_labels";
 
     /// <summary>Whether sound rows practically never look like this.</summary>
     internal bool IsCertain { get; init; } = true;

@@ -69,7 +69,7 @@ public sealed class InputScreen
             .OrderBy(incident => !incident.IsCertain)
             .Select(incident => new HoldReason(
                 InputAlerts.NameOf(incident.Cause),
-                $"{incident.Description}."
+                incident.Sentence
             )
             {
                 IsCertain = incident.IsCertain,

@@ -79,7 +79,7 @@ internal sealed class LabelScreen(
             new OutcomeBlock(default, default, sums),
             isLossHigh
         );
-        if (found is var (cause, message) && cause is not "unknown_labels")
+        if (found is var (cause, message) && cause is not HoldReason.UnknownLabels)
             return new(cause, message)
             {
                 IsCertain =
@@ -177,7 +177,7 @@ internal sealed class LabelScreen(
             .ToDictionary(
                 each => each.Key,
                 each => new HoldReason(
-                    "unknown_labels",
+                    HoldReason.UnknownLabels,
                     $"Their label '{each.Key}' is no class of the model."
                 )
             );

@@ -97,7 +97,7 @@ public sealed class OutcomeScreen(
         );
 
         bool IsAccepted(HoldReason? reason) =>
-            reason?.Subjects.Any(memory.Accepted.Contains) == true;
+            reason?.Subjects.Any(memory.Accepted.Contains) == true && task.CanLearn(reason.Cause);
     }
 
     private static double LossOf(RetrainedTask task, OutcomeRow row)

@@ -46,16 +46,14 @@ public sealed class RetrainedTask
     public IReadOnlyList<string> Classes =>
         Version.Signature.ClassLabels is [_, ..] named ? named : ["false", "true"];
 
+    /// <summary>Checks whether outcomes can update a version.</summary>
+    public static bool CanUpdate(ModelVersionSnapshot version) =>
+        Read(version) is { } task && FindObstacle(task) is null;
+
     /// <exception cref="InvalidInputException">Outcomes cannot update the version. The message says why.</exception>
     public static RetrainedTask Of(ModelVersionSnapshot version)
     {
-        if (
-            version.Lineage is not { Config: { } yaml, Dataset: not null, Bundle: null }
-            || !TrainingConfigParser.TryParse(yaml, out var config, out _)
-        )
-            throw Reject("it was not trained on a dataset of this cluster");
-
-        var task = new RetrainedTask(version, config, new LiveTask(version));
+        var task = Read(version) ?? throw Reject("it was not trained on a dataset of this cluster");
         return FindObstacle(task) is { } obstacle ? throw Reject(obstacle) : task;
 
         InvalidInputException Reject(string reason) =>
@@ -64,11 +62,20 @@ public sealed class RetrainedTask
             );
     }
 
+    /// <summary>Checks whether the model could learn rows that were held back for a cause. A binary one cannot gain a class.</summary>
+    public bool CanLearn(string? cause) => !(IsBinary && cause is HoldReason.UnknownLabels);
+
     /// <summary>Returns a label as the model spells it, or as it is if it matches no class.</summary>
     public string? SpellLabel(OutcomeRow row) =>
         row.Truth?.AsText() is { } text && IsClassifier
             ? row.Prediction.Value.MatchClass(text)
             : row.Truth?.AsNumber()?.ToString("R", CultureInfo.InvariantCulture);
+
+    private static RetrainedTask? Read(ModelVersionSnapshot version) =>
+        version.Lineage is { Config: { } yaml, Dataset: not null, Bundle: null }
+        && TrainingConfigParser.TryParse(yaml, out var config, out _)
+            ? new(version, config, new LiveTask(version))
+            : null;
 
     private static string? FindObstacle(RetrainedTask task)
     {

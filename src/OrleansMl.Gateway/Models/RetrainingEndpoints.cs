@@ -25,20 +25,20 @@ internal static class RetrainingEndpoints
             .WithSummary("Show what a model's continuous training did last, and what it waits for");
         retraining
             .MapPut("/{model}/retraining", StartAsync)
-            .Needs(Permission.Operate, ModelScope.None)
+            .Needs(OperationAccess.StartRetraining)
             .Audited("model.retraining.start", "model", "model")
             .WithName("startModelRetraining")
             .WithSummary("Turn continuous training on, or change its settings")
             .Accepts<RetrainingPolicy>("application/json");
         retraining
             .MapDelete("/{model}/retraining", StopAsync)
-            .Needs(Permission.Operate, ModelScope.Route)
+            .Needs(OperationAccess.ControlRetraining)
             .Audited("model.retraining.stop", "model", "model")
             .WithName("stopModelRetraining")
             .WithSummary("Turn continuous training off");
         retraining
             .MapPost("/{model}/retraining/runs", RunAsync)
-            .Needs(Permission.Operate, ModelScope.Route)
+            .Needs(OperationAccess.ControlRetraining)
             .Audited("model.retraining.run", "model", "model")
             .WithName("retrainModel")
             .WithSummary("Start a cycle of continuous training on all acknowledged outcomes")

@@ -232,6 +232,7 @@ public sealed class PromoteWork(
             Warnings = check.Warnings,
             IsLasting = !check.IsPassed,
         };
+        found = await FruitlessRetraining.WarnAsync(grains, found, stop);
         if (found.IsPromoted && change is not null)
             found = Promotions.AddToReason(found, change) with
             {

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
@@ -59,6 +60,9 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
         var main = reasons.GroupBy(reason => reason.Cause).MaxBy(same => same.Count())!.First();
         var finding = $"Held back {Plurals.Count(reasons.Count, "row")}. {main.Message}";
         var subjects = reasons.SelectMany(reason => reason.Subjects).Distinct().ToList();
+        var advice = cycle.Champion.CanLearn(main.Cause)
+            ? $"If the rows are right, run 'oml model retrain {cycle.Model} --accept'."
+            : "Report their outcomes again as corrections.";
         var now = time.GetUtcNow();
         return (await cycles.ChangeAsync(cycle, Record, cancellationToken), finding);
 
@@ -103,7 +107,7 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
                     Value = alert.Value + reasons.Count,
                     Until = now,
                     Message = Invariant(
-                        $"Continuous training holds back {Plurals.Count((long)alert.Value + reasons.Count, "row")} in the dataset '{cycle.HeldDataset}'. {main.Message} If the rows are right, run 'oml model retrain {cycle.Model} --accept'."
+                        $"Continuous training holds back {Plurals.Count((long)alert.Value + reasons.Count, "row")} in the dataset '{cycle.HeldDataset}'. {main.Message} {advice}"
                     ),
                 },
             };
@@ -163,27 +167,37 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
         var parts = ShardPart
             .Of(held)
             .ToLookup(part => part.Shard.SinceVersion >= incident?.FirstVersion);
-        if (await ReadMissingAsync(parts[true], rows, cancellationToken) is [_, ..] batches)
+        List<DatasetBatch> batches =
+        [
+            .. (await ReadMissingAsync(parts[true], rows, cancellationToken))
+                .Select(batch => Select(batch, isLearnable: true))
+                .Where(batch => batch.Rows > 0)
+                .Select(batch => OutcomeBatches.Project(batch, held!.Schema, rows.Schema)),
+        ];
+        if (batches.Count > 0)
             rows = await datasets.AppendAsync(
                 cycle.Dataset,
                 cycle.Model,
                 rows,
                 rows.Schema,
-                batches.ConvertAll(batch =>
-                    OutcomeBatches.Project(batch, held!.Schema, rows.Schema)
-                ),
+                batches,
                 cancellationToken
             );
-        if (parts.Contains(true))
-            await datasets.RewriteAsync(
+
+        var left = parts[true]
+            .Select(part => part with { Change = batch => Select(batch, isLearnable: false) });
+        var remaining = parts.Contains(true)
+            ? await datasets.RewriteAsync(
                 cycle.HeldDataset,
                 cycle.Model,
                 held,
                 held!.Schema,
-                [.. parts[false]],
+                [.. parts[false], .. left],
                 cancellationToken
-            );
-
+            )
+            : held;
+        var refused = (remaining?.Rows ?? 0) - parts[false].Sum(part => part.Shard.Rows);
+        var accepted = parts[true].Sum(part => part.Shard.Rows) - refused;
         cycle = await cycles.ChangeAsync(
             cycle,
             state =>
@@ -202,8 +216,27 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
         return (
             cycle,
             rows,
-            $"Accepted {Plurals.Count(parts[true].Sum(part => part.Shard.Rows), "held row")}."
+            $"Accepted {Plurals.Count(accepted, "held row")}."
+                + (
+                    refused > 0
+                        ? $" Left {Plurals.Count(refused, "row")} whose labels the model cannot learn; correct their outcomes."
+                        : ""
+                )
         );
+
+        DatasetBatch Select(DatasetBatch batch, bool isLearnable)
+        {
+            var schema = held!.Schema;
+            var label = OutcomeColumns.IndexOf(schema, cycle.Champion.Label);
+            var causes = batch
+                .Columns[OutcomeColumns.IndexOf(schema, OutcomeColumns.Cause.Name)]
+                .Texts!;
+            return BatchRows.Where(batch, schema, row => CanLearn(row) == isLearnable);
+
+            bool CanLearn(int row) =>
+                cycle.Champion.CanLearn(causes[row])
+                && RowId.TextOf(schema[label], batch.Columns[label], row) is not null;
+        }
     }
 
     private async Task<List<DatasetBatch>> ReadMissingAsync(

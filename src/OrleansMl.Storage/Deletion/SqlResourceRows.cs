@@ -2,10 +2,12 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.History;
 using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Tracking.Mirroring;
 using OrleansMl.Storage.Events;
 using OrleansMl.Storage.Operations;
+using OrleansMl.Storage.Serving;
 
 namespace OrleansMl.Storage.Deletion;
 
@@ -27,15 +29,25 @@ internal sealed class SqlResourceRows(Database database, ITrackingRetention trac
     // The trash decides when a run is purged, so the deletion time must never expire.
     private const string Never = "9223372036854775807";
 
+    private const string OfVersion = "model IN (@name, @hidden) AND version = @version";
+    private const string Predictions = "oml_quality_prediction";
+    private const string Sums = "oml_quality_sums";
+    private const string Retraining = "oml_retraining";
+
     private static readonly string[] OutcomeTables =
     [
         "oml_feedback",
         "oml_feedback_tally",
-        "oml_quality_prediction",
         "oml_quality_window",
         "oml_quality_experiment",
-        "oml_quality_sums",
-        "oml_retraining",
+    ];
+
+    // With continuous training, outcomes arrive after their version was pruned, and alerts judge all versions as one series.
+    private static readonly string[] PurgeVersion =
+    [
+        .. DeleteFrom([.. OutcomeTables, "oml_registered_version"], OfVersion),
+        $"DELETE FROM {Predictions} WHERE {OfVersion} AND row_state IS NULL",
+        $"DELETE FROM {Sums} WHERE {OfVersion} AND NOT (kind = '{QualitySumsRow.NameOf(SumsKind.Prediction)}' AND EXISTS (SELECT 1 FROM {Retraining} WHERE model = @name))",
     ];
 
     public Task TrashAsync(ResourceRef resource, CancellationToken cancellationToken) =>
@@ -127,10 +139,7 @@ internal sealed class SqlResourceRows(Database database, ITrackingRetention trac
             resource,
             resource.Kind switch
             {
-                DeletionKinds.Model when resource.Version() is not null => DeleteFrom(
-                    [.. OutcomeTables, "oml_registered_version"],
-                    "model IN (@name, @hidden) AND version = @version"
-                ),
+                DeletionKinds.Model when resource.Version() is not null => PurgeVersion,
                 DeletionKinds.Model => DeleteFrom(["oml_registered_model"], "model = @hidden"),
                 DeletionKinds.Run => DeleteFrom(
                     ["oml_metric_point", "oml_training_fence"],
@@ -168,7 +177,7 @@ internal sealed class SqlResourceRows(Database database, ITrackingRetention trac
         RunAsync(
             new(DeletionKinds.Model, model),
             [
-                .. DeleteFrom(OutcomeTables, "model = @name"),
+                .. DeleteFrom([.. OutcomeTables, Predictions, Sums, Retraining], "model = @name"),
                 .. DeleteHistory($"{(int)HistoryScope.Model}, {(int)HistoryScope.Inputs}"),
             ],
             cancellationToken

@@ -25,6 +25,7 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("oml-typed-");
     private IHost? _host;
     private bool _isTracking;
+    private TypedLoop? _loop;
 
     /// <summary>The rows to predict, none of which was trained on.</summary>
     public static TypedRow[] Rows { get; } = TypedRow.Generate(10_000, seed: 2);
@@ -68,6 +69,13 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
             );
     }
 
+    /// <summary>Turns continuous training on. Rounds with outcomes then last until those are rows, and the cycles have ended.</summary>
+    public Task StartLoopAsync(bool isDurable, CancellationToken cancellationToken)
+    {
+        _loop ??= new TypedLoop(Get<IGrainFactory>(), Model);
+        return _loop.StartAsync(isDurable, cancellationToken);
+    }
+
     public async Task<Stream> OpenModelAsync(CancellationToken cancellationToken)
     {
         var version = await Get<IGrainFactory>()
@@ -84,7 +92,7 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        if (work is TypedWork.Tracked && !_isTracking)
+        if (work is TypedWork.Tracked or TypedWork.Both && !_isTracking)
             await StartTrackingAsync(cancellationToken);
 
         var grain = Get<IGrainFactory>().GetGrain<ITypedBenchGrain>(Model);
@@ -95,10 +103,19 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
 
         if (work is not TypedWork.Outcomes)
             Accuracy = (double)await grain.PredictAsync(count) / count;
-        else if (await grain.ReportAsync(count, Callers) is var accepted && accepted != count)
-            throw new InvalidOperationException($"{accepted} of {count} outcomes were accepted.");
-        if (work is TypedWork.Tracked)
+
+        if (work is TypedWork.Tracked or TypedWork.Both)
             await WaitUntilStoredAsync(count, since, cancellationToken);
+
+        if (
+            work is TypedWork.Outcomes or TypedWork.Both
+            && await grain.ReportAsync(count, Callers) is var accepted
+            && accepted != count
+        )
+            throw new InvalidOperationException($"{accepted} of {count} outcomes were accepted.");
+
+        if (_loop is not null && work is TypedWork.Both)
+            await _loop.WaitForRowsAsync(count, cancellationToken);
 
         return new TypedCost(
             (Environment.CpuUsage.TotalTime - own).TotalMicroseconds / count,

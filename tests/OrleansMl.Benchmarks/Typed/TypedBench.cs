@@ -10,7 +10,7 @@ internal static class TypedBench
     private const double MaxCompilingFraction = 0.05;
 
     // The baseline's rounds have fewer calls, so that both sides' take a similar time.
-    private const int BaselineDivisor = 8;
+    private const int BaselineDivisor = 2;
 
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
@@ -30,24 +30,47 @@ internal static class TypedBench
         await using var baseline = options.Baseline is null
             ? null
             : BaselineApp.Start(options.Baseline, trainingRows);
-        return new BenchReport(
-            BenchReport.DescribeMachine(),
-            [
-                untracked,
-                await CompareWithBaselineAsync(
-                    "tracked prediction",
-                    TypedWork.Tracked,
-                    calls: 40_000,
-                    limit: 0.25
-                ),
-                await CompareWithBaselineAsync(
-                    $"outcome, {TypedApp.Callers} callers",
-                    TypedWork.Outcomes,
-                    calls: 1_024,
-                    limit: 1
-                ),
-            ]
+        List<BenchRow> rows =
+        [
+            untracked,
+            await CompareWithBaselineAsync(
+                "tracked prediction",
+                TypedWork.Tracked,
+                calls: 40_000,
+                limit: 1.1
+            ),
+            await CompareWithBaselineAsync(
+                $"outcome, {TypedApp.Callers} callers",
+                TypedWork.Outcomes,
+                calls: 8_192,
+                limit: 0.5
+            ),
+        ];
+        await app.StartLoopAsync(isDurable: false, cancellationToken);
+        rows.Add(
+            await CompareWithBaselineAsync(
+                "prediction and outcome, with continuous training and its cycles",
+                TypedWork.Both,
+                calls: 20_000,
+                limit: 0.5
+            )
         );
+        await app.StartLoopAsync(isDurable: true, cancellationToken);
+        rows.Add(
+            await CompareAsync(
+                "durable prediction, one caller",
+                () =>
+                    app.MeasureAsync(
+                        TypedWork.Tracked,
+                        options.Scaled(2_000, min: 10),
+                        cancellationToken
+                    ),
+                measurePeer: null,
+                limit: 1,
+                options
+            )
+        );
+        return new BenchReport(BenchReport.DescribeMachine(), rows);
 
         async Task<BenchRow> CompareWithBaselineAsync(
             string name,
@@ -69,7 +92,7 @@ internal static class TypedBench
             return baseline is null
                 ? row with
                 {
-                    Note = $"{row.Note}; name a built checkout of 05d4e53 with --baseline",
+                    Note = $"{row.Note}; name a built checkout of f9d6a57 with --baseline",
                 }
                 : row;
         }

@@ -6,4 +6,7 @@ internal enum TypedWork
     Untracked,
     Tracked,
     Outcomes,
+
+    /// <summary>Tracked predictions, and then the outcome of each.</summary>
+    Both,
 }

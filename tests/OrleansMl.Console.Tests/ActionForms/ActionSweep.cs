@@ -27,6 +27,8 @@ public sealed class ActionSweep(SweepSite site, Browser browser)
             new("models/{p}.rolling/canary"),
             new("models/{p}.rolling/end-canary?reason={typed}", "typed"),
             new("models/{p}.rolling/monitoring"),
+            new("models/{p}.rolling/retraining?key={typed}", "typed"),
+            new("models/{p}.rolling/retrain"),
             new("models/{p}.rolling/publish"),
             new("new-federated-job?start={p}.model"),
             new("enroll-devices"),

@@ -417,4 +417,9 @@ internal sealed class WorldWatchGrain(ClusterWorld world) : Grain, IModelWatchGr
     public Task<IReadOnlyList<AlertSnapshot>> GetTriggersAsync(
         CancellationToken cancellationToken
     ) => throw new NotSupportedException("Only flows read triggers.");
+
+    public Task SetRetrainingAlertsAsync(
+        IReadOnlyList<AlertSnapshot> alerts,
+        CancellationToken cancellationToken
+    ) => throw new NotSupportedException("Only cycles set these alerts.");
 }

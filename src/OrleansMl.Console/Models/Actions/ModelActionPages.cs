@@ -19,6 +19,8 @@ internal static class ModelActionPages
         MapForm("end-canary", OperationAccess.ControlCanary, CanaryForms.EndAsync);
         MapForm("publish", OperationAccess.PublishToDevices, PublishForm.DescribeAsync);
         MapForm("monitoring", OperationAccess.SetServingPolicy, MonitoringForm.DescribeAsync);
+        MapForm("retraining", OperationAccess.StartRetraining, RetrainingForms.ConfigureAsync);
+        MapForm("retrain", OperationAccess.ControlRetraining, RetrainingForms.ControlAsync);
 
         void MapForm(
             string name,

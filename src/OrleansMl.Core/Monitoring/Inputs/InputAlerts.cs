@@ -73,10 +73,7 @@ public sealed class InputAlerts(VersionProfile profile, WatchPolicy policy)
         DateTimeOffset now
     )
     {
-        List<string> sentences =
-        [
-            fault.Description.EndsWith('?') ? fault.Description : $"{fault.Description}.",
-        ];
+        List<string> sentences = [fault.Sentence];
         var others = fault
             .Columns.Skip(1)
             .Distinct()

@@ -495,6 +495,6 @@ internal static class AccessTable
 
     public static IReadOnlyList<Entrance> Entrances { get; } =
         Entrance.ParseTable(
-            $"{Text}\n\n{ClusterAdminAccess.Text}\n\n{AppGrainAccess.Text}\n\n{PublicationAccess.Text}"
+            $"{Text}\n\n{ClusterAdminAccess.Text}\n\n{AppGrainAccess.Text}\n\n{PublicationAccess.Text}\n\n{RetrainingAccess.Text}"
         );
 }

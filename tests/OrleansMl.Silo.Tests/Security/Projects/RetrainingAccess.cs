@@ -1,0 +1,21 @@
+namespace OrleansMl.Silo.Tests.Security.Projects;
+
+/// <summary>The entrances of the <see cref="AccessTable"/> that control continuous training.</summary>
+internal static class RetrainingAccess
+{
+    public const string Text = """
+        reader trainer operator admin | own
+        GET /api/v1/models/{model}/retraining
+        IModelRetrainingGrain.GetAsync
+
+        operator admin | own
+        DELETE /api/v1/models/{model}/retraining
+        POST /api/v1/models/{model}/retraining/runs
+        IModelRetrainingGrain.StopAsync
+        IModelRetrainingGrain.RunAsync
+
+        operator admin | own | all models
+        PUT /api/v1/models/{model}/retraining
+        IModelRetrainingGrain.StartAsync
+        """;
+}
