@@ -14,6 +14,7 @@ from bench_increments.tables import POSITION, TARGET, Table
 from bench_monitoring.faults import Fault
 
 import orleansml
+from orleansml._predictions import columns_read_by
 
 from ..api import Api
 from ..cluster import Cluster
@@ -84,6 +85,7 @@ class Replay:
         self._costs = Costs(setup.cluster, setup.operator) if setup.options.cycles else None
         self._has_default = bool(setup.options.positives or setup.options.block)
         self._columns = table.inputs + [KEY] * setup.options.positives + [PERSON] * setup.options.erase
+        self._dropped: list[str] = []
         self._served: list[pd.DataFrame] = []
         self._predicted: list[np.ndarray] = []
         self._erased = f"{model}-person-0"
@@ -120,7 +122,10 @@ class Replay:
             "input_features": {"except": kept},
             "output_features": [{"name": TARGET, "type": "category" if self.table.classes else "number"}],
         }
-        self._setup.client.train(config, progress=False)
+        version = self._setup.client.get_model(self._setup.client.train(config, progress=False))
+        self._dropped = [name for name in self.table.inputs if name not in columns_read_by(version.raw)]
+        if self._dropped:
+            self.notes.append(f"not compared, because the first training dropped them: {', '.join(self._dropped)}")
 
     def _choose_policy(self) -> dict[str, Any]:
         options, policy = self._options, {}
@@ -218,7 +223,8 @@ class Replay:
         names = [status["dataset"], status["heldDataset"]][: 2 if status["heldRows"] else 1]
         everything = pd.concat([client.export_dataset(name) for name in names], ignore_index=True)
         stored = everything.dropna(subset=IDS[0])
-        self.failures += loop.errors + find_wrong_rows(self._application.batches, stored, [*self._columns, TARGET])
+        compared = [name for name in [*self._columns, TARGET] if name not in self._dropped]
+        self.failures += loop.errors + find_wrong_rows(self._application.batches, stored, compared)
         if len(stored) != status["rows"] + status["heldRows"] or status["pendingOutcomes"]:
             self.failures.append(f"the datasets have {len(stored):,} outcome rows, but the status is {status}")
 
