@@ -14,9 +14,9 @@ save_csv(flights[all_flights$month <= 10, ], "flights.csv")
 save_csv(flights[all_flights$month > 10, ], "flights-later.csv")
 
 dir.create("months", showWarnings = FALSE)
-for (month in 1:12) save_csv(flights[all_flights$month == month, ], sprintf("months/2013-%02d.csv", month))
+for (month in 11:12) save_csv(flights[all_flights$month == month, ], sprintf("months/2013-%02d.csv", month))
 
-# A planted fault for validation to find: December's flights again, dated a month later, with distances in kilometres.
+# A planted fault for continuous training to hold back: December's flights again, dated a month later, with distances in kilometres.
 faulty <- flights[all_flights$month == 12, ]
 faulty$time_hour <- in_utc(all_flights$time_hour[all_flights$month == 12] + 31 * 86400)
 faulty$distance <- round(faulty$distance * 1.609344)

@@ -11,6 +11,9 @@ public sealed record HoldReason(string Cause, string Message)
     /// <summary>Whether sound rows practically never look like this.</summary>
     internal bool IsCertain { get; init; } = true;
 
+    /// <summary>Whether a new season or a storm looks like this too, which also raises the loss.</summary>
+    internal bool ResemblesDrift { get; init; }
+
     /// <summary>The columns at fault; empty if the labels are.</summary>
     public IReadOnlyList<string> Inputs { get; init; } = [];
 

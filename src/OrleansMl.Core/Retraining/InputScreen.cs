@@ -64,7 +64,12 @@ public sealed class InputScreen
         return _findings
             .Incidents.Where(incident =>
                 incident.IsCertain
-                || incident.Cause is not (IncidentCause.Jump or IncidentCause.NewCategories)
+                || incident.Cause
+                    is not (
+                        IncidentCause.Jump
+                        or IncidentCause.NewCategories
+                        or IncidentCause.MissingValues
+                    )
             )
             .OrderBy(incident => !incident.IsCertain)
             .Select(incident => new HoldReason(
@@ -73,6 +78,8 @@ public sealed class InputScreen
             )
             {
                 IsCertain = incident.IsCertain,
+                ResemblesDrift =
+                    incident.Cause is IncidentCause.UnitChange or IncidentCause.LostRelation,
                 Inputs = [.. incident.Columns.Select(column => _plan.Inputs[column].Column.Name)],
             });
     }

@@ -30,6 +30,9 @@ internal sealed class LabelScreen(
     private const int MinRunRows = 30;
     private const int MaxRuns = 16;
 
+    // So few rows before or after a run are no evidence that the fault began or ended there.
+    private const int EdgeRows = 10;
+
     private const double MirroredCorrelation = -0.5;
     private const double MinConfidence = 0.6;
 
@@ -194,6 +197,9 @@ internal sealed class LabelScreen(
             var (start, end, sum) = RowRuns.FindLargest(evidence);
             if (sum < MinRunEvidence)
                 return;
+
+            start = start < EdgeRows ? 0 : start;
+            end = rows.Count - end < EdgeRows ? rows.Count : end;
 
             if (CheckBlock([.. rows.Take(start..end)], isLossHigh: false) is { } reason)
                 Array.Fill(reasons, reason, start, end - start);

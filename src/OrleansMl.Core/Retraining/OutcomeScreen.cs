@@ -27,6 +27,7 @@ public sealed class OutcomeScreen(
     // Multiples of the usual RMSE or log loss.
     private const double HarmfulLoss = 1.1;
     private const double HighLoss = 1.25;
+    private const double ExtremeLoss = 2;
 
     // One impossible outcome must not decide a block's log loss.
     private const double MaxLogLoss = 7;
@@ -61,10 +62,12 @@ public sealed class OutcomeScreen(
             var loss = open.Count == 0 ? 0 : Pool(open.Average(row => _losses[row]));
             var usual = FindUsualLoss(losses.TakeLast(KeptLosses)) ?? FindTestLoss();
             var isHigh = loss > HighLoss * usual;
+            var isExtreme =
+                loss > ExtremeLoss * usual && losses.TakeLast(KeptLosses).All(each => loss > each);
             var suspects = (inputs?.Check(start, end) ?? [])
                 .Append(_labels.CheckBlock(open.ConvertAll(row => rows[row]), isHigh))
                 .OfType<HoldReason>()
-                .Where(reason => reason.IsCertain || isHigh)
+                .Where(reason => reason.IsCertain || (reason.ResemblesDrift ? isExtreme : isHigh))
                 .ToList();
             subjects.UnionWith(suspects.SelectMany(reason => reason.Subjects));
             suspectRows = suspects.Count == 0 ? 0 : suspectRows + end - start;

@@ -5,7 +5,7 @@ using static System.FormattableString;
 
 namespace OrleansMl.Services.Comparisons;
 
-/// <summary>Notices a model that is retrained on a growing dataset again and again, while its old version keeps the alias.</summary>
+/// <summary>Notices a model that is retrained repeatedly on a growing dataset, while its old version keeps the alias.</summary>
 internal static class FruitlessRetraining
 {
     private const int MinVersions = 3;

@@ -196,8 +196,8 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
                 cancellationToken
             )
             : held;
-        var refused = (remaining?.Rows ?? 0) - parts[false].Sum(part => part.Shard.Rows);
-        var accepted = parts[true].Sum(part => part.Shard.Rows) - refused;
+        var unlearnable = (remaining?.Rows ?? 0) - parts[false].Sum(part => part.Shard.Rows);
+        var accepted = parts[true].Sum(part => part.Shard.Rows) - unlearnable;
         cycle = await cycles.ChangeAsync(
             cycle,
             state =>
@@ -218,8 +218,8 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
             rows,
             $"Accepted {Plurals.Count(accepted, "held row")}."
                 + (
-                    refused > 0
-                        ? $" Left {Plurals.Count(refused, "row")} whose labels the model cannot learn; correct their outcomes."
+                    unlearnable > 0
+                        ? $" Left {Plurals.Count(unlearnable, "row")} whose labels the model cannot learn; correct their outcomes."
                         : ""
                 )
         );

@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Cases.Tests.Documentation;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Retraining;
 
 namespace OrleansMl.Benchmarks.Projects;
 
@@ -65,7 +65,7 @@ internal static class ProjectsBench
                 )
             );
             if (name == "flights")
-                rows.AddRange(await CheckFlowAsync(shell, output, cancellationToken));
+                rows.AddRange(await CheckOutcomesAsync(shell, cancellationToken));
         }
         return new BenchReport(BenchReport.DescribeMachine(), rows);
     }
@@ -84,9 +84,12 @@ internal static class ProjectsBench
             $"{TutorialShell.Quote(python)} {TutorialShell.Quote(script)} {project}",
             cancellationToken
         );
+
+        // The later versions of the flights' model are updates that have learned the later rows.
+        var reference = project == "flights" ? "1" : "latest";
         var version = await ReadAsync<ModelVersionSnapshot>(
             shell,
-            $"oml model show {model}@latest --json",
+            $"oml model show {model}@{reference} --json",
             cancellationToken
         );
 
@@ -120,47 +123,45 @@ internal static class ProjectsBench
         ];
     }
 
-    /// <summary>The tutorial fails if a healthy month is blocked, so only the row count and the planted fault remain to be checked.</summary>
-    private static async Task<BenchRow[]> CheckFlowAsync(
+    /// <summary>Each replayed flight must be one row, and the last cycle must hold the planted fault back.</summary>
+    private static async Task<BenchRow[]> CheckOutcomesAsync(
         TutorialShell shell,
-        string output,
         CancellationToken cancellationToken
     )
     {
-        var dataset = await ReadAsync<DatasetManifest>(
+        var status = await ReadAsync<RetrainingStatus>(
             shell,
-            "oml dataset show flights-monthly@12 --json",
+            "oml model retrain flights-late --status --json",
             cancellationToken
         );
-        var expected = Directory
-            .GetFiles(Path.Combine(shell.Folder, "months"))
-            .Sum(file => File.ReadLines(file).Count() - 1);
-
-        var lastRun = output[output.LastIndexOf("flights-monthly@12", StringComparison.Ordinal)..];
-        var isBlocked =
-            lastRun.Contains("the month was blocked", StringComparison.Ordinal)
-            && lastRun.Contains("'distance'", StringComparison.Ordinal);
+        var rows = status.Rows + status.HeldRows;
+        var expected = CountRows("flights-later.csv") + CountRows("kilometres.csv");
+        var isHeld =
+            status.Summary.Contains("'distance'", StringComparison.Ordinal)
+            && !status.Summary.Contains("Added", StringComparison.Ordinal);
         return
         [
             new(
-                "flights: rows after 12 monthly runs",
+                "flights: rows of outcomes",
                 "rows",
-                dataset.Rows,
+                rows,
                 expected,
                 null,
                 "equal",
-                dataset.Rows == expected
+                rows == expected
             ),
             new(
-                "flights: planted unit change blocked",
+                "flights: planted unit change held back",
                 "months",
-                isBlocked ? 1 : 0,
+                isHeld ? 1 : 0,
                 null,
                 null,
                 "1",
-                isBlocked
+                isHeld
             ),
         ];
+
+        int CountRows(string file) => File.ReadLines(Path.Combine(shell.Folder, file)).Count() - 1;
     }
 
     private static async Task<T> ReadAsync<T>(

@@ -29,13 +29,10 @@ internal sealed class TutorialShell(string root, string program) : IAsyncDisposa
             Path.Combine(root, "examples")
         );
         var digest = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Key)));
-        var up = ReadBlocks("flight-delays.md")
-            .Single(StartsSilo)
-            .Trim()
-            .Replace(" -- ", " --json -- ", StringComparison.Ordinal);
+        var up = ReadBlocks("flight-delays.md").Single(StartsSilo).Trim();
 
         using var ready = JsonDocument.Parse(
-            await RunAsync($"{up} --Security:ApiKeys root:{digest}", cancellationToken)
+            await RunAsync($"{up} --json -- --Security:ApiKeys root:{digest}", cancellationToken)
         );
         _url = ready.RootElement.GetProperty("url").GetString()!;
     }

@@ -10,7 +10,7 @@ internal sealed class TutorialTables(string folder)
     public void Write()
     {
         var visibility = Enumerable
-            .Range(0, 3 * HoursPerMonth)
+            .Range(0, 4 * HoursPerMonth)
             .Select(_ => _random.Next(11))
             .ToArray();
         Save(
@@ -28,9 +28,9 @@ internal sealed class TutorialTables(string folder)
         Directory.CreateDirectory(Path.Combine(folder, "months"));
         SaveFlights("flights.csv", 0, 1, visibility);
         SaveFlights("flights-later.csv", 1, 1, visibility);
-        SaveFlights("months/2013-01.csv", 0, 1, visibility);
-        SaveFlights("months/2013-02.csv", 1, 1, visibility);
-        SaveFlights("kilometres.csv", 2, 1.609344, visibility);
+        SaveFlights("months/2013-11.csv", 1, 1, visibility);
+        SaveFlights("months/2013-12.csv", 2, 1, visibility);
+        SaveFlights("kilometres.csv", 3, 1.609344, visibility);
 
         Save("visits.csv", "patient,bili,died", Enumerable.Range(0, 400).Select(Visit));
         Save("visits-later.csv", "patient,bili,died", Enumerable.Range(400, 100).Select(Visit));

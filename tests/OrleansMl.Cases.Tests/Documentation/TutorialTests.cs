@@ -19,11 +19,7 @@ public sealed partial class TutorialTests
 
         var flights = await RunAsync(shell, "flight-delays.md");
         Assert.Contains("point-in-time", flights);
-        Assert.Contains(
-            "'distance'",
-            flights[flights.LastIndexOf("flights-monthly@2", StringComparison.Ordinal)..]
-        );
-        Assert.Contains("the month was blocked", flights);
+        Assert.Contains("Held back 720 rows. The values of 'distance'", flights);
 
         var visits = await RunAsync(shell, "repeated-entities.md");
         Assert.Contains("'patient'", visits);

@@ -1,0 +1,270 @@
+"""The loop from outcomes to rows, versions and alerts, on a real silo."""
+
+import time
+import uuid
+
+import numpy as np
+import pandas as pd
+import pytest
+
+import orleansml
+
+pytestmark = pytest.mark.filterwarnings("ignore::orleansml.OrleansMlWarning")
+
+NEVER = 100_000
+IDS = ["prediction_id", "prediction_row"]
+
+
+def draw(count, seed, shift=0.0, has_classes=False):
+    random = np.random.default_rng(seed)
+    a, b = random.normal(size=(2, count)).round(3)
+    y = 10 + 2 * a - b + shift + random.normal(size=count)
+    shop = random.choice(["north", "south"], count)
+    return pd.DataFrame({"a": a, "b": b, "shop": shop, "y": y > 10 if has_classes else y})
+
+
+def until(read):
+    deadline = time.monotonic() + 120
+    while not (found := read()):
+        assert time.monotonic() < deadline
+        time.sleep(0.2)
+    return found
+
+
+class Loop:
+    """A model with continuous training, whose cycles start only on request unless `min_outcomes` is given."""
+
+    def __init__(self, silo, first, config=None, label_type=None, **settings):
+        self.silo = silo
+        self.client = orleansml.Client(silo.url, silo.key)
+        self.name = f"loop-{uuid.uuid4().hex[:8]}"
+        self.field = "actual" if first.y.dtype.kind == "f" else "label"
+        self.client.import_dataset(self.name, first)
+        output = {"name": "y", "type": label_type or ("number" if self.field == "actual" else "binary")}
+        self.config = {"model": self.name, "dataset": self.name, "model_type": "trees", "output_features": [output]}
+        self.config |= {"input_features": {"except": list({"person", "at"} & set(first))}} | (config or {})
+        self.client.train(self.config, progress=False)
+        self.client.retrain(self.name, continuous=True, **{"min_outcomes": NEVER} | settings)
+
+    def predict(self, rows):
+        return self.client.predict(self.name, rows.drop(columns="y"), ids=True).assign(y=rows.y)
+
+    def report(self, predicted, **options):
+        return self.client.report_outcomes(self.name, predicted, **{self.field: "y"}, **options)
+
+    def cycle(self, rows=None, **options):
+        if rows is not None:
+            self.report(self.predict(rows))
+        return self.client.retrain(self.name, **options)
+
+    def rmse(self, rows):
+        return np.sqrt(((self.predict(rows).prediction - rows.y) ** 2).mean())
+
+    def rows(self, suffix="outcomes"):
+        return self.client.export_dataset(f"{self.name}-{suffix}").dropna(subset=IDS[0])
+
+    def get(self, path=""):
+        return self.silo.http("GET", f"/api/v1/models/{self.name}{path}")[1]
+
+    def alerts(self):
+        return [each for each in self.get("/alerts") if each.get("kind") == "retraining" and not each.get("clearedAt")]
+
+
+@pytest.mark.parametrize("model_type", ["trees", "network"])
+def test_an_application_only_reports_outcomes_and_the_model_follows_a_shift(silo, model_type):
+    loop = Loop(silo, draw(1_000, 0), {"model_type": model_type}, min_outcomes=200)
+    before = loop.rmse(draw(300, 99, shift=3))
+
+    for seed in range(1, 5):
+        predicted = loop.predict(draw(300, seed, shift=3))
+        assert [loop.report(predicted)["joined"] for _ in range(2)] == [300, 0]
+        until(lambda rows=300 * seed: (now := loop.client.get_retraining(loop.name)).rows == rows and not now.running)
+
+    assert loop.rmse(draw(300, 99, shift=3)) < before / 2
+    sent = pd.concat([draw(300, seed, shift=3) for seed in range(1, 5)], ignore_index=True)
+    pd.testing.assert_frame_equal(loop.rows()[list(sent)].reset_index(drop=True), sent, check_dtype=False)
+
+
+def test_inverted_labels_are_held_back_until_they_are_corrected(silo):
+    loop = Loop(silo, draw(1_000, 0, has_classes=True))
+    predicted = loop.predict(draw(300, 1, has_classes=True))
+    loop.report(predicted.assign(y=~predicted.y))
+
+    held = loop.cycle()
+    (alert,) = loop.alerts()
+    loop.report(predicted, correct=True)
+    corrected = loop.cycle()
+
+    assert (held.held_rows, held.champion, alert["cause"]) == (300, 1, "inverted_labels")
+    assert (corrected.rows, corrected.held_rows, loop.alerts()) == (300, 0, [])
+    assert list(loop.rows().y) == list(predicted.y)
+
+
+def test_a_broken_input_is_held_back_until_its_change_is_accepted(silo):
+    loop = Loop(silo, draw(1_000, 0))
+    broken = draw(300, 1)
+    broken.loc[::3, "a"] = -9999
+
+    held = loop.cycle(broken)
+    (alert,) = loop.alerts()
+    accepted = loop.cycle(accept=True)
+
+    assert (held.rows, held.held_rows, alert["cause"], alert["feature"]) == (0, 300, "placeholder", "a")
+    assert "Held back 300 rows" in held.summary
+    assert (accepted.rows, accepted.held_rows, loop.alerts()) == (300, 0, [])
+
+
+def test_a_third_class_of_a_binary_model_cannot_be_accepted(silo):
+    loop = Loop(silo, draw(1_000, 0, has_classes=True))
+    rows = draw(100, 1, has_classes=True).astype({"y": str})
+    rows.loc[:9, "y"] = "lost"
+
+    loop.cycle(rows)
+    (alert,) = loop.alerts()
+    status = loop.cycle(accept=True)
+
+    assert "'lost'" in alert["message"]
+    assert "--accept" not in alert["message"]
+    assert (status.rows, status.held_rows) == (90, 10)
+
+
+def test_the_rows_of_a_version_that_was_rolled_back_do_not_bring_it_back(silo):
+    loop = Loop(silo, draw(1_000, 0))
+    sound = loop.cycle(draw(300, 1)).champion
+    assert loop.cycle(draw(600, 2, shift=4)).champion > sound
+
+    loop.client.set_alias(f"{loop.name}@{sound}")
+    status = loop.cycle()
+    loop.cycle(draw(100, 3))
+
+    assert (status.champion, status.held_rows) == (sound, 600)
+    assert loop.rmse(draw(500, 99)) < 1.5
+
+
+def test_a_version_that_new_outcomes_contradict_is_rolled_back(silo):
+    loop = Loop(silo, draw(1_000, 0))
+    sound = loop.cycle(draw(300, 1)).champion
+    misled = loop.cycle(draw(600, 2, shift=6)).champion
+
+    status = loop.cycle(draw(200, 3))
+
+    assert f"Rolled back from version {misled} to {sound}" in status.summary
+    assert loop.rmse(draw(500, 99)) < 1.5
+
+
+def test_an_update_waits_for_approval_and_a_rising_loss_is_an_alert(silo):
+    loop = Loop(silo, draw(1_000, 0))
+    silo.oml("model", "review", loop.name)
+    loop.cycle(draw(400, 1))
+
+    for seed in range(2, 6):
+        status = loop.cycle(draw(200, seed, shift=seed))
+
+    assert status.champion == 1
+    assert "awaiting approval" in status.summary
+    assert [alert["cause"] for alert in loop.alerts()] == ["stalled"]
+
+
+def test_outcomes_outlive_the_version_that_predicted_them(silo, tmp_path):
+    loop = Loop(silo, draw(500, 0))
+    flow = silo.oml("flow", "print", f"{loop.name}-retraining").stdout
+    (tmp_path / "flow.yaml").write_text(flow.replace("keep: 10", "keep: 2"))
+    silo.oml("flow", "create", f"{loop.name}-retraining", str(tmp_path / "flow.yaml"))
+    pruned = loop.cycle(draw(100, 1)).champion
+    predicted = loop.predict(draw(100, 2))
+
+    for seed in range(3, 7):
+        loop.cycle(draw(100, seed))
+    counts = loop.report(predicted)
+    status = loop.cycle()
+
+    assert pruned in loop.get()["deletedVersions"]
+    assert 1 not in loop.get()["deletedVersions"]
+    assert (counts["joined"], status.rows + status.held_rows) == (100, 600)
+
+
+def test_positives_alone_wait_for_a_default_and_blocked_rows_get_none(silo):
+    loop = Loop(silo, draw(1_000, 0, has_classes=True), key="order")
+    rows = draw(400, 1, has_classes=True).assign(order=range(400))
+    blocked, allowed = rows[rows.a > 1], rows[rows.a <= 1]
+    loop.predict(rows)
+    loop.client.report_outcomes(loop.name, blocked, key="order", unobservable=True)
+    loop.client.report_outcomes(loop.name, allowed[allowed.y], key="order", label="y")
+
+    waiting = loop.cycle()
+    loop.cycle(continuous=True, default_outcome=False, wait="1s")
+    until(lambda: loop.cycle().rows == len(allowed))
+
+    assert waiting.rows == 0
+    assert "--default-outcome" in waiting.summary
+    stored = loop.rows().astype({"order": int}).sort_values("order")
+    assert list(stored.order) == list(allowed.order)
+    assert list(stored.y) == list(allowed.y)
+
+
+def test_rows_have_the_features_that_were_served(silo):
+    client = orleansml.Client(silo.url, silo.key)
+    view = f"shops-{uuid.uuid4().hex[:8]}"
+    sizes = pd.DataFrame({"shop": ["north", "south"], "at": pd.Timestamp("2020-01-01"), "size": [1.5, 4.5]})
+    client.import_dataset(view, sizes)
+    client.save_feature_view(view, {"dataset": view, "keys": ["shop"], "time": "at", "features": ["size"]})
+    first = draw(1_000, 0).assign(at=pd.date_range("2021-01-01", periods=1_000, freq="h"))
+    loop = Loop(silo, first, {"features": [view], "time": "at"})
+    predicted = loop.predict(draw(300, 1, shift=2))
+
+    client.append_dataset(view, sizes.assign(at=pd.Timestamp("2022-01-01"), size=[2.5, 3.5]))
+    loop.report(predicted)
+    status = loop.cycle()
+
+    assert loop.rows().groupby("shop")["size"].unique().map(list).to_dict() == {"north": [1.5], "south": [4.5]}
+    assert status.champion > 1
+    assert loop.cycle(draw(300, 2, shift=2)).champion > status.champion
+
+
+def test_an_erased_person_returns_neither_as_a_row_nor_in_an_update(start_silo):
+    def with_persons(rows):
+        return rows.assign(person=[f"person-{row % 10}@example.com" for row in range(len(rows))])
+
+    loop = Loop(start_silo(), with_persons(draw(500, 0)), keep="person")
+    old = loop.cycle(with_persons(draw(200, 1))).champion
+    predicted = loop.predict(with_persons(draw(200, 2)))
+
+    loop.client.erase("person", "person-3@example.com")
+    counts = loop.report(predicted)
+    status = loop.cycle()
+
+    assert (counts["joined"], counts["unknown"], status.rows, status.unknown_outcomes) == (180, 20, 360, 20)
+    assert "person-3@example.com" not in set(loop.client.export_dataset(status.dataset).person)
+    parents = [loop.get(f"/versions/{version}")["lineage"].get("parent") for version in (old + 1, status.champion)]
+    assert parents == [None, f"{loop.name}@{old + 1}"]
+
+
+def test_a_model_that_a_user_trains_again_keeps_its_outcomes(silo):
+    loop = Loop(silo, draw(500, 0, has_classes=True), label_type="category")
+    loop.cycle(draw(200, 1, has_classes=True))
+
+    loop.client.append_dataset(loop.name, draw(100, 2, has_classes=True))
+    own = loop.client.train(loop.config, progress=False).model
+    loop.client.set_alias(own)
+    status = loop.cycle(draw(200, 3, has_classes=True))
+
+    assert status.rows == 400
+    assert len(loop.client.export_dataset(status.dataset)) == 1_000
+
+
+def test_retraining_that_never_wins_gives_a_warning(silo):
+    client = orleansml.Client(silo.url, silo.key)
+    name = f"fruitless-{uuid.uuid4().hex[:8]}"
+    config = {"model": name, "dataset": name, "model_type": "network", "input_features": "all"}
+    config["output_features"] = [{"name": "y", "type": "number"}]
+    client.import_dataset(name, draw(1_000, 0))
+    client.set_alias(client.train(config, progress=False).model)
+    reasons = []
+
+    for seed in range(1, 4):
+        client.append_dataset(name, draw(10, seed))
+        version = client.train(config, progress=False).model
+        printed = silo.oml("model", "promote", str(version), "--if", "better", check=False)
+        reasons.append(printed.stdout + printed.stderr)
+
+    assert ["retraining does not help" in reason for reason in reasons] == [False, False, True]
