@@ -289,6 +289,10 @@ internal sealed class ColumnCheck
             _limits.Blocks,
             isBrief || isTemperature
         );
+        // Near that zero, a temperature shrinks by any factor.
+        if (isTemperature && conversion is { Factor: < 1 } any && !UnitConversion.Common.Contains(any))
+            conversion = null;
+
         if (conversion is null && isTemperature && (isAbrupt || !IsFamiliar(block, previous)))
             conversion = UnitChange.FindTemperature(block.Mean, previous.Mean);
         if (conversion is { } found)

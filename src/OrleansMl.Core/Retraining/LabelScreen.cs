@@ -20,6 +20,7 @@ internal sealed class LabelScreen(
     // A label this many ranges outside those of all earlier rows is no season or trend, and neither is such a factor.
     private const double MaxRanges = 10;
     private const double CertainFactor = 8;
+    private const int MinIncidentOutliers = 3;
 
     // Fewer rows of a new class are probably typing errors.
     private const int MinClassRows = 5;
@@ -30,7 +31,7 @@ internal sealed class LabelScreen(
     private const int MinRunRows = 30;
     private const int MaxRuns = 16;
 
-    // So few rows before or after a run are no evidence that the fault began or ended there.
+    // So few rows next to faulty ones are no evidence that the fault began or ended there.
     private const int EdgeRows = 10;
 
     private const double MirroredCorrelation = -0.5;
@@ -152,14 +153,27 @@ internal sealed class LabelScreen(
                 $"Their labels lie far outside the range of all earlier ones, {min:G4} to {max:G4}."
             )
         );
-        foreach (var (index, row) in rows.Index())
+        var outliers = FindOutside(margin);
+
+        // Several are an incident, whose small labels stay within the margin.
+        foreach (var row in outliers.Count < MinIncidentOutliers ? outliers : FindOutside(0))
+            reasons[row] = reason;
+
+        foreach (var (first, next) in outliers.Zip(outliers.Skip(1)))
         {
-            if (
-                row.Truth!.Value.AsNumber() is { } actual
-                && (actual < min - margin || actual > max + margin)
-            )
-                reasons[index] = reason;
+            if (next - first <= EdgeRows)
+                Array.Fill(reasons, reason, first, next - first);
         }
+
+        List<int> FindOutside(double distance) =>
+            [
+                .. Enumerable
+                    .Range(0, rows.Count)
+                    .Where(row =>
+                        rows[row].Truth!.Value.AsNumber() is { } actual
+                        && (actual < min - distance || actual > max + distance)
+                    ),
+            ];
     }
 
     // A frequent new class is learned, unless it has taken the place of a known one.
