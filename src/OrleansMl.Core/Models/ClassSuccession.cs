@@ -81,6 +81,27 @@ public static class ClassSuccession
         };
     }
 
+    /// <summary>Returns the classes after a version began to serve an earlier class; null if its class is no earlier one.</summary>
+    public static RowClasses? ServeEarlier(RowClasses? classes, ModelVersionSnapshot version)
+    {
+        ArgumentNullException.ThrowIfNull(version);
+        if (version.RowClass is not { } rowClass || classes?.FindEarlier(rowClass) is not { } own)
+            return null;
+
+        var number = version.Id.Version;
+        return own.Version >= number
+            ? classes
+            : classes with
+            {
+                Earlier = classes
+                    .Earlier.Select(each =>
+                        each == own ? own with { Version = number, Trained = number } : each
+                    )
+                    .ToArray(),
+                Revision = classes.Revision + 1,
+            };
+    }
+
     /// <summary>Checks whether a class needs a version, or whether a restart would train it again if it were deleted.</summary>
     public static bool Needs(RowClasses? classes, int version) =>
         classes is not null

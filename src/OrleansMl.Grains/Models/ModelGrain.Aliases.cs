@@ -27,6 +27,25 @@ internal sealed partial class ModelGrain
         return Snapshot();
     }
 
+    public async Task<bool> ServeAsync(int version, CancellationToken cancellationToken)
+    {
+        var state = await GetExistingStateAsync();
+        state.RequireVersion(Name, version);
+        var classes = ClassSuccession.ServeEarlier(
+            state.RowClasses,
+            await ReadVersionAsync(version, cancellationToken)
+        );
+        if (classes is not null && classes != state.RowClasses)
+            await CommitReviewAsync(
+                state with
+                {
+                    RowClasses = classes,
+                },
+                $"version {version} serves an earlier class"
+            );
+        return classes is not null;
+    }
+
     public async Task<ModelSnapshot> SetReviewAsync(
         ReviewRules rules,
         string by,

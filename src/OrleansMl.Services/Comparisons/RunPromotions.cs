@@ -220,7 +220,16 @@ internal sealed class RunPromotions(
         // Keyed by the revision, because online learning may replace the served version faster than a comparison ends.
         var key = $"{classes.Revision}";
         var isUpgrading = upgrade is not null && await upgrade.IsOpenAsync(cancellationToken);
-        if (served is not null && !checkOnly && !isUpgrading)
+
+        // A silo that still has an earlier class must not take the champion from the callers of the new one. Approvals and rules guard
+        // only the alias, so with them the version must go through it.
+        var keepsChampion =
+            !always
+            && !isUpgrading
+            && !model.Review.IsRequired
+            && run.Spec.PromotionRules.Count == 0
+            && classes.FindEarlier(version.RowClass!) is not null;
+        if (served is not null && !checkOnly && !isUpgrading && !keepsChampion)
             return await PromoteAsync(run, tasks, $"{key} compared", served.Id, cancellationToken);
 
         var check = served is null
@@ -232,6 +241,8 @@ internal sealed class RunPromotions(
             : await CheckAsync(tasks, key, version, served, cancellationToken);
         if (checkOnly || check.State is not Passed)
             return check;
+        if (keepsChampion)
+            return await ServeEarlierClassAsync(model, version.Id, check, cancellationToken);
 
         var promotion = await PromoteAsync(run, tasks, check.Reason, null, cancellationToken);
         return promotion.State is Promoted
@@ -242,6 +253,26 @@ internal sealed class RunPromotions(
             }
             : promotion;
     }
+
+    private async Task<RunPromotion> ServeEarlierClassAsync(
+        ModelSnapshot model,
+        ModelVersionId id,
+        RunPromotion check,
+        CancellationToken cancellationToken
+    ) =>
+        await grains.GetGrain<IEarlierClasses>(id.Name).ServeAsync(id.Version, cancellationToken)
+            ? check with
+            {
+                State = Promoted,
+                Warnings =
+                [
+                    $"Version {id.Version} serves only its own class, because the champion, version {ModelRoutes.NumberOf(model, "")}, was trained for a later one. The option AlwaysPromote makes an earlier class the champion again.",
+                ],
+            }
+            : check with
+            {
+                State = Running,
+            };
 
     /// <summary>Applies <c>no_regression</c> through an <c>evaluate</c> task, which moves no alias, and which silos of release 0.7.0 can run.</summary>
     private async Task<RunPromotion> CheckAsync(

@@ -168,21 +168,23 @@ public sealed class TypedRetrainingTests(ProjectsSilo silo)
         AssertResult(await TrainAsync(_http, Rows(100)), Promoted, trained: 4, served: 4);
         Assert.Equal(4, (await old.PredictAsync(Far, Cancel)).Version);
         Assert.Equal(3, (await renamed.PredictAsync(new(300, 1, false), Cancel)).Version);
+        Assert.Equal(3, (await _admin.Models.GetAsync(_model, Cancel)).Aliases["champion"]);
+        AssertResult(await TrainAsync(_http, Rows(100)), Unchanged, trained: 4, served: 4);
 
         await _admin.Deletion.SetRetentionAsync(
             new(DeletionKinds.Model, _model),
             new() { KeepLast = 1 },
             Cancel
         );
-        Assert.Empty(await ListExpiredAsync());
+        Assert.Equal([$"{_model}@1"], await ListExpiredAsync());
 
         await RollBackAsync(2);
         AssertResult(await TrainRenamedAsync(), Unchanged, trained: 3, served: null);
         await Assert.ThrowsAsync<InvalidInputException>(() =>
             renamed.PredictAsync(new(300, 1, false), Cancel)
         );
-        Assert.Equal(1, (await old.PredictAsync(Far, Cancel)).Version);
-        Assert.Equal([$"{_model}@3"], await ListExpiredAsync());
+        Assert.Equal(4, (await old.PredictAsync(Far, Cancel)).Version);
+        Assert.Equal([$"{_model}@1"], await ListExpiredAsync());
 
         Task<TrainedModel<Renamed, bool>> TrainRenamedAsync() =>
             _grains.TrainAsync(
