@@ -4,9 +4,12 @@ using System.Linq.Expressions;
 using System.Runtime.CompilerServices;
 using OrleansMl.Client.Rows;
 using OrleansMl.Client.Typed;
+using OrleansMl.Client.Typed.Continuous;
 using OrleansMl.Client.Typed.Explanations;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Testing;
@@ -21,6 +24,7 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
 {
     private readonly ConcurrentQueue<TRow> _rows = new();
     private readonly ConcurrentDictionary<string, bool> _ids = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, string> _idsByKey = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, TLabel> _outcomes = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, OutcomeReport> _reports = new(
         StringComparer.Ordinal
@@ -32,14 +36,22 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
     /// <summary>The properties that the real model ignores, whose values are not checked.</summary>
     public IReadOnlyList<Expression<Func<TRow, object?>>> Ignore { get; init; } = [];
 
+    /// <summary>The property by which outcomes can be reported, as in the options of <c>AddModel</c>.</summary>
+    public Expression<Func<TRow, object?>>? Key { get; init; }
+
+    /// <summary>The distance of a predicted number from its <c>Lower</c> and <c>Upper</c>; null for no interval.</summary>
+    public double? Margin { get; init; }
+
     /// <summary>The rows that were predicted, in order.</summary>
     public IReadOnlyList<TRow> Rows => [.. _rows];
 
     /// <summary>The first reported outcome of each prediction, by its ID.</summary>
     public IReadOnlyDictionary<string, TLabel> Outcomes => _outcomes;
 
-    /// <summary>The first <see cref="OutcomeReport"/> of each prediction, by its ID.</summary>
+    /// <summary>The first <see cref="OutcomeReport"/> of each prediction, by its ID. An unobservable outcome is one too.</summary>
     public IReadOnlyDictionary<string, OutcomeReport> Reports => _reports;
+
+    private RowMember? KeyMember => Key is null ? null : field ??= RowType.Select(Key);
 
     private TypedRowCheck Checks =>
         field ??= new(typeof(TRow), typeof(TLabel), [.. Ignore.Select(RowType.Select)]);
@@ -91,12 +103,63 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
         CancellationToken cancellationToken = default
     ) => RunAsync(() => Report(_reports, predictionId, outcome), cancellationToken);
 
+    /// <inheritdoc/>
+    public Task<bool> ReportOutcomeByKeyAsync(
+        object key,
+        TLabel actual,
+        CancellationToken cancellationToken = default
+    ) => RunAsync(() => FindId(key) is { } id && Report(_outcomes, id, actual), cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<bool> ReportUnobservableAsync(
+        string? predictionId,
+        CancellationToken cancellationToken = default
+    ) =>
+        RunAsync(
+            () => Report(_reports, predictionId, new() { Unobservable = true }),
+            cancellationToken
+        );
+
+    /// <inheritdoc/>
+    public Task<bool> ReportUnobservableByKeyAsync(
+        object key,
+        CancellationToken cancellationToken = default
+    ) =>
+        RunAsync(
+            () => FindId(key) is { } id && Report(_reports, id, new() { Unobservable = true }),
+            cancellationToken
+        );
+
+    /// <summary>Learns nothing, and returns a state whose rows are the reported outcomes.</summary>
+    public Task<RetrainingStatus> RetrainAsync(CancellationToken cancellationToken = default) =>
+        RunAsync(
+            () =>
+                new RetrainingStatus
+                {
+                    Model = Name,
+                    Summary = "A fake learns nothing.",
+                    Flow = Name,
+                    Dataset = Name,
+                    HeldDataset = Name,
+                    Rows = _outcomes.Count,
+                    Champion = 1,
+                },
+            cancellationToken
+        );
+
     // As with a real model, errors are thrown when the task is awaited.
     private static async Task<T> RunAsync<T>(Func<T> call, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         return await Task.FromResult(call());
     }
+
+    private string? FindId(object key) =>
+        Key is null
+            ? throw new InvalidInputException(
+                $"Outcomes of the model '{Name}' cannot be reported by key. Set {nameof(Key)} in the fake."
+            )
+            : _idsByKey.GetValueOrDefault(OutcomeReports.FormatKey(key));
 
     private bool Report<T>(
         ConcurrentDictionary<string, T> reported,
@@ -137,6 +200,8 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
         };
         _rows.Enqueue(row);
         _ids[prediction.Id] = true;
+        if (KeyMember?.Get(row!) is { } key)
+            _idsByKey[Cells.ToCategory(key)] = prediction.Id;
 
         return prediction.Value switch
         {
@@ -158,6 +223,8 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
                         or ColumnKind.Integer => prediction with
             {
                 Score = Cells.ToNumber(number),
+                Lower = Cells.ToNumber(number) - Margin,
+                Upper = Cells.ToNumber(number) + Margin,
             },
             _ => prediction,
         };

@@ -3,7 +3,7 @@ using OrleansMl.Client.Typed;
 
 namespace OrleansMl.Testing;
 
-/// <summary>Registers fakes. Each replaces the registration of <c>AddPredictor</c> or <c>AddTopic</c>, whether that comes before or after.</summary>
+/// <summary>Registers fakes. Each replaces the registration of <c>AddModel</c>, <c>AddPredictor</c> or <c>AddTopic</c>, whether that comes before or after.</summary>
 public static class FakeServiceCollectionExtensions
 {
     /// <summary>Registers a model that computes its predictions with a function.</summary>

@@ -56,16 +56,21 @@ internal sealed class TypedRowCheck
             {
                 ColumnKind.Vector => Array.TrueForAll(
                     ReadVector(member, value, index),
-                    double.IsFinite
+                    number => float.IsFinite((float)number)
                 ),
-                ColumnKind.Number => value is null || !double.IsInfinity(Cells.ToNumber(value)),
+
+                // A model's inputs are 32-bit numbers.
+                ColumnKind.Number => value is null
+                    || !float.IsInfinity((float)Cells.ToNumber(value)),
                 _ => true,
             };
             if (!isValid)
                 throw new OrleansMlException(
                     HttpStatusCode.BadRequest,
                     OrleansMlErrorCodes.InvalidInput,
-                    Invariant($"{member.Place} of row {index} is not finite.")
+                    Invariant(
+                        $"{member.Place} of row {index} is not finite, or outside the range of a float."
+                    )
                 );
         }
     }

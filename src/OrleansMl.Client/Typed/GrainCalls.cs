@@ -9,6 +9,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Contracts.Serving.Learners;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
@@ -18,6 +19,9 @@ namespace OrleansMl.Client.Typed;
 /// <inheritdoc cref="IClusterCalls"/>
 internal class GrainCalls(IGrainFactory grains) : IClusterCalls
 {
+    // The name in a resource's history, unless the cluster knows the caller's key.
+    private const string Caller = "application";
+
     // Never disposed: it holds no connection.
     public IInferenceClient Inference { get; } = InferenceClient.OverGrains(grains);
 
@@ -121,11 +125,8 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
             token
         );
 
-    public Task PublishAsync(string topic, EventMessage message, CancellationToken token) =>
-        CallAsync(
-            () => grains.GetGrain<ITopicGrain>(topic).PublishAsync(new[] { message }, token),
-            token
-        );
+    public Task PublishAsync(string topic, EventMessage[] messages, CancellationToken token) =>
+        CallAsync(() => grains.GetGrain<ITopicGrain>(topic).PublishAsync(messages, token), token);
 
     public Task<SeriesForecast> ForecastAsync(
         string model,
@@ -193,6 +194,66 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
         return read
             .Features.Zip(read.Rows[0])
             .ToDictionary(pair => pair.First.Name, pair => pair.Second);
+    }
+
+    public Task SaveViewAsync(string view, string document, CancellationToken token) =>
+        CallAsync(
+            () => grains.GetGrain<IFeatureViewGrain>(view).SaveAsync(document, Caller, token),
+            token
+        );
+
+    public Task<ModelSnapshot?> FindModelAsync(string model, CancellationToken token) =>
+        CallAsync(() => grains.GetGrain<IModelGrain>(model).GetAsync(token), token);
+
+    public Task<ModelVersionSnapshot?> FindVersionAsync(
+        string model,
+        int version,
+        CancellationToken token
+    ) =>
+        CallAsync(() => grains.GetGrain<IModelGrain>(model).GetVersionAsync(version, token), token);
+
+    public Task MoveAliasAsync(
+        string model,
+        string alias,
+        int? version,
+        string reason,
+        CancellationToken token
+    )
+    {
+        var move = new AliasMove
+        {
+            CommandId = CommandId.New(TimeProvider.System),
+            Alias = alias,
+            Version = version,
+            Reason = reason,
+            By = Caller,
+        };
+        return CallAsync(
+            () => grains.GetGrain<IModelGrain>(model).MoveAliasAsync(move, token),
+            token
+        );
+    }
+
+    public Task<RetrainingStatus> GetRetrainingAsync(string model, CancellationToken token) =>
+        CallAsync(() => grains.GetGrain<IModelRetrainingGrain>(model).GetAsync(token), token);
+
+    public Task<RetrainingStatus> StartRetrainingAsync(
+        string model,
+        RetrainingPolicy policy,
+        CancellationToken token
+    ) =>
+        CallAsync(
+            () => grains.GetGrain<IModelRetrainingGrain>(model).StartAsync(policy, Caller, token),
+            token
+        );
+
+    public Task<RetrainingStatus> RetrainAsync(string model, CancellationToken token)
+    {
+        var request = new RetrainingRequest { CommandId = CommandId.New(TimeProvider.System) };
+        return CallAsync(
+            () => grains.GetGrain<IModelRetrainingGrain>(model).RunAsync(request, token),
+            token
+        );
     }
 
     public static async Task<T> CallAsync<T>(Func<Task<T>> call, CancellationToken token)

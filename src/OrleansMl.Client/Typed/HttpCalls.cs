@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Client.Grains;
 using OrleansMl.Client.Serving;
@@ -7,6 +8,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Forecasts;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
@@ -60,17 +62,8 @@ internal sealed class HttpCalls(IOrleansMlClient client) : IClusterCalls
     public Task<TrainingRunSnapshot> WaitAsync(string run, CancellationToken token) =>
         client.Runs.WaitAsync(TrainingRunId.Parse(run, null), token);
 
-    public async Task<TrainingRunSnapshot?> FindRunAsync(string run, CancellationToken token)
-    {
-        try
-        {
-            return await client.Runs.GetAsync(TrainingRunId.Parse(run, null), token);
-        }
-        catch (OrleansMlException error) when (error.Code == OrleansMlErrorCodes.NotFound)
-        {
-            return null;
-        }
-    }
+    public Task<TrainingRunSnapshot?> FindRunAsync(string run, CancellationToken token) =>
+        FindAsync(client.Runs.GetAsync(TrainingRunId.Parse(run, null), token));
 
     public Task<TrainingRunSnapshot> ResumeAsync(string run, CancellationToken token) =>
         client.Runs.ResumeAsync(TrainingRunId.Parse(run, null), token);
@@ -98,31 +91,22 @@ internal sealed class HttpCalls(IOrleansMlClient client) : IClusterCalls
         CancellationToken token
     ) => client.Models.SendFeedbackAsync(model, [outcome], token);
 
-    public async Task<TopicSpec?> FindTopicAsync(string topic, CancellationToken token)
-    {
-        try
-        {
-            return (await client.Topics.GetAsync(topic, token)).Spec;
-        }
-        catch (OrleansMlException error) when (error.Code == OrleansMlErrorCodes.NotFound)
-        {
-            return null;
-        }
-    }
+    public async Task<TopicSpec?> FindTopicAsync(string topic, CancellationToken token) =>
+        (await FindAsync(client.Topics.GetAsync(topic, token)))?.Spec;
 
     public Task PutTopicAsync(string topic, TopicSpec spec, CancellationToken token) =>
         client.Topics.PutAsync(topic, spec, token);
 
-    public Task PublishAsync(string topic, EventMessage message, CancellationToken token) =>
+    public Task PublishAsync(string topic, EventMessage[] messages, CancellationToken token) =>
         client.Topics.PublishAsync(
             topic,
             [
-                new()
+                .. messages.Select(message => new EventRequest
                 {
                     Id = message.Id,
                     Key = message.Key,
                     Data = JsonElement.Parse(message.Data.Span),
-                },
+                }),
             ],
             token
         );
@@ -181,5 +165,71 @@ internal sealed class HttpCalls(IOrleansMlClient client) : IClusterCalls
                         _ => feature.Value.GetRawText(),
                     }
             );
+    }
+
+    public Task SaveViewAsync(string view, string document, CancellationToken token) =>
+        client.Features.SaveAsync(view, document, token);
+
+    public Task<ModelSnapshot?> FindModelAsync(string model, CancellationToken token) =>
+        FindAsync(client.Models.GetAsync(model, token));
+
+    public Task<ModelVersionSnapshot?> FindVersionAsync(
+        string model,
+        int version,
+        CancellationToken token
+    ) =>
+        FindAsync(
+            client.Models.GetVersionAsync(
+                model,
+                version.ToString(CultureInfo.InvariantCulture),
+                token
+            )
+        );
+
+    public Task MoveAliasAsync(
+        string model,
+        string alias,
+        int? version,
+        string reason,
+        CancellationToken token
+    ) =>
+        version is { } target
+            ? client.Models.MoveAliasAsync(
+                model,
+                alias,
+                target,
+                reason: reason,
+                cancellationToken: token
+            )
+            : client.Models.RemoveAliasAsync(
+                model,
+                alias,
+                reason: reason,
+                cancellationToken: token
+            );
+
+    public Task<RetrainingStatus> GetRetrainingAsync(string model, CancellationToken token) =>
+        client.Models.GetRetrainingAsync(model, token);
+
+    public Task<RetrainingStatus> StartRetrainingAsync(
+        string model,
+        RetrainingPolicy policy,
+        CancellationToken token
+    ) => client.Models.StartRetrainingAsync(model, policy, token);
+
+    public Task<RetrainingStatus> RetrainAsync(string model, CancellationToken token) =>
+        client.Models.RetrainAsync(model, accept: false, token);
+
+    private static async Task<T?> FindAsync<T>(Task<T> call)
+        where T : class
+    {
+        try
+        {
+            return await call;
+        }
+        catch (OrleansMlException error) when (error.Code == OrleansMlErrorCodes.NotFound)
+        {
+            return null;
+        }
     }
 }

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Forecasts;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
@@ -61,7 +62,7 @@ internal interface IClusterCalls
 
     Task PutTopicAsync(string topic, TopicSpec spec, CancellationToken token);
 
-    Task PublishAsync(string topic, EventMessage message, CancellationToken token);
+    Task PublishAsync(string topic, EventMessage[] messages, CancellationToken token);
 
     Task<SeriesForecast> ForecastAsync(
         string model,
@@ -86,4 +87,35 @@ internal interface IClusterCalls
         Dictionary<string, string> keys,
         CancellationToken token
     );
+
+    Task SaveViewAsync(string view, string document, CancellationToken token);
+
+    /// <returns>Null if the model does not exist.</returns>
+    Task<ModelSnapshot?> FindModelAsync(string model, CancellationToken token);
+
+    /// <returns>Null if the version does not exist.</returns>
+    Task<ModelVersionSnapshot?> FindVersionAsync(
+        string model,
+        int version,
+        CancellationToken token
+    );
+
+    /// <param name="version">Null removes the alias.</param>
+    Task MoveAliasAsync(
+        string model,
+        string alias,
+        int? version,
+        string reason,
+        CancellationToken token
+    );
+
+    Task<RetrainingStatus> GetRetrainingAsync(string model, CancellationToken token);
+
+    Task<RetrainingStatus> StartRetrainingAsync(
+        string model,
+        RetrainingPolicy policy,
+        CancellationToken token
+    );
+
+    Task<RetrainingStatus> RetrainAsync(string model, CancellationToken token);
 }

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using OrleansMl.Client.Typed.Explanations;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Client.Typed;
@@ -71,4 +72,50 @@ public interface IPredictor<in TRow, TLabel>
         OutcomeReport outcome,
         CancellationToken cancellationToken = default
     ) => throw new NotSupportedException($"{GetType().Name} reports only labels.");
+
+    /// <summary>Reports the ground truth of the latest prediction for a key, as <c>ReportOutcomeAsync</c> does for an ID.</summary>
+    /// <param name="key">The value of the property that continuous training has as its key, such as an order number.</param>
+    /// <param name="actual">The outcome.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>False, with a logged warning, if no stored prediction has the key.</returns>
+    /// <exception cref="InvalidInputException">The key is no single value, or <c>AddModel</c> has no <c>Key</c>.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    Task<bool> ReportOutcomeByKeyAsync(
+        object key,
+        TLabel actual,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support continuous training.");
+
+    /// <summary>Reports that a prediction's outcome cannot be observed, as for a declined loan. The row then never gets a label, not even the default outcome.</summary>
+    /// <returns>False, with a logged warning, if the prediction was not stored.</returns>
+    /// <exception cref="InvalidInputException">The ID is null or malformed.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    Task<bool> ReportUnobservableAsync(
+        string? predictionId,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support continuous training.");
+
+    /// <summary>Reports that the outcome of the latest prediction for a key cannot be observed.</summary>
+    /// <returns>False, with a logged warning, if no stored prediction has the key.</returns>
+    /// <exception cref="InvalidInputException">The key is no single value, or <c>AddModel</c> has no <c>Key</c>.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    Task<bool> ReportUnobservableByKeyAsync(
+        object key,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support continuous training.");
+
+    /// <summary>Runs a cycle of continuous training on all acknowledged outcomes, and returns the state after it. Cycles also run without this call.</summary>
+    /// <param name="cancellationToken">Cancels the wait, but not the cycle.</param>
+    /// <exception cref="OrleansMlException">Continuous training is off, the cycle failed, or the cluster did not respond.</exception>
+    Task<RetrainingStatus> RetrainAsync(CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not support continuous training.");
+
+    /// <summary>
+    /// Waits until <c>AddModel</c> has a version for the class and has turned continuous training on. That begins after the host's start, so
+    /// do not await it in a startup task. It waits through outages. Other predictors only call <see cref="CheckAsync"/>.
+    /// </summary>
+    /// <exception cref="InvalidInputException">The class does not match the model, or the options do not fit the rows.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the rows, the options or the caller, or the run failed. The setup is still retried.</exception>
+    Task WaitUntilReadyAsync(CancellationToken cancellationToken = default) =>
+        CheckAsync(cancellationToken);
 }

@@ -9,6 +9,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Updates.Values;
 using static System.FormattableString;
 
@@ -25,6 +26,7 @@ internal sealed class LabelReader<TLabel>
     private readonly string _model;
     private readonly string? _value;
     private readonly string? _scores;
+    private readonly bool _hasThreshold;
     private readonly string[] _names = [];
     private readonly TLabel[] _classes = [];
 
@@ -39,6 +41,7 @@ internal sealed class LabelReader<TLabel>
             );
 
         var output = FindOutput(label);
+        _hasThreshold = _signature.Outputs.Any(each => each.Threshold is not null);
         var isLabel = output.Datatype is "BYTES" or "BOOL" or "INT64" or "INT32";
         if (!isLabel && (_signature.ClassLabels.Count == 0 || _signature.Task == "regression"))
         {
@@ -81,7 +84,12 @@ internal sealed class LabelReader<TLabel>
             .Outputs.First(output => output.Name == _value)
             .Datatype.StartsWith("FP", StringComparison.Ordinal);
 
-    public Prediction<TLabel>[] Read(InferenceResponse response, int rows, RowNotes notes)
+    public Prediction<TLabel>[] Read(
+        InferenceResponse response,
+        int rows,
+        RowNotes notes,
+        Calibration? calibration = null
+    )
     {
         var values = Find(response, _value);
         var scores = _classes.Length == 0 ? null : Find(response, _scores);
@@ -105,13 +113,29 @@ internal sealed class LabelReader<TLabel>
                 );
             var (value, index) = ReadValue(values, texts, row, probabilities, notes);
             var areProbabilities = index >= 0 && AreProbabilities(probabilities);
+            if (areProbabilities && calibration is { Offsets: not null })
+            {
+                probabilities = calibration.Apply(_names, probabilities);
+
+                // A threshold was tuned on the model's own probabilities, and stands for costs that the likeliest class would ignore.
+                if (!_hasThreshold)
+                {
+                    index = Array.IndexOf(probabilities, probabilities.Max());
+                    value = _classes[index];
+                }
+            }
+
+            double? score = numbers is null ? null : Number(numbers, row);
+            var interval = score is { } number ? calibration?.IntervalOf(number) : null;
             predictions[row] = new Prediction<TLabel>
             {
                 Value = value,
                 Probability = areProbabilities ? probabilities[index] : null,
                 Version = response.Version,
                 Id = PredictionIds.Format(id, row),
-                Score = numbers is null ? null : Number(numbers, row),
+                Score = score,
+                Lower = interval?.Lower,
+                Upper = interval?.Upper,
                 Notes = notes.Of(row),
                 Classes = _classes,
                 Probabilities = areProbabilities ? probabilities : Array.Empty<double>(),
@@ -175,9 +199,7 @@ internal sealed class LabelReader<TLabel>
             ),
         ];
         return outputs.FirstOrDefault(output => output.Name == _signature.LabelOutput)
-            ?? candidates.Find(output =>
-                label is not null && RowType.Find([label], output.Column ?? output.Name) is not null
-            )
+            ?? (label is null ? null : FindOutputOf(label, candidates))
             ?? (
                 candidates is [var only]
                 && (label is null || _signature.Inputs.All(input => input.Kind is null))
@@ -185,6 +207,25 @@ internal sealed class LabelReader<TLabel>
                     : throw new InvalidInputException(
                         $"The model {_model} predicts {string.Join(", ", candidates.Select(output => $"'{output.Column ?? output.Name}'"))}, {(label is null ? "so name the label's property" : $"but the label is {label.Place}")}."
                     )
+            );
+    }
+
+    /// <summary>Of several outputs for one column, such as quantiles, only the one with the column's name is its prediction.</summary>
+    private TensorSignature? FindOutputOf(RowMember label, List<TensorSignature> candidates)
+    {
+        var matches = candidates.FindAll(output =>
+            RowType.Find([label], output.Column ?? output.Name) is not null
+        );
+        if (
+            matches.Count <= 1
+            || _signature.Horizon is not null
+            || _signature.Objective is not null
+        )
+            return matches.FirstOrDefault();
+
+        return matches.Find(output => RowType.Find([label], output.Name) is not null)
+            ?? throw new InvalidInputException(
+                $"The model {_model} has the outputs {string.Join(", ", matches.Select(output => $"'{output.Name}'"))} for {label.Place}, but a prediction has one Value. Name one of them '{label.Column}'. For both ends of an interval, set Interval in AddModel."
             );
     }
 

@@ -5,6 +5,7 @@ using OrleansMl.Client.Serving;
 using OrleansMl.Client.Typed.Forecasts;
 using OrleansMl.Client.Typed.Lifecycle;
 using OrleansMl.Client.Typed.Tasks;
+using OrleansMl.Client.Typed.Windows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 
@@ -186,12 +187,12 @@ public sealed partial class OrleansMlContext
             rows as IAsyncEnumerable<TRow> ?? rows.ToAsyncEnumerable(),
             predictor,
             columns,
-            dataset => TrainingDocument.ForOutput(predictor.Name, dataset, output, columns.Options),
+            dataset => TrainingDocument.ForOutput(predictor.Name, dataset, output, columns),
             cancellationToken
         );
     }
 
-    private Task<TrainingResult> TrainClassAsync<TRow, TLabel>(
+    private async Task<TrainingResult> TrainClassAsync<TRow, TLabel>(
         IAsyncEnumerable<TRow> rows,
         Predictor<TRow, TLabel> predictor,
         TrainingColumns<TRow> columns,
@@ -200,6 +201,9 @@ public sealed partial class OrleansMlContext
     )
     {
         var options = columns.Options;
+        await using var history = predictor.Windows is null
+            ? null
+            : new WindowHistory(_cluster, predictor.Windows);
         var request = new TrainingRequest
         {
             Model = predictor.Name,
@@ -210,15 +214,24 @@ public sealed partial class OrleansMlContext
             IsSearch = options.Kind is ModelKind.Auto,
             Check = predictor.Check,
             AlwaysPromote = options.AlwaysPromote,
+            BeforeRun = history is null ? null : history.DeclareAsync,
         };
-        return TrainCoreAsync(
+        return await TrainCoreAsync(
                 request,
-                rows.Select(columns.Write),
+                rows.Select(WriteAsync),
                 columns.Notes,
                 columns.Warnings,
                 options.TrackOutcomes,
                 cancellationToken
             )
             .WithOptionNamesAsync(request.Model, options.Yaml);
+
+        async ValueTask<ReadOnlyMemory<byte>> WriteAsync(TRow row, CancellationToken token)
+        {
+            var written = columns.Write(row);
+            if (history is not null)
+                await history.AddAsync(row!, token);
+            return written;
+        }
     }
 }

@@ -8,6 +8,7 @@ using Orleans;
 using OrleansMl.Client.Rows;
 using OrleansMl.Client.Serving;
 using OrleansMl.Client.Typed.Lifecycle;
+using OrleansMl.Client.Typed.Windows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Training;
@@ -40,6 +41,10 @@ public sealed partial class OrleansMlContext
         _cluster = cluster;
         _logger = (loggers ?? NullLoggerFactory.Instance).CreateLogger<OrleansMlContext>();
     }
+
+    internal IClusterCalls Cluster => _cluster;
+
+    internal ILogger Logger => _logger;
 
     /// <summary>Creates a context that calls grains, for an Orleans client. In a silo, inject the context instead, which predicts faster.</summary>
     public static OrleansMlContext OverGrains(IGrainFactory grains, ILoggerFactory? loggers = null)
@@ -96,12 +101,22 @@ public sealed partial class OrleansMlContext
         ArgumentNullException.ThrowIfNull(rows);
         options ??= new();
         var member = RowType.Select(label);
-        var predictor = CreatePredictor<TRow, TLabel>(model, member, options: null);
+        RequireName(model, nameof(model));
+        _cluster.RequireStarted();
+        var joined = await JoinedViews.FindColumnsAsync(_cluster, options.Yaml, cancellationToken);
+        var columns = new TrainingColumns<TRow>(member, options, joined: joined);
+        var windows = columns.Windows?.For(model);
+        var predictor = CreatePredictor<TRow, TLabel>(
+            model,
+            member,
+            options: null,
+            windows: windows
+        );
         var result = await TrainClassAsync(
             rows,
             predictor,
-            new(member, options),
-            dataset => TrainingDocument.ForTraining(model, dataset, member, options),
+            columns,
+            dataset => TrainingDocument.ForTraining(model, dataset, member, columns),
             cancellationToken
         );
         return new(predictor, result);
@@ -176,9 +191,8 @@ public sealed partial class OrleansMlContext
         options ??= new();
         var member = RowType.Select(label);
         var id = RequireName(options.RunId ?? $"{model}-online", "run");
-        var run =
-            await _cluster.FindRunAsync(id, cancellationToken)
-            ?? await _cluster.StartOrJoinAsync(id, SubmitAsync, cancellationToken);
+        var existing = await _cluster.FindRunAsync(id, cancellationToken);
+        var run = existing ?? await _cluster.StartOrJoinAsync(id, SubmitAsync, cancellationToken);
         if (run.Spec.Model != model || (options.Yaml is null && run.Spec.Topic != topic.Name))
             throw new OrleansMlException(
                 System.Net.HttpStatusCode.Conflict,
@@ -207,6 +221,7 @@ public sealed partial class OrleansMlContext
         // Only the cluster knows whether these are the options that the run was submitted with.
         try
         {
+            existing = run;
             return await SubmitAsync();
         }
         catch (Exception error)
@@ -224,11 +239,21 @@ public sealed partial class OrleansMlContext
         {
             var selected = await CreateSelector<TRow>(model, InferenceCallOptions.Default)
                 .SelectAsync(
-                    version => new LabelReader<TLabel>(version, member),
+                    served =>
+                        (served.Version, new LabelReader<TLabel>(served, member).IsRegression),
                     cancellationToken
                 );
+
+            // The latest version may have been cancelled or rejected. An existing run must be submitted as it was.
+            var isChampion = existing is { Spec: var spec }
+                ? (spec.SubmittedConfig ?? spec.Config).Contains(
+                    $"{model}@champion",
+                    StringComparison.Ordinal
+                )
+                : selected.Classes?.LastTrained > selected.Binding.Version;
             var document = TrainingDocument.ForOnlineLearning(
                 model,
+                isChampion ? "champion" : "latest",
                 topic.Name,
                 member,
                 selected.Binding.IsRegression,
@@ -247,7 +272,7 @@ public sealed partial class OrleansMlContext
         }
     }
 
-    private static string RequireName(string name, string kind) =>
+    internal static string RequireName(string name, string kind) =>
         ResourceName.IsValid(name)
             ? name
             : throw new InvalidInputException(
@@ -258,7 +283,8 @@ public sealed partial class OrleansMlContext
         string model,
         RowMember? label,
         InferenceCallOptions? options,
-        Action<ModelDescription>? checkTask = null
+        Action<ModelDescription>? checkTask = null,
+        WindowEvents? windows = null
     ) =>
         new(
             _cluster,
@@ -270,6 +296,7 @@ public sealed partial class OrleansMlContext
         )
         {
             CheckTask = checkTask,
+            Windows = windows,
         };
 
     private VersionSelector CreateSelector<TRow>(string model, InferenceCallOptions options) =>

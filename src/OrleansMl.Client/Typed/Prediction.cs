@@ -44,6 +44,14 @@ public sealed record Prediction<TLabel>
         init;
     }
 
+    /// <summary>The lower end of the interval, in the unit of <see cref="Score"/>. Null unless <c>AddModel</c> has an <c>Interval</c>.</summary>
+    [Id(8)]
+    public double? Lower { get; init; }
+
+    /// <summary>The upper end of that interval.</summary>
+    [Id(9)]
+    public double? Upper { get; init; }
+
     /// <summary>Returns the probability of a class, which is zero if the model does not know the class.</summary>
     /// <exception cref="InvalidOperationException">The model predicts no probabilities.</exception>
     public double ProbabilityOf(TLabel label)

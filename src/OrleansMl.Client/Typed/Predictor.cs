@@ -4,8 +4,10 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Client.Rows;
 using OrleansMl.Client.Serving;
 using OrleansMl.Client.Serving.Typed;
+using OrleansMl.Client.Typed.Continuous;
 using OrleansMl.Client.Typed.Explanations;
 using OrleansMl.Client.Typed.Lifecycle;
+using OrleansMl.Client.Typed.Windows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
@@ -37,6 +39,19 @@ internal sealed partial class Predictor<TRow, TLabel>(
     /// <summary>Throws <see cref="InvalidInputException"/> if a version was trained for another task.</summary>
     public Action<ModelDescription>? CheckTask { get; init; }
 
+    /// <summary>The events of the class's window features, to which each predicted row is added; null if it has none.</summary>
+    public WindowEvents? Windows { get; init; }
+
+    /// <summary>Null unless intervals or calibrated probabilities were requested.</summary>
+    public CalibrationCache? Calibration { get; init; }
+
+    /// <summary>Forgets the versions' descriptions, which change with the settings of continuous training.</summary>
+    public Task RebindAsync(CancellationToken cancellationToken)
+    {
+        _versions.Clear();
+        return CheckAsync(cancellationToken);
+    }
+
     public async Task CheckAsync(CancellationToken cancellationToken = default)
     {
         var selected = await selector.SelectAsync(Bind, cancellationToken);
@@ -60,57 +75,6 @@ internal sealed partial class Predictor<TRow, TLabel>(
     {
         ArgumentNullException.ThrowIfNull(rows);
         return rows.Count == 0 ? [] : await RunAsync(rows, cancellationToken);
-    }
-
-    public async Task<bool> ReportOutcomeAsync(
-        string? predictionId,
-        TLabel actual,
-        CancellationToken cancellationToken = default
-    )
-    {
-        ArgumentNullException.ThrowIfNull(actual);
-        var id = PredictionIds.Parse(predictionId, name).Id;
-        var isNumber = (await BindForOutcomeAsync(id.Version, cancellationToken))
-            .Labels
-            .IsRegression;
-        var outcome = new OutcomeReport
-        {
-            Label = isNumber ? null : Cells.ToCategory(actual),
-            Actual = isNumber ? Cells.ToNumber(actual) : null,
-        };
-
-        return await ReportOutcomeAsync(predictionId, outcome, cancellationToken);
-    }
-
-    public async Task<bool> ReportOutcomeAsync(
-        string? predictionId,
-        OutcomeReport outcome,
-        CancellationToken cancellationToken = default
-    )
-    {
-        ArgumentNullException.ThrowIfNull(outcome);
-        var (id, row) = PredictionIds.Parse(predictionId, name);
-        var identified = outcome with
-        {
-            Id = outcome.Id ?? predictionId,
-            Prediction = id,
-            Row = row,
-        };
-
-        var result = await cluster.ReportAsync(name, identified, cancellationToken);
-        var hasGroundTruth = outcome is not { Label: null, Actual: null, Spans: null };
-        if (result.Late == 0 && (!hasGroundTruth || result.Quality?.Unknown == 0))
-            return true;
-
-        LogNotJoined(
-            logger,
-            predictionId!,
-            name,
-            result.Late > 0
-                ? "it is older than traffic.feedbackWindowSeconds"
-                : result.Quality?.Warning ?? "its prediction was not stored"
-        );
-        return false;
     }
 
     public async Task<Explanation<TLabel>> ExplainAsync(
@@ -148,6 +112,9 @@ internal sealed partial class Predictor<TRow, TLabel>(
         if (selected is null || selected.TryBeginRecheck())
             selected = await SelectAsync(cancellationToken);
 
+        if (Calibration?.First is { IsCompleted: false } calibrated)
+            await calibrated.WaitAsync(cancellationToken);
+
         InferenceCallOptions? pinned = null;
         for (var attempt = 1; attempt <= MaxAttempts; attempt++)
         {
@@ -158,7 +125,11 @@ internal sealed partial class Predictor<TRow, TLabel>(
             {
                 response = await cluster.InferAsync(
                     name,
-                    new() { Inputs = binding.Inputs.Make(rows, notes), Parameters = parameters },
+                    new()
+                    {
+                        Inputs = binding.Extras.AddTo(binding.Inputs.Make(rows, notes), rows),
+                        Parameters = parameters,
+                    },
                     pinned ?? selected.Options,
                     cancellationToken
                 );
@@ -170,6 +141,7 @@ internal sealed partial class Predictor<TRow, TLabel>(
                 if (
                     selected.Binding.Version != binding.Version
                     || selected.Options != before.Options
+                    || !selected.Binding.Extras.Fits(binding.Extras)
                 )
                     continue;
                 if (selected.Classes is null || error is InvalidInputException)
@@ -212,16 +184,38 @@ internal sealed partial class Predictor<TRow, TLabel>(
         );
     }
 
-    private ValueTask<Prediction<TLabel>[]> RunAsync(
+    private async ValueTask<Prediction<TLabel>[]> RunAsync(
         IReadOnlyList<TRow> rows,
         CancellationToken cancellationToken
-    ) =>
-        RunAsync(
+    )
+    {
+        var events = Windows?.ToMessages(rows);
+        var predictions = await RunAsync(
             rows,
             InferenceParameters.None,
             static (_, _, predictions) => predictions,
             cancellationToken
         );
+        if (events is null)
+            return predictions;
+
+        // Only now, so that a row that the model rejects does not count.
+        try
+        {
+            await Windows!.PublishAsync(cluster, events, cancellationToken);
+            return predictions;
+        }
+        catch (OrleansMlException error)
+        {
+            var note =
+                $"The row is missing from the windows of later rows until it is predicted again: {error.Message}";
+            LogNote(logger, name, note);
+            return Array.ConvertAll(
+                predictions,
+                each => each with { Notes = (string[])[.. each.Notes, note] }
+            );
+        }
+    }
 
     /// <param name="notes">Null if the request was built for another version, which may know other categories.</param>
     private Prediction<TLabel>[] Read(
@@ -237,7 +231,16 @@ internal sealed partial class Predictor<TRow, TLabel>(
             served.Inputs.Make(rows, notes);
         }
 
-        var predictions = served.Labels.Read(response, rows.Count, notes);
+        var calibration = Calibration?.Current;
+        Calibration?.Observe(response.Version);
+        for (var row = 0; Calibration is not null && calibration is null && row < rows.Count; row++)
+            notes.Add(
+                row,
+                "calibration",
+                "Continuous training has not computed a calibration yet, so there is no interval, and probabilities are the model's own."
+            );
+
+        var predictions = served.Labels.Read(response, rows.Count, notes, calibration);
         foreach (var (subject, note) in notes.BySubject?.AsEnumerable() ?? [])
             WarnOnce(served, subject, note);
         return predictions;
@@ -292,22 +295,6 @@ internal sealed partial class Predictor<TRow, TLabel>(
         return selected;
     }
 
-    private async ValueTask<Binding> BindForOutcomeAsync(
-        int version,
-        CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            return await BindAsync(version, cancellationToken);
-        }
-        catch (InvalidInputException)
-        {
-            // A silo with another class made the prediction.
-            return (_current ?? await SelectAsync(cancellationToken)).Binding;
-        }
-    }
-
     private async ValueTask<Binding> BindAsync(int version, CancellationToken cancellationToken) =>
         _versions.GetValueOrDefault(version)
         ?? Bind(
@@ -331,22 +318,12 @@ internal sealed partial class Predictor<TRow, TLabel>(
         var created = new Binding(
             model.Version,
             new InputMapping<TRow>(model, label),
-            new LabelReader<TLabel>(model, label)
+            new LabelReader<TLabel>(model, label),
+            new ExtraColumns<TRow>(model, label, Windows?.Time)
         );
         _versions[model.Version] = created;
         return created;
     }
-
-    [LoggerMessage(
-        LogLevel.Warning,
-        "The outcome of prediction {Id} of model {Model} was not counted, because {Reason}"
-    )]
-    private static partial void LogNotJoined(
-        ILogger logger,
-        string id,
-        string model,
-        string reason
-    );
 
     [LoggerMessage(LogLevel.Warning, "Model {Model}: {Note}")]
     private static partial void LogNote(ILogger logger, string model, string note);
@@ -354,7 +331,8 @@ internal sealed partial class Predictor<TRow, TLabel>(
     private sealed record Binding(
         int Version,
         InputMapping<TRow> Inputs,
-        LabelReader<TLabel> Labels
+        LabelReader<TLabel> Labels,
+        ExtraColumns<TRow> Extras
     )
     {
         /// <summary>The subjects of the notes that were logged, so that a frequent one does not flood the log.</summary>

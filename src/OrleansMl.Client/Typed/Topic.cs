@@ -27,12 +27,14 @@ internal sealed class Topic<TRow>(IClusterCalls cluster, string name) : ITopic<T
     ) =>
         cluster.PublishAsync(
             name,
-            new EventMessage
-            {
-                Id = id ?? CommandId.New(TimeProvider.System),
-                Key = key,
-                Data = RowType.Write(row, _columns),
-            },
+            [
+                new EventMessage
+                {
+                    Id = id ?? CommandId.New(TimeProvider.System),
+                    Key = key,
+                    Data = RowType.Write(row, _columns),
+                },
+            ],
             cancellationToken
         );
 }

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using OrleansMl.Client.Typed.Explanations;
 using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 
@@ -85,4 +86,27 @@ public sealed class TrainedModel<TRow, TLabel> : IPredictor<TRow, TLabel>
         OutcomeReport outcome,
         CancellationToken cancellationToken = default
     ) => _predictor.ReportOutcomeAsync(predictionId, outcome, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<bool> ReportOutcomeByKeyAsync(
+        object key,
+        TLabel actual,
+        CancellationToken cancellationToken = default
+    ) => _predictor.ReportOutcomeByKeyAsync(key, actual, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<bool> ReportUnobservableAsync(
+        string? predictionId,
+        CancellationToken cancellationToken = default
+    ) => _predictor.ReportUnobservableAsync(predictionId, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<bool> ReportUnobservableByKeyAsync(
+        object key,
+        CancellationToken cancellationToken = default
+    ) => _predictor.ReportUnobservableByKeyAsync(key, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<RetrainingStatus> RetrainAsync(CancellationToken cancellationToken = default) =>
+        _predictor.RetrainAsync(cancellationToken);
 }

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using OrleansMl.Client.Rows;
 using OrleansMl.Client.Typed.Lifecycle;
+using OrleansMl.Client.Typed.Windows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 
@@ -14,11 +15,13 @@ internal sealed class TrainingColumns<TRow>
 
     /// <param name="label">The predicted member; null for a task without labels.</param>
     /// <param name="only">The members that a task reads besides the label; null for all that can be inputs.</param>
+    /// <param name="joined">The columns that the joins in <c>Yaml</c> need.</param>
     /// <exception cref="InvalidInputException">The label is ignored, or a member that the task reads cannot be used.</exception>
     public TrainingColumns(
         RowMember? label,
         TrainingOptions<TRow> options,
-        IReadOnlyList<RowMember>? only = null
+        IReadOnlyList<RowMember>? only = null,
+        IReadOnlySet<string>? joined = null
     )
     {
         Options = options with { Splits = options.Splits ?? SplitByQuery(options.Yaml) };
@@ -28,6 +31,17 @@ internal sealed class TrainingColumns<TRow>
                 $"{label.Place} is the label, so it cannot be ignored."
             );
 
+        Roles = ColumnRoles.Of(label, options);
+        Windows = WindowPlan.Of(label, options, Roles);
+        HashSet<string> needed =
+        [
+            .. joined ?? new HashSet<string>(),
+            .. Roles
+                .Kept.Concat(Windows?.Windows.Select(window => window.By) ?? [])
+                .Append(Roles.Time)
+                .OfType<RowMember>()
+                .Select(member => member.Column),
+        ];
         _key = FindKey(label);
         var readers = label is null ? null : new MemberReaders(label);
         foreach (var member in RowType.FlatMembersOf(typeof(TRow)))
@@ -39,22 +53,29 @@ internal sealed class TrainingColumns<TRow>
                 _columns.Add(Require(selected, readers));
             else if (only is not null)
                 Notes.Add($"{member.Place} is left out, because no option names it.");
-            else if (!member.Path.Any(step => ignored.Exists(other => other.Name == step.Name)))
-                Choose(member, readers);
+            else if (member.Name == Roles.Weight?.Name)
+                _columns.Add(member);
+            else if (!IsIgnored(member) && Choose(member, readers))
+                continue;
+            else if (
+                needed.Contains(member.Column)
+                && member.Kind is not null
+                && readers?.Contains(member) is not true
+            )
+                Exclude(member);
         }
 
-        if (
-            readers is not null
-            && _columns.FindAll(readers.IsSourceComputedFrom) is [_, ..] sources
-        )
+        CheckSplits();
+        var inputs = _columns.FindAll(column => !Excluded.Contains(column.Column));
+        if (readers is not null && inputs.FindAll(readers.IsSourceComputedFrom) is [_, ..] sources)
             Warn(
                 $"The label {label!.Place} is computed from {List(sources)}. Add each one that is unknown at prediction time to Ignore."
             );
         foreach (var member in ignored)
         {
             if (
-                _columns
-                    .Where(column => column.Name != label?.Name)
+                inputs
+                    .Where(column => column.Name != label?.Name && column.Name != member.Name)
                     .Where(new MemberReaders(member).Contains)
                     .ToList()
                 is [_, ..] derived
@@ -63,6 +84,9 @@ internal sealed class TrainingColumns<TRow>
                     $"{member.Place} is ignored, but is used to compute {List(derived)}. Add each one that is unknown at prediction time to Ignore."
                 );
         }
+
+        bool IsIgnored(RowMember member) =>
+            member.Path.Any(step => ignored.Exists(other => other.Name == step.Name));
     }
 
     /// <summary>The members that are left out or read in a special way, and the warnings.</summary>
@@ -72,6 +96,13 @@ internal sealed class TrainingColumns<TRow>
     public List<string> Warnings { get; } = [];
 
     public TrainingOptions<TRow> Options { get; }
+
+    public ColumnRoles Roles { get; }
+
+    public WindowPlan? Windows { get; }
+
+    /// <summary>The columns that are uploaded, but are no inputs.</summary>
+    public List<string> Excluded { get; } = [];
 
     public DatasetImportOptions Import =>
         new()
@@ -102,7 +133,11 @@ internal sealed class TrainingColumns<TRow>
                 .. RowType
                     .FlatMembersOf(typeof(TRow))
                     .Where(member => member.Kind is not null && member.Name != label?.Name)
-                    .Where(EntityConventions.IsKey),
+                    .Where(member =>
+                        Roles.Key is null
+                            ? EntityConventions.IsKey(member)
+                            : member.Name == Roles.Key.Name
+                    ),
             ]
             : [];
 
@@ -147,12 +182,13 @@ internal sealed class TrainingColumns<TRow>
             }
             : label;
 
-    private void Choose(RowMember member, MemberReaders? readers)
+    /// <summary>Makes a member an input, or notes why it is none.</summary>
+    private bool Choose(RowMember member, MemberReaders? readers)
     {
         if (FindExclusion(member, readers) is { } reason)
         {
             Notes.Add($"{member.Place} is left out, because {reason}.");
-            return;
+            return false;
         }
 
         // A group cannot be a floating-point number.
@@ -164,6 +200,57 @@ internal sealed class TrainingColumns<TRow>
                 $"{member.Place} is read as a category, because it is a foreign key or a code."
             );
         _columns.Add(isCode ? member with { Kind = ColumnKind.Text } : member);
+        return true;
+    }
+
+    private void Exclude(RowMember member)
+    {
+        _columns.Add(
+            EntityConventions.IsCode(member) ? member with { Kind = ColumnKind.Text } : member
+        );
+        Excluded.Add(member.Column);
+
+        var own = JoinedViews.ValueOf(Options.Yaml, "input_features").Trim();
+        if (
+            own is not ("" or ['[' or '-', ..])
+            && !own.Contains(member.Column, StringComparison.Ordinal)
+        )
+            throw new InvalidInputException(
+                $"{member.Place} must be uploaded, but must not be an input. Yaml replaces 'input_features', so add 'except: [{member.Column}]' there."
+            );
+    }
+
+    // The cluster would name the keys of an import, and releases up to 0.7.0 threw its type of exception.
+    private void CheckSplits()
+    {
+        (string Option, string? Column)[] named =
+        [
+            (nameof(SplitPolicy.Time), Options.Splits?.Time),
+            (nameof(SplitPolicy.Group), Options.Splits?.Group),
+            (nameof(SplitPolicy.StratifyBy), Options.Splits?.StratifyBy),
+            (nameof(SplitPolicy.Column), Options.Splits?.Column),
+            (nameof(SplitPolicy.Key), Options.Splits?.Key),
+        ];
+        foreach (var (option, column) in named)
+        {
+            var member = _columns.Find(each => each.Column == column);
+            var problem = (column, member) switch
+            {
+                (null or SplitPolicy.TransientKey, _) => null,
+                (_, null) =>
+                    $"expected a property of {typeof(TRow).Name} that is not left out ({string.Join(", ", _columns.Select(each => each.Column))}), got '{column}'",
+                (_, { Kind: ColumnKind.Text or ColumnKind.Boolean or ColumnKind.Vector })
+                    when option == nameof(SplitPolicy.Time) =>
+                    $"expected a date or a number, but {member.Place} is read as {(member.Kind is ColumnKind.Text ? "text" : $"a {member.Type.Name}")}",
+                _ => null,
+            };
+            if (problem is not null)
+                throw new OrleansMlException(
+                    System.Net.HttpStatusCode.BadRequest,
+                    OrleansMlErrorCodes.InvalidInput,
+                    $"Splits.{option}: {problem}."
+                );
+        }
     }
 
     private string? FindExclusion(RowMember member, MemberReaders? readers) =>
@@ -173,7 +260,7 @@ internal sealed class TrainingColumns<TRow>
                 $"another property matches the column '{member.Column}'",
             { Kind: null } => $"its type {member.Type.Name} cannot be a column",
             _ when readers?.Contains(member) is true => "it is computed from the label",
-            _ when EntityConventions.IsKey(member)
+            _ when (EntityConventions.IsKey(member) || member.Name == Roles.Key?.Name)
                     && member.Column != Options.Splits?.Group
                     && member.Column != Options.Splits?.Key => "it is the key",
             { ExcludedBy: { } attribute } when !IsConfigured(member) => $"it has {attribute}",

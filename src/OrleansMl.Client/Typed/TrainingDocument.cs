@@ -26,9 +26,10 @@ internal static class TrainingDocument
         string model,
         string dataset,
         RowMember label,
-        TrainingOptions<TRow> options
+        TrainingColumns<TRow> columns
     )
     {
+        var options = columns.Options;
         if (options is { HiddenLayers: not null, Kind: not ModelKind.Network })
             throw new InvalidInputException(
                 $"{nameof(options.HiddenLayers)} needs the kind {ModelKind.Network}, got {options.Kind}."
@@ -40,13 +41,25 @@ internal static class TrainingDocument
             );
 
         var type = TypeOf(label, HasClasses(label, options));
+        CheckOwnKeys(options);
+        if (options is { Weight: not null, Kind: not (ModelKind.Trees or ModelKind.Linear) })
+            throw new InvalidInputException(
+                $"{nameof(options.Weight)} needs the kind {ModelKind.Trees} or {ModelKind.Linear}, got {options.Kind}."
+            );
+
+        var threshold = Threshold(label, options.Costs);
         return options.Kind is ModelKind.Auto
-            ? ForSearch(model, dataset, label, type, options)
+            ? ForSearch(model, dataset, label, type, threshold, columns)
             : ForOutput(
                 model,
                 dataset,
-                Output(label.Column, type),
-                options,
+                Output(
+                    label.Column,
+                    type,
+                    ("threshold", threshold),
+                    ("sample_weight", columns.Roles.Weight?.Column)
+                ),
+                columns,
                 IsKindOpen(label, options)
             );
     }
@@ -78,13 +91,18 @@ internal static class TrainingDocument
         string model,
         string dataset,
         JsonObject output,
-        TrainingOptions<TRow> options,
+        TrainingColumns<TRow> columns,
         bool isKindOpen = false
     )
     {
+        var options = columns.Options;
         var document = Begin(model, dataset, output);
-        if (options.UseText)
-            document["input_features"] = new JsonObject { ["text"] = true };
+        if (
+            Section(("text", options.UseText ? true : null), ("except", Excluded(columns))) is
+            { } inputs
+        )
+            document["input_features"] = inputs;
+        Join(document, model, columns);
         document["cross_validation"] = options.Folds;
 
         if (options.Kind is ModelKind.Trees)
@@ -109,9 +127,11 @@ internal static class TrainingDocument
         return Write(document, options.Yaml);
     }
 
+    /// <param name="start">The reference of the version to start from.</param>
     /// <param name="isRegression">Whether the model predicts a quantity.</param>
     public static string ForOnlineLearning(
         string model,
+        string start,
         string topic,
         RowMember label,
         bool isRegression,
@@ -123,7 +143,7 @@ internal static class TrainingDocument
             options.Dataset ?? model,
             Output(label.Column, TypeOf(label, !isRegression))
         );
-        document["start_from"] = $"{model}@latest";
+        document["start_from"] = $"{model}@{start}";
         document["online"] = Section(("topic", topic), ("version_every", options.VersionEvery));
         return Write(document, options.Yaml);
     }
@@ -133,9 +153,11 @@ internal static class TrainingDocument
         string dataset,
         RowMember label,
         string type,
-        TrainingOptions<TRow> options
+        JsonObject? threshold,
+        TrainingColumns<TRow> columns
     )
     {
+        var options = columns.Options;
         var chosen = options switch
         {
             { Iterations: not null } => nameof(options.Iterations),
@@ -166,8 +188,65 @@ internal static class TrainingDocument
 
             // Without a metric for quantities, a search takes a few distinct integers as classes.
             ["optimize"] = type == "number" ? new JsonArray("rmse") : null,
+            ["threshold"] = threshold,
+            ["except"] = Excluded(columns),
         };
+        Join(document, model, columns);
         return Write(document, options.Yaml);
+    }
+
+    private static JsonArray? Excluded<TRow>(TrainingColumns<TRow> columns) =>
+        columns.Excluded.Count == 0 ? null : [.. columns.Excluded.Select(JsonNode (name) => name)];
+
+    private static void Join<TRow>(JsonObject document, string model, TrainingColumns<TRow> columns)
+    {
+        if (columns.Windows?.For(model) is not { } events)
+            return;
+
+        document["time"] = events.Time.Column;
+        document["features"] = new JsonArray([
+            .. events.Views.Select(JsonNode (view) => view.Name),
+        ]);
+    }
+
+    private static JsonObject? Threshold(RowMember label, ErrorCosts? costs) =>
+        costs switch
+        {
+            null => null,
+            _ when label.Kind is not ColumnKind.Boolean => throw new InvalidInputException(
+                $"Costs needs a bool label, but {label.Place} has the type {label.Type.Name}."
+            ),
+            {
+                FalsePositive: > 0 and < double.PositiveInfinity,
+                FalseNegative: > 0 and < double.PositiveInfinity
+            } => Section(
+                ("false_positive_cost", costs.FalsePositive),
+                ("false_negative_cost", costs.FalseNegative)
+            ),
+            _ => throw new InvalidInputException(
+                Invariant(
+                    $"Costs: expected finite numbers above 0, got {costs.FalsePositive} and {costs.FalseNegative}."
+                )
+            ),
+        };
+
+    /// <summary>Rejects keys in <c>Yaml</c> that would silently undo an option.</summary>
+    private static void CheckOwnKeys<TRow>(TrainingOptions<TRow> options)
+    {
+        (string Option, bool IsSet, string[] Keys)[] conflicts =
+        [
+            (nameof(options.Costs), options.Costs is not null, ["output_features", "threshold"]),
+            (nameof(options.Weight), options.Weight is not null, ["output_features"]),
+            (nameof(options.Windows), options.Windows.Count > 0, ["features", "time"]),
+        ];
+        var own = KeysOf(options.Yaml);
+        foreach (var (option, isSet, keys) in conflicts)
+        {
+            if (isSet && Array.Find(keys, own.Contains) is { } key)
+                throw new InvalidInputException(
+                    $"Yaml: the key '{key}' would replace the option {option}. Remove one of them."
+                );
+        }
     }
 
     private static string TypeOf(RowMember label, bool classify) =>

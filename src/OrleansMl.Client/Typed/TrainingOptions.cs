@@ -19,7 +19,7 @@ public sealed record TrainingOptions<TRow>
     /// <summary>How long <see cref="ModelKind.Auto"/> searches and trains, at least a second. Default: one minute.</summary>
     public TimeSpan? Budget { get; init; }
 
-    /// <summary>Properties that are neither uploaded nor used, such as those that are known only after the outcome.</summary>
+    /// <summary>Properties that are no inputs, such as those that are known only after the outcome. They are uploaded only if another option needs them.</summary>
     public IReadOnlyList<Expression<Func<TRow, object?>>> Ignore { get; init; } = [];
 
     /// <summary>Whether a label with a number type names a class instead of a quantity.</summary>
@@ -43,6 +43,24 @@ public sealed record TrainingOptions<TRow>
     /// <summary>How rows are assigned to training, validation and test, for example by time. Default: at random.</summary>
     public SplitPolicy? Splits { get; init; }
 
+    /// <summary>What the errors of a bool label cost. <c>Value</c> is then true above the probability that gives the lowest total cost. Default: above 0.5.</summary>
+    public ErrorCosts? Costs { get; init; }
+
+    /// <summary>The property that says how much a row counts in training, a number of at least 0. It is no input. Only for trees and linear models.</summary>
+    public Expression<Func<TRow, object?>>? Weight { get; init; }
+
+    /// <summary>The property that identifies a row, such as an order number. It is no input, and decides the row's split.</summary>
+    public Expression<Func<TRow, object?>>? Key { get; init; }
+
+    /// <summary>The property that says when a row happened, for <see cref="Windows"/>.</summary>
+    public Expression<Func<TRow, object?>>? Time { get; init; }
+
+    /// <summary>
+    /// Inputs that summarize earlier rows. They need <see cref="Key"/> and <see cref="Time"/>. The training rows are their history, and each row
+    /// that the trained predictor predicts is added once. Outside a silo, training then needs the role operator.
+    /// </summary>
+    public IReadOnlyList<WindowFeature<TRow>> Windows { get; init; } = [];
+
     /// <summary>The dataset that gets the rows as its next version. Default: the model's name.</summary>
     public string? Dataset { get; init; }
 
@@ -54,6 +72,9 @@ public sealed record TrainingOptions<TRow>
 
     /// <summary>Further top-level keys of the training configuration, or of the search for <see cref="ModelKind.Auto"/>. Each one replaces the key that these options would generate.</summary>
     public string? Yaml { get; init; }
+
+    /// <summary>The properties that are uploaded even if they are no inputs.</summary>
+    internal IReadOnlyList<Expression<Func<TRow, object?>>> Keep { get; init; } = [];
 
     internal bool HasKind => _kind is not null;
 }

@@ -84,6 +84,14 @@ public sealed record ModelSignature
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? KeptColumns { get; init; }
 
+    /// <summary>
+    /// The column whose timestamp a request may send, so that its features are read as of that time. Set only in the signature that a served
+    /// version describes to its callers.
+    /// </summary>
+    [Id(40)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? FeatureTime { get; init; }
+
     /// <summary>Returns the class label that corresponds to a value of the output <see cref="LabelOutput"/>.</summary>
     public string LabelOf(string value)
     {

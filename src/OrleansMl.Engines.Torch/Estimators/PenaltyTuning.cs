@@ -51,7 +51,7 @@ internal static class PenaltyTuning
                 ?? []
         );
         if (chosen.Count > 0)
-            yield return $"Cross-validation within the training rows chose the L2 penalty {string.Join(", ", chosen)}. Set trainer.optimizer.penalty to skip this step.";
+            yield return $"Cross-validation within the training rows chose the L2 penalty {string.Join(", ", chosen)}. A configuration with a fixed penalty skips this step.";
     }
 
     private static double ChooseShared(

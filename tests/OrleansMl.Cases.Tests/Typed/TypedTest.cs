@@ -40,6 +40,21 @@ public abstract class TypedTest(CasesSilo silo) : IAsyncLifetime
         GC.SuppressFinalize(this);
     }
 
+    /// <summary>Starts an application that reaches the silo over one of the transports.</summary>
+    protected static async Task<IHost> StartAppAsync(
+        OrleansMlContext ml,
+        Action<IServiceCollection> register
+    )
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        register(builder.Services.AddSingleton(ml));
+        var app = builder.Build();
+        await app.StartAsync(Cancel);
+        return app;
+    }
+
+    protected string Scratch(string name) => silo.Scratch(name);
+
     protected static IReadOnlyList<T> Draw<T>(int count, Func<int, Random, T> draw)
     {
         var random = new Random(1);

@@ -1,4 +1,7 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using OrleansMl.Client;
+using OrleansMl.Client.Typed;
 using OrleansMl.Contracts;
 using OrleansMl.Testing;
 
@@ -24,6 +27,9 @@ public sealed class FakePredictorTests
         await Assert.ThrowsAsync<OrleansMlException>(() =>
             fake.PredictAsync(row with { Km = double.PositiveInfinity }, Cancel)
         );
+        await Assert.ThrowsAsync<OrleansMlException>(() =>
+            fake.PredictAsync(row with { Km = 1e300 }, Cancel)
+        );
         await Assert.ThrowsAsync<InvalidInputException>(() =>
             fake.ReportOutcomeAsync("order-7", "late", Cancel)
         );
@@ -40,6 +46,32 @@ public sealed class FakePredictorTests
             fake.ReportOutcomeAsync(prediction.Id, actual: null!, Cancel)
         );
         Assert.True(await fake.ReportOutcomeAsync(prediction.Id, "late", Cancel));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_fake_replaces_a_registered_model_and_takes_outcomes_by_key(bool isFirst)
+    {
+        var fake = new FakePredictor<Row, double>(row => 3) { Key = row => row.Zip, Margin = 1 };
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        if (isFirst)
+            builder.Services.AddFakePredictor("km", fake);
+        builder.Services.AddModel<Row, double>("km", row => row.Km, _ => []);
+        if (!isFirst)
+            builder.Services.AddFakePredictor("km", fake);
+        using var host = builder.Build();
+        await host.StartAsync(Cancel);
+        var model = host.Services.GetRequiredService<IPredictor<Row, double>>();
+
+        await model.WaitUntilReadyAsync(Cancel);
+        var prediction = await model.PredictAsync(new(0, "01067", [1], [1]), Cancel);
+
+        Assert.Equal((2, 4), (prediction.Lower, prediction.Upper));
+        Assert.False(await model.ReportOutcomeByKeyAsync("10115", 5, Cancel));
+        Assert.True(await model.ReportOutcomeByKeyAsync("01067", 5, Cancel));
+        Assert.Equal(5, fake.Outcomes[prediction.Id!]);
+        await host.StopAsync(Cancel);
     }
 
     private sealed record Row(double Km, string? Zip, float[]? Pixels, float[]? Unused);

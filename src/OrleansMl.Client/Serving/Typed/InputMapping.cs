@@ -144,7 +144,8 @@ internal sealed class InputMapping<TRow>
         return tensors;
     }
 
-    private static HashSet<string> ReadersOf(RowMember label) =>
+    /// <summary>Returns the names of the members that are computed from a label.</summary>
+    public static HashSet<string> ReadersOf(RowMember label) =>
         LabelReaders.GetOrAdd(
             label.Name,
             static (_, source) =>

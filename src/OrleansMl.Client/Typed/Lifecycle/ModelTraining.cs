@@ -20,9 +20,6 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
 {
     private const int MaxModelLengthInId = 48;
 
-    // A conflict may also have a lasting cause, such as a full quota, which must reach the caller.
-    private const int MaxUnusableIds = 32;
-
     private readonly List<string> _notes = [];
     private readonly Dictionary<string, DatasetVersionId> _imported = [];
 
@@ -37,6 +34,12 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
         var document = WriteDocument(request.Dataset);
         await using var spool = new RowSpool();
         await spool.AddAsync(rows, cancellationToken);
+        if (spool.IsEmpty)
+            throw new OrleansMlException(
+                HttpStatusCode.BadRequest,
+                OrleansMlErrorCodes.InvalidInput,
+                $"The model '{request.Model}' cannot be trained: expected rows, but the collection or query has none."
+            );
 
         var (run, wasLive) = await FindOrTrainAsync(spool, document, cancellationToken);
         await prepare();
@@ -54,9 +57,6 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
         return await DescribeAsync(run, outcome, promotion);
     }
 
-    private static bool IsUnusable(OrleansMlException error) =>
-        error.Code is OrleansMlErrorCodes.Conflict or OrleansMlErrorCodes.NotFound;
-
     private static string Explain(TrainingOutcome outcome, int version, string reason) =>
         outcome switch
         {
@@ -73,7 +73,7 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
     private string WriteDocument(string dataset) =>
         $"{request.Document(dataset).TrimEnd()}\nrow_class: \"{request.RowClass}\"\n";
 
-    /// <summary>Goes through the IDs of these rows and options, past those whose results were deleted or replaced by another training.</summary>
+    /// <summary>Goes through the IDs of these rows and options, past those whose results were deleted or replaced, or whose feature views have changed.</summary>
     private async Task<(TrainingRunSnapshot Run, bool WasLive)> FindOrTrainAsync(
         RowSpool spool,
         string document,
@@ -84,14 +84,24 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
         var prefix = request.Model[..Math.Min(request.Model.Length, MaxModelLengthInId)];
         var replaced = 0;
         var unusable = 0;
+        var outdated = 0;
         while (true)
         {
             var id =
-                $"{prefix}-{Fingerprints.Of(spool.Hash, options, document, Format(replaced + unusable))}";
+                $"{prefix}-{Fingerprints.Of(spool.Hash, options, document, Format(replaced + unusable + outdated))}";
             var earlier = await cluster.FindRunAsync(
                 request.IsSearch ? SharedSearches.FinalRunOf(id) : id,
                 cancellationToken
             );
+            if (
+                earlier is not null
+                && await JoinedViews.HaveChangedAsync(cluster, earlier, document, cancellationToken)
+            )
+            {
+                outdated++;
+                continue;
+            }
+
             var dataset =
                 earlier?.Spec.Dataset
                 ?? await ImportAsync(
@@ -112,8 +122,8 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
                 replaced++;
             }
             catch (OrleansMlException error)
-                when (IsUnusable(error)
-                    && unusable < MaxUnusableIds
+                when (SharedImports.IsUnusable(error)
+                    && unusable < SharedImports.MaxUnusableIds
                     && (
                         run is null
                         || (earlier is not null && error.Code is OrleansMlErrorCodes.NotFound)
@@ -137,40 +147,17 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
         if (_imported.TryGetValue(hash, out var known))
             return known;
 
-        for (var unusable = 0; ; unusable++)
-        {
-            var options = request.Import with
-            {
-                CommandId =
-                    DatasetImportOptions.RowHashPrefix + Fingerprints.Of(hash, Format(unusable)),
-            };
-            try
-            {
-                var data = await cluster.ImportAsync(
-                    request.Dataset,
-                    spool.Rewind(),
-                    options,
-                    cancellationToken
-                );
-                if (
-                    spool.HasKeys
-                    && data.Schema.Any(column => column.Name == SplitPolicy.TransientKey)
-                )
-                {
-                    // A silo of 0.7.0 or earlier stores the keys, which could then become an input.
-                    await spool.RemoveKeysAsync(cancellationToken);
-                    continue;
-                }
-
-                _notes.AddRange(data.Reading);
-                _imported[hash] = data.Id;
-                return data.Id;
-            }
-            catch (OrleansMlException error) when (IsUnusable(error) && unusable < MaxUnusableIds)
-            {
-                // The version of this command was deleted, or has lost rows to an erasure.
-            }
-        }
+        if (request.BeforeRun is not null)
+            await request.BeforeRun(cancellationToken);
+        var data = await cluster.ImportOnceAsync(
+            request.Dataset,
+            spool,
+            request.Import,
+            hash,
+            cancellationToken
+        );
+        _notes.AddRange(data.Reading);
+        return _imported[hash] = data.Id;
     }
 
     private async Task<TrainingRunSnapshot> TrainAsync(

@@ -21,6 +21,8 @@ internal sealed class RowSpool : IAsyncDisposable
     /// <summary>A hash of the rows that does not depend on their order or keys, which may be generated at every start.</summary>
     public string Hash => _sum.ToString(CultureInfo.InvariantCulture);
 
+    public bool IsEmpty => _content.Length == 0;
+
     public bool HasKeys { get; private set; }
 
     public async Task AddAsync(
@@ -28,21 +30,25 @@ internal sealed class RowSpool : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        var hash = new byte[SHA256.HashSizeInBytes];
         List<string> keys = [];
         await foreach (var row in rows.WithCancellation(cancellationToken))
         {
-            var key = RowKeys.Find(row.Span);
-            if (key is not null && keys.Count < MaxCheckedKeys)
+            if (keys.Count < MaxCheckedKeys && RowKeys.Find(row.Span) is { } key)
                 keys.Add(key);
-            SHA256.HashData(key is null ? row.Span : RowKeys.Remove(row.Span), hash);
-            _sum = unchecked(_sum + BinaryPrimitives.ReadUInt128LittleEndian(hash));
-            await WriteAsync(row, cancellationToken);
+            await AddAsync(row, cancellationToken);
         }
 
         HasKeys = keys.Count > 0;
         if (keys.Distinct(StringComparer.Ordinal).Count() < MinDistinctKeys * keys.Count)
             await RemoveKeysAsync(cancellationToken);
+    }
+
+    public Task AddAsync(ReadOnlyMemory<byte> row, CancellationToken cancellationToken)
+    {
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        SHA256.HashData(RowKeys.Find(row.Span) is null ? row.Span : RowKeys.Remove(row.Span), hash);
+        _sum = unchecked(_sum + BinaryPrimitives.ReadUInt128LittleEndian(hash));
+        return WriteAsync(row, cancellationToken);
     }
 
     public async Task RemoveKeysAsync(CancellationToken cancellationToken)

@@ -21,6 +21,9 @@ internal sealed record TrainingRequest
     /// <summary>Throws <see cref="Contracts.InvalidInputException"/> if the class does not fit a version.</summary>
     public required Action<ModelDescription> Check { get; init; }
 
+    /// <summary>Creates what a new run needs besides its dataset. It is called after the rows were read.</summary>
+    public Func<CancellationToken, Task>? BeforeRun { get; init; }
+
     public bool AlwaysPromote { get; init; }
 
     /// <summary>Whether the document describes a search, which ends in a run.</summary>

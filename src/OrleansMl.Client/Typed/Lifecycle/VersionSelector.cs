@@ -17,7 +17,7 @@ internal sealed partial class VersionSelector(
 )
 {
     // Below Orleans' response timeout, since predictions are made in grain calls.
-    private static readonly TimeSpan DefaultTrainingWait = TimeSpan.FromSeconds(25);
+    public static readonly TimeSpan TrainingWait = TimeSpan.FromSeconds(25);
 
     private int _logged;
 
@@ -38,11 +38,7 @@ internal sealed partial class VersionSelector(
         catch (InvalidInputException) when ((FindTraining?.Invoke() ?? before) is { } training)
         {
             await training
-                .WaitAsync(
-                    options.Timeout ?? DefaultTrainingWait,
-                    TimeProvider.System,
-                    cancellationToken
-                )
+                .WaitAsync(options.Timeout ?? TrainingWait, TimeProvider.System, cancellationToken)
                 .ConfigureAwait(
                     ConfigureAwaitOptions.SuppressThrowing
                         | ConfigureAwaitOptions.ContinueOnCapturedContext

@@ -70,7 +70,9 @@ internal static class StartRules
                 "",
                 "start_from",
                 start.Plan.Trees is null
-                    ? $"{start.Version} is a neural network, so it cannot warm-start boosted trees; choose another version, or change model_type."
+                        ? $"{start.Version} is a neural network, so it cannot warm-start boosted trees; choose another version, or change model_type."
+                    : config.Online is not null
+                        ? $"{start.Version} is a boosted tree model, and trees cannot learn online. Train a linear model or a network first. In C#, train with Kind = ModelKind.Linear."
                     : $"{start.Version} is a boosted tree model; set 'model_type: trees' to fine-tune it. The model type is not inherited, and defaults to a neural network."
             );
         if (

@@ -53,7 +53,8 @@ internal sealed class CallerSignatures
             if (!inputs.Exists(input => HoldsKey(input, key)))
                 inputs.Add(Extra(key, "BYTES", inputs));
         }
-        WithKeys = signature with { Inputs = [.. inputs] };
+        var featureTime = lookups.Count > 0 ? requirement.Time : null;
+        WithKeys = signature with { Inputs = [.. inputs], FeatureTime = featureTime };
 
         foreach (
             var time in lookups
@@ -64,7 +65,7 @@ internal sealed class CallerSignatures
             if (!inputs.Exists(input => ColumnOf(input) == time))
                 inputs.Add(Extra(time, "INT64", inputs) with { Kind = ColumnKind.Date });
         }
-        WithTime = signature with { Inputs = inputs };
+        WithTime = signature with { Inputs = inputs, FeatureTime = featureTime };
 
         Accepted =
         [

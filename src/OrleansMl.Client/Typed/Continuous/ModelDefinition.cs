@@ -1,0 +1,121 @@
+using System.Linq.Expressions;
+using System.Text.Json;
+using OrleansMl.Client.Rows;
+using OrleansMl.Client.Typed.Lifecycle;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving.Retraining;
+using static System.FormattableString;
+
+namespace OrleansMl.Client.Typed.Continuous;
+
+/// <summary>The checked arguments of <c>AddModel</c>.</summary>
+internal sealed class ModelDefinition<TRow, TLabel>
+{
+    private const int MaxKept = 20;
+    private const int MaxWaitDays = 400;
+    private const double MinInterval = 0.5;
+    private const double MaxInterval = 0.99;
+
+    /// <exception cref="InvalidInputException">The name, the label or an option is invalid.</exception>
+    public ModelDefinition(
+        string name,
+        Expression<Func<TRow, TLabel>> label,
+        ModelOptions<TRow, TLabel> options
+    )
+    {
+        Name = OrleansMlContext.RequireName(name, "model");
+        Selector = label;
+        Label = RowType.Select(label);
+        Training = options.Training with
+        {
+            Key = options.Key ?? options.Training.Key,
+            Keep = options.Keep,
+        };
+
+        Columns = new TrainingColumns<TRow>(Label, Training);
+        Fingerprint = Fingerprints.Of(
+            JsonSerializer.Serialize(
+                Columns.Import with
+                {
+                    ColumnKinds = new SortedDictionary<string, ColumnKind>(
+                        Columns.Import.ColumnKinds!.ToDictionary(),
+                        StringComparer.Ordinal
+                    ),
+                },
+                ContractsJson.Options
+            ),
+            TrainingDocument.ForTraining(name, Training.Dataset ?? name, Label, Columns)
+        );
+
+        Check(options);
+        Policy = new()
+        {
+            Key = Columns.Roles.Key?.Column,
+            Keep = Columns.Roles.Kept.Select(member => member.Column).ToArray(),
+            WaitSeconds = (int?)options.Wait?.TotalSeconds,
+            DefaultOutcome =
+                !options.HasDefaultOutcome ? null
+                : IsQuantity ? Cells.ToText(Cells.ToNumber(options.DefaultOutcome!))
+                : Cells.ToCategory(options.DefaultOutcome!),
+            Durable = options.Durable,
+            Interval = options.Interval,
+            Calibrate = options.Calibrate,
+        };
+    }
+
+    public string Name { get; }
+
+    public Expression<Func<TRow, TLabel>> Selector { get; }
+
+    public RowMember Label { get; }
+
+    public TrainingOptions<TRow> Training { get; }
+
+    public TrainingColumns<TRow> Columns { get; }
+
+    public RetrainingPolicy Policy { get; }
+
+    public string RowClass { get; } = Fingerprints.OfClass(typeof(TRow));
+
+    /// <summary>A hash of everything but the rows that decides what is trained.</summary>
+    public string Fingerprint { get; }
+
+    public bool IsCalibrated => Policy is { Calibrate: true } or { Interval: not null };
+
+    private bool IsQuantity =>
+        Label.Kind is ColumnKind.Number or ColumnKind.Integer
+        && !TrainingDocument.HasClasses(Label, Training);
+
+    private void Check(ModelOptions<TRow, TLabel> options)
+    {
+        var problem = options switch
+        {
+            { Key: { } own, Training.Key: { } other }
+                when RowType.Select(own).Name != RowType.Select(other).Name =>
+                $"Key and Training.Key: expected the same property, got {RowType.Select(own).Place} and {RowType.Select(other).Place}.",
+            { Keep.Count: > MaxKept } => Invariant(
+                $"Keep: expected at most {MaxKept} properties, got {options.Keep.Count}."
+            ),
+            { Wait: { } wait } when wait.TotalSeconds < 1 || wait.TotalDays > MaxWaitDays =>
+                Invariant($"Wait: expected a second to {MaxWaitDays} days, got {wait}."),
+            { HasDefaultOutcome: true, Wait: null } =>
+                "DefaultOutcome needs Wait, the time after which a prediction gets that outcome.",
+            { Interval: not (null or (>= MinInterval and <= MaxInterval)) } => Invariant(
+                $"Interval: expected {MinInterval} to {MaxInterval}, got {options.Interval}."
+            ),
+            { Interval: not null } when !IsQuantity =>
+                $"Interval needs a quantity, but {Label.Place} is a class. Set Calibrate instead.",
+            { Calibrate: true } when IsQuantity =>
+                $"Calibrate needs a class, but {Label.Place} is a quantity. Set Interval instead.",
+            { Training.TrackOutcomes: false } =>
+                "Training.TrackOutcomes: expected true, because AddModel learns from outcomes. Use TrainAsync for a model that does not.",
+            _ when Columns.Roles.Weight is { } weight
+                    && new MemberReaders(Label).Contains(weight) =>
+                $"Weight: {weight.Place} is computed from the label, but AddModel stores a row's weight at prediction time. To weight the classes, set Costs.",
+            _ => null,
+        };
+        if (problem is not null)
+            throw new InvalidInputException(problem);
+    }
+}

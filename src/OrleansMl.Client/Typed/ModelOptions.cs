@@ -1,0 +1,49 @@
+using System.Linq.Expressions;
+
+namespace OrleansMl.Client.Typed;
+
+/// <summary>Options for a model that keeps learning from its outcomes.</summary>
+/// <typeparam name="TRow">Your class.</typeparam>
+/// <typeparam name="TLabel">The type of the predicted property.</typeparam>
+public sealed record ModelOptions<TRow, TLabel>
+{
+    /// <summary>The options of the first training. Changing them trains again at the next start.</summary>
+    public TrainingOptions<TRow> Training { get; init; } = new();
+
+    /// <summary>
+    /// The property that identifies a row, such as an order number, by which outcomes can then be reported. It is no input.
+    /// Default: the key in <see cref="Training"/>, if any.
+    /// </summary>
+    public Expression<Func<TRow, object?>>? Key { get; init; }
+
+    /// <summary>Properties that are stored with each row even if they are no inputs, at most 20. Name a person's key, so that an erasure finds the rows.</summary>
+    public IReadOnlyList<Expression<Func<TRow, object?>>> Keep { get; init; } = [];
+
+    /// <summary>How long a prediction waits for its outcome, from a second to 400 days. Default: 60 days.</summary>
+    public TimeSpan? Wait { get; init; }
+
+    /// <summary>
+    /// The outcome of a prediction that has none after <see cref="Wait"/>, which must then be set. Use it if only one class is reported, as
+    /// with clicks. If you do not set it, such a prediction is not learned.
+    /// </summary>
+    public TLabel? DefaultOutcome
+    {
+        get;
+        init
+        {
+            field = value;
+            HasDefaultOutcome = value is not null;
+        }
+    }
+
+    /// <summary>Whether a prediction is stored before it is returned, so that a crash loses none. Default false.</summary>
+    public bool Durable { get; init; }
+
+    /// <summary>The fraction of the outcomes that should lie between a prediction's <c>Lower</c> and <c>Upper</c>, from 0.5 to 0.99. Only for a quantity.</summary>
+    public double? Interval { get; init; }
+
+    /// <summary>Whether the probabilities of a class are calibrated on held-out rows and recent outcomes. Default false.</summary>
+    public bool Calibrate { get; init; }
+
+    internal bool HasDefaultOutcome { get; private init; }
+}

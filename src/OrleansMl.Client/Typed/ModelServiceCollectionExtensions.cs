@@ -1,0 +1,83 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Linq.Expressions;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using OrleansMl.Client.Typed.Continuous;
+using OrleansMl.Contracts;
+
+namespace OrleansMl.Client.Typed;
+
+/// <summary>Registers models that keep learning. They need the <see cref="OrleansMlContext"/> of <c>AddOrleansMl</c> or <c>AddOrleansMlClient</c>.</summary>
+[RequiresDynamicCode("Reads row types by reflection.")]
+[RequiresUnreferencedCode("Reads row types by reflection.")]
+public static class ModelServiceCollectionExtensions
+{
+    /// <summary>
+    /// Registers a model that learns from its reported outcomes, and its <see cref="IPredictor{TRow, TLabel}"/> as <c>AddPredictor</c> does.
+    /// After the host has started, it trains a version unless this class and these options were trained before, and turns continuous
+    /// training on. Failures are logged and retried. Outside a silo, the caller needs the role operator.
+    /// </summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="model">The name of a new or existing model.</param>
+    /// <param name="label">The property to predict, which is never an input.</param>
+    /// <param name="rows">Returns the rows for the first training, as a collection or an Entity Framework query. It gets a scope of its own, and is called only to train.</param>
+    /// <param name="options">The options of training and of the loop.</param>
+    /// <exception cref="InvalidInputException">The name, the label or an option is invalid, or the name is already registered.</exception>
+    /// <example>
+    /// <code>
+    /// services.AddModel("late-orders", order => order.Late, scope => scope.GetRequiredService&lt;ShopDb&gt;().Orders, new() { Key = order => order.Id });
+    /// </code>
+    /// </example>
+    public static IServiceCollection AddModel<TRow, TLabel>(
+        this IServiceCollection services,
+        string model,
+        Expression<Func<TRow, TLabel>> label,
+        Func<IServiceProvider, IEnumerable<TRow>> rows,
+        ModelOptions<TRow, TLabel>? options = null
+    )
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(rows);
+        var definition = new ModelDefinition<TRow, TLabel>(model, label, options ?? new());
+        if (services.Any(each => Is<ModelStartup>(each, model)))
+            throw new InvalidInputException(
+                $"AddModel was called twice for the model '{model}'. Give each model its own name."
+            );
+
+        // A plain predictor would never train. A fake is an instance, and stays.
+        foreach (
+            var plain in services
+                .Where(each => Is<IPredictor<TRow, TLabel>>(each, model))
+                .Where(each => each.KeyedImplementationFactory is not null)
+                .ToList()
+        )
+            services.Remove(plain);
+
+        services.AddKeyedSingleton(
+            model,
+            (provider, _) =>
+                new ModelStartup(() =>
+                    provider.GetRequiredKeyedService<IPredictor<TRow, TLabel>>(model)
+                )
+        );
+        services.TryAddKeyedSingleton<IPredictor<TRow, TLabel>>(
+            model,
+            (provider, _) =>
+            {
+                var registered = new RegisteredModel<TRow, TLabel>(provider, definition, rows);
+                provider.GetRequiredKeyedService<ModelStartup>(model).SetUp = registered.SetUpAsync;
+                return registered;
+            }
+        );
+        services.TryAddSingleton(provider =>
+            provider.GetRequiredKeyedService<IPredictor<TRow, TLabel>>(model)
+        );
+        return services.AddSingleton<IHostedService>(provider =>
+            provider.GetRequiredKeyedService<ModelStartup>(model)
+        );
+    }
+
+    private static bool Is<TService>(ServiceDescriptor service, string model) =>
+        service.ServiceType == typeof(TService) && model.Equals(service.ServiceKey);
+}

@@ -1,0 +1,87 @@
+using System.Net;
+using OrleansMl.Client.Typed.Lifecycle;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving.Events;
+using static System.FormattableString;
+
+namespace OrleansMl.Client.Typed.Windows;
+
+/// <summary>Collects the training rows as past events, and declares the views that read them and the topic.</summary>
+internal sealed class WindowHistory(IClusterCalls cluster, WindowEvents events) : IAsyncDisposable
+{
+    private const int MaxCheckedKeys = 50_000;
+    private const double MinDistinctKeys = 0.9;
+
+    private static readonly TimeSpan PublicationTimeout = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan PublicationCheckInterval = TimeSpan.FromMilliseconds(100);
+
+    private readonly RowSpool _spool = new();
+    private readonly HashSet<string> _keys = new(StringComparer.Ordinal);
+    private long _rows;
+
+    public async ValueTask AddAsync(object row, CancellationToken cancellationToken)
+    {
+        var key = events.KeyOf(row, _rows);
+        if (_rows++ < MaxCheckedKeys)
+            _keys.Add(key);
+        await _spool.AddAsync(events.Write(row), cancellationToken);
+    }
+
+    /// <summary>Creates or updates the topic, the dataset and the views, and returns once the views can be read.</summary>
+    public async Task DeclareAsync(CancellationToken cancellationToken)
+    {
+        var rows = Math.Min(_rows, MaxCheckedKeys);
+        if (_keys.Count < MinDistinctKeys * rows)
+            throw new InvalidInputException(
+                Invariant(
+                    $"Key: expected a different value in each row, because rows with equal keys count once in Windows, but {events.Key.Place} has {_keys.Count:N0} values in {rows:N0} rows."
+                )
+            );
+
+        // A new history reads the topic from its beginning, which must then still have the events that the windows reach.
+        var hours = events.Longest.TotalHours + TopicSpec.Default.RetentionHours;
+        var topic = await cluster.FindTopicAsync(events.Name, cancellationToken);
+        if (!(topic?.RetentionHours >= hours))
+            await cluster.PutTopicAsync(
+                events.Name,
+                (topic ?? TopicSpec.Default) with
+                {
+                    RetentionHours = hours,
+                },
+                cancellationToken
+            );
+
+        await cluster.ImportOnceAsync(
+            events.Name,
+            _spool,
+            events.Import,
+            _spool.Hash,
+            cancellationToken
+        );
+        foreach (var (name, document) in events.Views)
+            await cluster.SaveViewAsync(name, document, cancellationToken);
+        foreach (var (name, _) in events.Views)
+            await WaitForPublicationAsync(name, cancellationToken);
+    }
+
+    public ValueTask DisposeAsync() => _spool.DisposeAsync();
+
+    private async Task WaitForPublicationAsync(string view, CancellationToken cancellationToken)
+    {
+        var time = TimeProvider.System;
+        var start = time.GetTimestamp();
+        while (true)
+        {
+            var published = (await cluster.GetViewAsync(view, cancellationToken)).Published;
+            if (published is { Error: null })
+                return;
+            if (published is not null || time.GetElapsedTime(start) > PublicationTimeout)
+                throw new OrleansMlException(
+                    HttpStatusCode.ServiceUnavailable,
+                    OrleansMlErrorCodes.Unavailable,
+                    $"Windows: the feature view '{view}' was not published. {published?.Error ?? "Its task may be waiting for a compute slot."}"
+                );
+            await Task.Delay(PublicationCheckInterval, time, cancellationToken);
+        }
+    }
+}
