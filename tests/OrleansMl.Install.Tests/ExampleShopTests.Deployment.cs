@@ -44,16 +44,10 @@ public sealed partial class ExampleShopTests
         // This order has outlived both silos and its class.
         await DeliverOrderAsync(newSecond, openOrder, late: true);
 
-        // Online learning continues with the new class.
-        var reached = (await OrderDuringAsync(Task.CompletedTask, (newSecond, NewName)))[0];
-        await OrderDuringAsync(
-            newSecond.WaitForAsync(
-                $"GET /ml/v2/models/late-orders/versions/{reached + 2}",
-                NewName
-            ),
-            (newFirst, NewName),
-            (newSecond, NewName)
-        );
+        // Continuous training continues with the new class.
+        var learned = await LearnAsync(newFirst);
+        await OrderDuringAsync(Task.CompletedTask, (newFirst, NewName), (newSecond, NewName));
+        Assert.Equal(learned + (2 * Orders), await LearnAsync(newSecond));
 
         // Four starts, and one dataset version for each class.
         Assert.StartsWith(
@@ -79,7 +73,7 @@ public sealed partial class ExampleShopTests
         try
         {
             await silo.WaitForAsync("GET /ready", "200 ");
-            await silo.SendAsync("GET /Account/Login");
+            await silo.SendAsync("GET /Account/Login?role=staff");
             return silo;
         }
         catch

@@ -58,7 +58,8 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
         using var other = Start(victim, port);
         await other.WaitForAsync(Ready, "200 ");
         var logged = victim
-            .Log.Where(line => line.Contains(": OrleansMl.", StringComparison.Ordinal))
+            .Log.TakeWhile(line => !line.Contains("Application started", StringComparison.Ordinal))
+            .Where(line => line.Contains(": OrleansMl.", StringComparison.Ordinal))
             .ToList();
 
         // The console logger writes two lines per entry.
@@ -67,9 +68,10 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
 
         await CheckSignInAsync(other);
         await CheckMissingIntegrationsAsync(other);
-        Assert.Contains("Order.Id is left out", await other.SendAsync("POST /train"));
+        await victim.WaitForAsync("GET /ready", "200 ");
+        await other.WaitForAsync("GET /ready", "200 ");
         await DeliverAsync(other);
-        await other.WaitForAsync("GET /ml/api/v1/models/late-orders", "\"latestVersion\":2");
+        Assert.Equal(Orders, await LearnAsync(other));
         await other.WaitForAsync("GET /ml/api/v1/models/late-orders/watch", "accuracy");
 
         await CheckOutageAsync(link, victim, other);
@@ -95,6 +97,14 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
                 .Range(first, Orders)
                 .Select(id => silo.SendAsync($"GET /orders/{id}/activation"))
         );
+
+    /// <summary>Runs a cycle, and returns how many outcomes are rows. The test's orders are so alike that they may be held back.</summary>
+    private static async Task<int> LearnAsync(ShopSilo silo)
+    {
+        var response = await silo.WaitForAsync("POST /train", "\"heldRows\"");
+        var status = JsonElement.Parse(response[Ok.Length..]);
+        return status.GetProperty("rows").GetInt32() + status.GetProperty("heldRows").GetInt32();
+    }
 
     private static async Task CheckSignInAsync(ShopSilo silo)
     {
@@ -179,8 +189,8 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
         await victim.WaitForAsync("GET /ml/health", "suspended");
         await DeliverAsync(victim);
 
-        // The online run resumes on the other silo, and gets the events of the grains on both.
-        await other.WaitForAsync("GET /ml/api/v1/models/late-orders", "\"latestVersion\":4");
+        // The victim cannot store its predictions, so their outcomes may be unknown.
+        Assert.InRange(await LearnAsync(other), 2 * Orders, 3 * Orders);
         output.WriteLine(
             $"The model learned from them {cut.Elapsed.TotalSeconds:0} s after the cut"
         );
@@ -198,7 +208,7 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
             $"The silo was ready {cut.Elapsed.TotalSeconds:0} s after the link returned"
         );
         await DeliverAsync(victim);
-        await victim.WaitForAsync("GET /ml/api/v1/models/late-orders", "\"latestVersion\":5");
+        Assert.InRange(await LearnAsync(victim), 3 * Orders, 4 * Orders);
         Assert.Equal(activations, await LocateAsync(victim, first));
     }
 
@@ -207,10 +217,11 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
         const string Model = "GET /ml/api/v1/models/late-orders";
         var activations = await LocateAsync(first, 0);
         var revoked = await CreateKeyAsync("revoked");
+        var replicated = await LearnAsync(first);
         await AdministerAsync("""pg_basebackup -D "$0.replica" -c fast --no-sync""");
         var lost = await CreateKeyAsync("lost");
         await DeliverAsync(first);
-        await first.WaitForAsync(Model, "\"latestVersion\":6");
+        Assert.Equal(replicated + Orders, await LearnAsync(first));
 
         await AdministerAsync(
             """
@@ -233,7 +244,7 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
             $"The silos recovered {promoted.Elapsed.TotalSeconds:0} s after the failover"
         );
 
-        await first.WaitForAsync(Model, "\"latestVersion\":5");
+        Assert.Equal(replicated, await LearnAsync(first));
         Assert.StartsWith("200 ", await UseAsync(second, revoked));
         await first.WaitForAsync(
             $"DELETE /ml/api/v1/keys/{revoked.GetProperty("key").GetProperty("id")}",
@@ -246,7 +257,7 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
         }
 
         await DeliverAsync(second);
-        await second.WaitForAsync(Model, "\"latestVersion\":6");
+        Assert.Equal(replicated + Orders, await LearnAsync(second));
         Assert.Equal(activations, await LocateAsync(first, 0));
 
         Task AdministerAsync(string script) =>
@@ -307,7 +318,7 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
             AppFolder,
             primary,
             $"--ConnectionStrings:ml=Host=127.0.0.1;Port={databasePort};Database=oml;Username=oml",
-            "--TrainAtStart=false",
+            "--Logging:LogLevel:Microsoft.Hosting.Lifetime=Information",
             "--Logging:LogLevel:OrleansMl=Information",
             $"{Connections}:mysql:Type=MySql",
             $"{Connections}:mysql:Secret=file:{secret}",

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
 using OrleansMl.Client.Typed;
 using OrleansMl.Testing;
@@ -12,14 +13,15 @@ public sealed class OrderTests
     [Fact]
     public async Task A_delivery_reports_the_outcome_of_its_prediction()
     {
-        var model = new FakePredictor<Order, bool>(order => order.DistanceKm > 500);
+        var model = new FakePredictor<Order, bool>(order => order.DistanceKm > 500)
+        {
+            Key = order => order.Id,
+        };
         var builder = new InProcessTestClusterBuilder(1);
         builder.ConfigureSilo(
             (_, silo) =>
-                AddStreams(silo)
-                    .AddMemoryGrainStorage(Names.Orders)
+                silo.AddMemoryGrainStorage(Names.Orders)
                     .Services.AddFakePredictor(Names.Model, model)
-                    .AddFakeTopic(Names.Deliveries, new FakeTopic<Order>())
         );
         await using var cluster = builder.Build();
         await cluster.DeployAsync(Cancel);
@@ -35,38 +37,40 @@ public sealed class OrderTests
     [Fact]
     public async Task A_model_trained_on_two_silos_expects_long_distances_to_be_late()
     {
+        var orders = Enumerable
+            .Range(0, 300)
+            .Select(i => new Order
+            {
+                Id = i,
+                DistanceKm = i * 37 % 800,
+                Late = i * 37 % 800 > 500,
+            });
         var builder = new InProcessTestClusterBuilder(2).AddOrleansMl();
         builder.ConfigureSilo(
             (_, silo) =>
                 silo.AddMemoryGrainStorage(Names.Orders)
-                    .Services.AddPredictor(Names.Model, (Order order) => order.Late)
+                    .Services.AddModel(
+                        Names.Model,
+                        order => order.Late,
+                        _ => orders,
+                        new() { Key = order => order.Id }
+                    )
         );
         await using var cluster = builder.Build();
         await cluster.DeployAsync(Cancel);
-        var orders = Enumerable
-            .Range(0, 300)
-            .Select(i => new Order { DistanceKm = i * 37 % 800, Late = i * 37 % 800 > 500 });
+        await cluster
+            .GetSiloServiceProvider()
+            .GetRequiredService<IPredictor<Order, bool>>()
+            .WaitUntilReadyAsync(Cancel);
 
-        await OrleansMlContext
-            .OverGrains(cluster.Client)
-            .TrainAsync(orders, order => order.Late, Names.Model, cancellationToken: Cancel);
+        var far = await cluster
+            .Client.GetGrain<IOrderGrain>(1)
+            .PlaceAsync(new Order { DistanceKm = 700 });
+        var near = await cluster
+            .Client.GetGrain<IOrderGrain>(2)
+            .PlaceAsync(new Order { DistanceKm = 100 });
 
-        Assert.True(
-            (
-                await cluster
-                    .Client.GetGrain<IOrderGrain>(1)
-                    .PlaceAsync(new Order { DistanceKm = 700 })
-            ).Value
-        );
-        Assert.False(
-            (
-                await cluster
-                    .Client.GetGrain<IOrderGrain>(2)
-                    .PlaceAsync(new Order { DistanceKm = 100 })
-            ).Value
-        );
+        Assert.True(far.Value);
+        Assert.False(near.Value);
     }
-
-    private static ISiloBuilder AddStreams(ISiloBuilder silo) =>
-        silo.AddMemoryStreams(Names.Streams).AddMemoryGrainStorage("PubSubStore");
 }

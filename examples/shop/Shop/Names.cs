@@ -3,8 +3,6 @@ namespace Shop;
 public static class Names
 {
     public const string Model = "late-orders";
-    public const string Deliveries = "deliveries";
     public const string Orders = "orders";
-    public const string Streams = "shop";
     public const string Staff = "staff";
 }

@@ -7,7 +7,7 @@ public enum Carrier
     Ant,
 }
 
-/// <summary>The entity, the grain's state, the stream's item and the model's row.</summary>
+/// <summary>The entity, the grain's state and the model's row.</summary>
 [GenerateSerializer]
 public sealed record Order
 {

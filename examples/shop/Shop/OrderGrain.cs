@@ -1,5 +1,4 @@
 using Orleans.Placement;
-using Orleans.Streams;
 using OrleansMl.Client.Typed;
 
 namespace Shop;
@@ -26,9 +25,9 @@ public sealed class OrderGrain(
 {
     public async Task<Prediction<bool>> PlaceAsync(Order order)
     {
+        order = order with { Id = (int)this.GetPrimaryKeyLong() };
         var prediction = await lateOrders.PredictAsync(order);
-        stored.State.Order = order with { Id = (int)this.GetPrimaryKeyLong() };
-        stored.State.PredictionId = prediction.Id;
+        stored.State.Order = order;
         await stored.WriteStateAsync();
         return prediction;
     }
@@ -37,10 +36,7 @@ public sealed class OrderGrain(
     {
         var order =
             stored.State.Order ?? throw new InvalidOperationException("The order was not placed.");
-        await lateOrders.ReportOutcomeAsync(stored.State.PredictionId, actual: late);
-        await this.GetStreamProvider(Names.Streams)
-            .GetStream<Order>(Names.Deliveries, "all")
-            .OnNextAsync(order with { Late = late });
+        await lateOrders.ReportOutcomeByKeyAsync(order.Id, actual: late);
     }
 
     public Task<string> LocateAsync() =>

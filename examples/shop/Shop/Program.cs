@@ -50,7 +50,6 @@ builder.UseOrleans(silo =>
         silo.AddMemoryGrainStorage(Names.Orders);
     }
 
-    silo.AddMemoryStreams(Names.Streams).AddMemoryGrainStorage("PubSubStore");
     silo.AddOrleansMl(ml =>
     {
         ml.ConnectionString = settings.GetConnectionString("ml");
@@ -58,9 +57,16 @@ builder.UseOrleans(silo =>
             user.IsInRole(Names.Staff) ? new OrleansMlUser(user.Identity!.Name!, "admin") : null;
     });
 });
-builder.Services.AddPredictor(Names.Model, (Order order) => order.Late);
-builder.Services.AddTopic<Order>(Names.Deliveries);
-builder.Services.AddScoped<ShopTraining>();
+builder.Services.AddModel(
+    Names.Model,
+    order => order.Late,
+    services => services.GetRequiredService<ShopDb>().Orders.AsNoTracking(),
+    new()
+    {
+        Key = order => order.Id,
+        Training = new() { Kind = ModelKind.Linear },
+    }
+);
 
 builder.Services.AddSqlite<ShopDb>("Data Source=shop.db");
 builder.Services.AddAuthentication().AddCookie();
@@ -89,7 +95,7 @@ if (app.Environment.IsDevelopment())
         )
         .AllowAnonymous();
 
-app.MapPost("/train", async (ShopTraining training) => (await training.RunAsync()).Notes)
+app.MapPost("/train", (IPredictor<Order, bool> lateOrders) => lateOrders.RetrainAsync())
     .RequireAuthorization(policy => policy.RequireRole(Names.Staff));
 
 app.MapPut(
@@ -110,13 +116,10 @@ app.MapGet(
 var isReady = false;
 app.MapGet("/ready", () => Results.StatusCode(isReady ? 200 : 503)).AllowAnonymous();
 
-await app.StartAsync();
-if (settings.GetValue("TrainAtStart", true))
-{
-    await using var scope = app.Services.CreateAsyncScope();
-    var late = await scope.ServiceProvider.GetRequiredService<ShopTraining>().RunAsync();
-    await late.CheckAsync();
-}
+await using (var scope = app.Services.CreateAsyncScope())
+    await scope.ServiceProvider.GetRequiredService<ShopDb>().SeedAsync();
 
+await app.StartAsync();
+await app.Services.GetRequiredService<IPredictor<Order, bool>>().WaitUntilReadyAsync();
 isReady = true;
 await app.WaitForShutdownAsync();
