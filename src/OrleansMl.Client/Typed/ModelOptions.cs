@@ -36,6 +36,9 @@ public sealed record ModelOptions<TRow, TLabel>
         }
     }
 
+    /// <summary>How many new outcomes start a cycle, from 1 to 100,000. Default: a twentieth of the rows so far, from 50 to 5,000.</summary>
+    public int? MinOutcomes { get; init; }
+
     /// <summary>Whether a prediction is stored before it is returned, so that a crash loses none. Default false.</summary>
     public bool Durable { get; init; }
 

@@ -10,9 +10,6 @@ namespace OrleansMl.Client.Typed;
 
 internal sealed partial class Predictor<TRow, TLabel>
 {
-    /// <summary>Whether outcomes are reported for continuous training, which still learns those that are too late for an A/B test.</summary>
-    public bool IsRetrained { get; init; }
-
     public async Task<bool> ReportOutcomeAsync(
         string? predictionId,
         TLabel actual,
@@ -80,7 +77,7 @@ internal sealed partial class Predictor<TRow, TLabel>
         var started = await cluster.RetrainAsync(name, cancellationToken);
         if (
             started.Run is { } run
-            && await cluster.WaitForTaskAsync(run, cancellationToken)
+            && await cluster.WaitForCycleAsync(name, run, cancellationToken)
                 is { Phase: not WorkPhase.Succeeded } task
         )
             throw new OrleansMlException(
@@ -118,16 +115,15 @@ internal sealed partial class Predictor<TRow, TLabel>
         var result = await cluster.ReportAsync(name, outcome, cancellationToken);
         var isJoined =
             outcome is not { Label: null, Actual: null, Spans: null, Unobservable: false };
-        var isLate = result.Late > 0 && !(IsRetrained && isJoined);
-        if (!isLate && (!isJoined || result.Quality?.Unknown == 0))
+        if (result.Late == 0 && (!isJoined || result.Quality?.Unknown == 0))
             return true;
 
         LogNotJoined(
             logger,
             id,
             name,
-            isLate
-                ? "it is older than traffic.feedbackWindowSeconds"
+            result.Late > 0
+                ? "it is older than traffic.feedbackWindowSeconds, or than the waiting time of continuous training"
                 : result.Quality?.Warning ?? "its prediction was not stored"
         );
         return false;

@@ -184,37 +184,58 @@ internal sealed partial class Predictor<TRow, TLabel>(
         );
     }
 
-    private async ValueTask<Prediction<TLabel>[]> RunAsync(
+    private ValueTask<Prediction<TLabel>[]> RunAsync(
         IReadOnlyList<TRow> rows,
         CancellationToken cancellationToken
-    )
-    {
-        var events = Windows?.ToMessages(rows);
-        var predictions = await RunAsync(
+    ) =>
+        Windows is null
+            ? InferAsync(rows, cancellationToken)
+            : InferWithWindowsAsync(Windows, rows, cancellationToken);
+
+    private ValueTask<Prediction<TLabel>[]> InferAsync(
+        IReadOnlyList<TRow> rows,
+        CancellationToken cancellationToken
+    ) =>
+        RunAsync(
             rows,
             InferenceParameters.None,
             static (_, _, predictions) => predictions,
             cancellationToken
         );
-        if (events is null)
-            return predictions;
 
-        // Only now, so that a row that the model rejects does not count.
+    private async ValueTask<Prediction<TLabel>[]> InferWithWindowsAsync(
+        WindowEvents windows,
+        IReadOnlyList<TRow> rows,
+        CancellationToken cancellationToken
+    )
+    {
+        var events = windows.ToMessages(rows);
+
+        // A row that the model rejects should not count, but rows that count for each other must be published first.
+        var predictions = windows.ShareEntity(rows)
+            ? null
+            : await InferAsync(rows, cancellationToken);
+        string? note = null;
         try
         {
-            await Windows!.PublishAsync(cluster, events, cancellationToken);
-            return predictions;
+            await windows.PublishAsync(cluster, events, cancellationToken);
+            if (predictions is null)
+                await Task.Delay(WindowEvents.Propagation, TimeProvider.System, cancellationToken);
         }
         catch (OrleansMlException error)
         {
-            var note =
+            note =
                 $"The row is missing from the windows of later rows until it is predicted again: {error.Message}";
             LogNote(logger, name, note);
-            return Array.ConvertAll(
+        }
+
+        predictions ??= await InferAsync(rows, cancellationToken);
+        return note is null
+            ? predictions
+            : Array.ConvertAll(
                 predictions,
                 each => each with { Notes = (string[])[.. each.Notes, note] }
             );
-        }
     }
 
     /// <param name="notes">Null if the request was built for another version, which may know other categories.</param>

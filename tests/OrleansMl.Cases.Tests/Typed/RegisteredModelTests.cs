@@ -10,6 +10,7 @@ public sealed class RegisteredModelTests(CasesSilo silo) : TypedTest(silo)
     {
         Key = parcel => parcel.Number,
         Keep = [parcel => parcel.Customer],
+        MinOutcomes = 100_000,
         Training = new() { Kind = ModelKind.Linear, Ignore = [parcel => parcel.Customer] },
     };
 
@@ -53,11 +54,16 @@ public sealed class RegisteredModelTests(CasesSilo silo) : TypedTest(silo)
                 )
             );
         Assert.False(await model.ReportOutcomeByKeyAsync("never predicted", true, Cancel));
-        var status = await model.RetrainAsync(Cancel);
-        Assert.Equal((899, 2), (status.Rows, status.Champion));
+
+        // The second cycle waits for the first.
+        await Task.WhenAll(model.RetrainAsync(Cancel), model.RetrainAsync(Cancel));
+        var status = await Api.Models.GetRetrainingAsync(Name, Cancel);
+        Assert.Equal(899, status.Rows);
+        Assert.NotEqual(1, status.Champion);
+        Assert.Equal(status.Champion, (await model.PredictAsync(Parcel.Middle, Cancel)).Version);
         await first.StopAsync(Cancel);
 
-        Assert.Equal(2, await RestartAsync());
+        Assert.Equal(status.Champion, await RestartAsync());
         await Api.Models.MoveAliasAsync(Name, "champion", 1, cancellationToken: Cancel);
         await Api.Models.StopRetrainingAsync(Name, Cancel);
         Assert.Equal(1, await RestartAsync());

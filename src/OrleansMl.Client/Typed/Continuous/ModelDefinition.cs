@@ -13,6 +13,7 @@ namespace OrleansMl.Client.Typed.Continuous;
 internal sealed class ModelDefinition<TRow, TLabel>
 {
     private const int MaxKept = 20;
+    private const int MaxOutcomes = 100_000;
     private const int MaxWaitDays = 400;
     private const double MinInterval = 0.5;
     private const double MaxInterval = 0.99;
@@ -58,6 +59,7 @@ internal sealed class ModelDefinition<TRow, TLabel>
                 !options.HasDefaultOutcome ? null
                 : IsQuantity ? Cells.ToText(Cells.ToNumber(options.DefaultOutcome!))
                 : Cells.ToCategory(options.DefaultOutcome!),
+            MinOutcomes = options.MinOutcomes,
             Durable = options.Durable,
             Interval = options.Interval,
             Calibrate = options.Calibrate,
@@ -99,6 +101,9 @@ internal sealed class ModelDefinition<TRow, TLabel>
             ),
             { Wait: { } wait } when wait.TotalSeconds < 1 || wait.TotalDays > MaxWaitDays =>
                 Invariant($"Wait: expected a second to {MaxWaitDays} days, got {wait}."),
+            { MinOutcomes: < 1 or > MaxOutcomes } => Invariant(
+                $"MinOutcomes: expected 1 to {MaxOutcomes:N0}, got {options.MinOutcomes}."
+            ),
             { HasDefaultOutcome: true, Wait: null } =>
                 "DefaultOutcome needs Wait, the time after which a prediction gets that outcome.",
             { Interval: not (null or (>= MinInterval and <= MaxInterval)) } => Invariant(

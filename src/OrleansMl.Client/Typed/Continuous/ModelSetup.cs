@@ -75,7 +75,7 @@ internal sealed partial class ModelSetup<TRow, TLabel>(
         var status = await Cluster.StartRetrainingAsync(Name, definition.Policy, cancellationToken);
         await WaitForKeptColumnsAsync(cancellationToken);
         if (definition.IsCalibrated && status is { Calibration: null, Run: { } run })
-            await Cluster.WaitForTaskAsync(run, cancellationToken);
+            await Cluster.WaitForCycleAsync(Name, run, cancellationToken);
     }
 
     /// <summary>Decides a version that had to wait for a canary release or an approval. A decided one stays as it is, also after a rollback.</summary>

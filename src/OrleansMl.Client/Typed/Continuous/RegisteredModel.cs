@@ -63,7 +63,6 @@ internal sealed partial class RegisteredModel<TRow, TLabel> : IPredictor<TRow, T
         {
             Windows = definition.Columns.Windows?.For(definition.Name),
             Calibration = _calibration,
-            IsRetrained = true,
         };
     }
 

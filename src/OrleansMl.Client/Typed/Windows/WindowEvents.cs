@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using OrleansMl.Client.Rows;
@@ -18,6 +19,9 @@ internal sealed class WindowEvents
     private const int HashLength = 8;
     private const int MaxBatch = 1_000;
 
+    /// <summary>The time that silos get to read new events. They follow the topic in the background, and a request cannot wait for a position.</summary>
+    public static readonly TimeSpan Propagation = TimeSpan.FromMilliseconds(250);
+
     private readonly WindowPlan _plan;
     private readonly List<RowMember> _columns;
 
@@ -31,10 +35,19 @@ internal sealed class WindowEvents
                 window => window.Aggregation is WindowAggregation.Distinct,
                 window => window.Value!
             );
+
+        // A key that is also aggregated stays an integer, because a key cannot be a floating-point number.
         _columns =
         [
             .. values[false]
-                .Select(member => member with { Kind = ColumnKind.Number })
+                .Select(member =>
+                    texts.Any(key => key.Name == member.Name)
+                        ? member
+                        : member with
+                        {
+                            Kind = ColumnKind.Number,
+                        }
+                )
                 .Concat(
                     texts.Concat(values[true]).Select(each => each with { Kind = ColumnKind.Text })
                 )
@@ -108,6 +121,11 @@ internal sealed class WindowEvents
                 json.WriteString(column.Column, ToTime(value));
             else if (column.Kind is ColumnKind.Number)
                 json.WriteNumber(column.Column, Cells.ToNumber(value));
+            else if (column.Kind is ColumnKind.Integer)
+                json.WriteNumber(
+                    column.Column,
+                    Convert.ToDecimal(value, CultureInfo.InvariantCulture)
+                );
             else
                 json.WriteString(column.Column, Cells.ToCategory(value));
         }
@@ -141,6 +159,13 @@ internal sealed class WindowEvents
         }
         return messages;
     }
+
+    /// <summary>Checks whether some of the rows may be in the windows of others.</summary>
+    public bool ShareEntity<TRow>(IReadOnlyList<TRow> rows) =>
+        rows.Count > 1
+        && _plan.Windows.Any(window =>
+            rows.DistinctBy(row => window.By.Get(row!)).Count() < rows.Count
+        );
 
     public async Task PublishAsync(
         IClusterCalls cluster,
