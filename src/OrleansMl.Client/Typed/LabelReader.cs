@@ -216,10 +216,15 @@ internal sealed class LabelReader<TLabel>
         var matches = candidates.FindAll(output =>
             RowType.Find([label], output.Column ?? output.Name) is not null
         );
+
+        // Outputs such as a forecast's bounds only accompany the first one, and are named after it.
         if (
-            matches.Count <= 1
-            || _signature.Horizon is not null
-            || _signature.Objective is not null
+            _signature.Objective is not null
+            || matches
+                .Skip(1)
+                .All(output =>
+                    output.Name.StartsWith($"{matches[0].Name}_", StringComparison.Ordinal)
+                )
         )
             return matches.FirstOrDefault();
 

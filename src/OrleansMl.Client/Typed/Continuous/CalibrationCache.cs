@@ -26,10 +26,7 @@ internal sealed partial class CalibrationCache(IClusterCalls cluster, string mod
             if (Volatile.Read(ref _first) is { } first)
                 return first;
             lock (_lock)
-                return _first ??= Task.WhenAny(
-                    Task.Run(() => ReadAsync(CancellationToken.None)),
-                    Task.Delay(MaxAge, TimeProvider.System, CancellationToken.None)
-                );
+                return _first ??= ReadFirstAsync();
         }
     }
 
@@ -76,6 +73,11 @@ internal sealed partial class CalibrationCache(IClusterCalls cluster, string mod
             _first ??= Task.CompletedTask;
         }
     }
+
+    private async Task ReadFirstAsync() =>
+        await Task.Run(() => ReadAsync(CancellationToken.None))
+            .WaitAsync(MaxAge, TimeProvider.System)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     [LoggerMessage(
         LogLevel.Warning,
