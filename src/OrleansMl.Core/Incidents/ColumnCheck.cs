@@ -290,7 +290,11 @@ internal sealed class ColumnCheck
             isBrief || isTemperature
         );
         // Near that zero, a temperature shrinks by any factor.
-        if (isTemperature && conversion is { Factor: < 1 } any && !UnitConversion.Common.Contains(any))
+        if (
+            isTemperature
+            && conversion is { Factor: < 1 } any
+            && !UnitConversion.Common.Contains(any)
+        )
             conversion = null;
 
         if (conversion is null && isTemperature && (isAbrupt || !IsFamiliar(block, previous)))
@@ -300,7 +304,13 @@ internal sealed class ColumnCheck
                 1,
                 $"The values of {Name} {found.Describe()}: did the unit change?",
                 Replays.Map(_index, (value, _) => found.Apply(value))
-            );
+            ) with
+            {
+                MayBeSeason =
+                    found.Offset == 0
+                    && units.Find(_sorted, block, previous, _limits.Blocks, needsLargeFactor: true)
+                        is null,
+            };
 
         if (units.FindMixed(_sorted) is var (fraction, factor))
             return Unit(

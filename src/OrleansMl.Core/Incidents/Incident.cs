@@ -16,6 +16,9 @@ public sealed record Incident(
     /// <summary>Whether sound data practically never looks like this. Other incidents may be natural, so their effect decides.</summary>
     public bool IsCertain { get; init; }
 
+    /// <summary>Whether it rests on a small factor alone, which a season can mimic in a block of few rows.</summary>
+    public bool MayBeSeason { get; init; }
+
     /// <summary>The description with its final punctuation.</summary>
     public string Sentence => Description.EndsWith('?') ? Description : $"{Description}.";
 

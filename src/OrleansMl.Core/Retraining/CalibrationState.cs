@@ -16,7 +16,10 @@ public sealed record CalibrationState
     // The fraction of a missed coverage that a batch of this many rows adds to the level (adaptive conformal inference).
     private const double LevelGain = 0.5;
     private const double RowsForFullGain = 500;
-    private const double MaxLevelShift = 0.25;
+    private const double MinLevelShift = -0.25;
+
+    // Beyond a level of 1, the intervals are wider than any recent error. A cap at 1 would forget the misses of a sudden change.
+    private const double MaxLevel = 2;
 
     // Uncalibrated probabilities count like this many rows.
     private const double PriorRows = 20;
@@ -67,10 +70,11 @@ public sealed record CalibrationState
     {
         double[] errors = [.. rows.Select(row => row.Actual - row.Predicted).Order()];
         var outside = Math.Max(0, (int)Math.Round((1 - level) / 2 * (errors.Length + 1)) - 1);
+        var scale = Math.Max(1, level);
         return new(
             rows[0].Predicted,
-            Math.Max(0, -errors[outside]),
-            Math.Max(0, errors[^(outside + 1)])
+            scale * Math.Max(0, -errors[outside]),
+            scale * Math.Max(0, errors[^(outside + 1)])
         );
     }
 
@@ -105,8 +109,8 @@ public sealed record CalibrationState
             var gain = LevelGain * Math.Min(1, added.Count / RowsForFullGain);
             shift = Math.Clamp(
                 shift + (gain * (interval - ((double)covered / added.Count))),
-                -MaxLevelShift,
-                1 - interval
+                MinLevelShift,
+                MaxLevel - interval
             );
         }
 

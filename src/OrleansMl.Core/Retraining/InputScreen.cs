@@ -77,9 +77,12 @@ public sealed class InputScreen
                 incident.Sentence
             )
             {
-                IsCertain = incident.IsCertain,
+                IsCertain = incident is { IsCertain: true, MayBeSeason: false },
                 ResemblesDrift =
-                    incident.Cause is IncidentCause.UnitChange or IncidentCause.LostRelation,
+                    incident.Cause
+                        is IncidentCause.UnitChange
+                            or IncidentCause.LostRelation
+                            or IncidentCause.Zeros,
                 Inputs = [.. incident.Columns.Select(column => _plan.Inputs[column].Column.Name)],
             });
     }

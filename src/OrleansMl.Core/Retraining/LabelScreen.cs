@@ -16,6 +16,10 @@ internal sealed class LabelScreen(
 )
 {
     private const string Inverted = "inverted_labels";
+    private const string Rescaled = "rescaled_labels";
+
+    // Holidays come close to this factor.
+    private const double MinFactor = 3;
 
     // A label this many ranges outside those of all earlier rows is no season or trend, and neither is such a factor.
     private const double MaxRanges = 10;
@@ -83,14 +87,16 @@ internal sealed class LabelScreen(
             new OutcomeBlock(default, default, sums),
             isLossHigh
         );
-        if (found is var (cause, message) && cause is not HoldReason.UnknownLabels)
-            return new(cause, message)
-            {
-                IsCertain =
-                    cause is Inverted
-                    || Math.Abs(Math.Log(Math.Abs(numbers.Numerator / numbers.Denominator)))
-                        > Math.Log(CertainFactor),
-            };
+        var change = Math.Abs(Math.Log(Math.Abs(numbers.Numerator / numbers.Denominator)));
+        switch (found)
+        {
+            // A weak model ranks some blocks wrongly, but their labels are then still likelier than the opposite ones.
+            case (Inverted, var message) when !task.IsClassifier || block.Sum(WeighInversion) > 0:
+                return new(Inverted, message);
+            case (Rescaled, var message) when !(change < Math.Log(MinFactor)):
+                return new(Rescaled, message) { IsCertain = change > Math.Log(CertainFactor) };
+        }
+
         if (!isLossHigh)
             return null;
 

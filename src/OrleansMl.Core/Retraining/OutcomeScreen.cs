@@ -54,7 +54,8 @@ public sealed class OutcomeScreen(
         List<(int Start, int End, HoldReason Reason, double Usual)> held = [];
         for (var block = 0; block < blocks; block++)
         {
-            var (start, end) = (rows.Count * block / blocks, rows.Count * (block + 1) / blocks);
+            var start = rows.Count * block / blocks;
+            var end = rows.Count * (block + 1) / blocks;
             var open = Enumerable
                 .Range(start, end - start)
                 .Where(row => reasons[row] is null)

@@ -79,9 +79,9 @@ public sealed class RetrainedTask
 
     private static string? FindObstacle(RetrainedTask task)
     {
-        var (version, config) = (task.Version, task.Config);
+        var version = task.Version;
         if (
-            config.Outputs
+            task.Config.Outputs
                 is not [{ Type: FeatureType.Binary or FeatureType.Category or FeatureType.Number }]
             || task.Live.Unsupported is not null
         )

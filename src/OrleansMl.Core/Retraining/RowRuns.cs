@@ -12,7 +12,11 @@ internal static class RowRuns
         for (var row = 0; row < evidence.Length; row++)
         {
             if (sum <= 0)
-                (start, sum) = (row, 0);
+            {
+                start = row;
+                sum = 0;
+            }
+
             sum += evidence[row];
             if (sum > best.Sum)
                 best = (start, row + 1, sum);

@@ -24,29 +24,12 @@ internal sealed partial class ModelWatchGrain : IPurgeableGrain
             .GetGrain<IModelServingGrain>(Model)
             .GetAsync(cancellationToken);
         var keepsHistory = serving.Policy.Retraining is not null;
-        var state = _state.Current;
+
         if (version is null)
             await _state.ClearAsync();
         else
-            await _state.CommitAsync(
-                state with
-                {
-                    Open = [.. state.Open.Where(report => report.Version != version)],
-                    Versions = [.. state.Versions.Where(each => each.Version != version)],
-                    Alerts =
-                    [
-                        .. state.Alerts.Where(alert =>
-                            alert.Version != version
-                            || (
-                                keepsHistory
-                                && alert
-                                    is { ClearedAt: not null }
-                                        or { Kind: AlertKinds.Retraining }
-                            )
-                        ),
-                    ],
-                }
-            );
+            await _state.CommitAsync(_state.Current.Without(version.Value, keepsHistory));
+
         await _catalog.PublishAsync(Row);
     }
 }

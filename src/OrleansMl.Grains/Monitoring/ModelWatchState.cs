@@ -40,4 +40,23 @@ internal sealed record ModelWatchState
         get => field ?? [];
         init;
     }
+
+    /// <summary>Returns the state without a deleted version.</summary>
+    /// <param name="keepsHistory">Whether its cleared alerts, and those of continuous training, stay.</param>
+    public ModelWatchState Without(int version, bool keepsHistory) =>
+        this with
+        {
+            Open = [.. Open.Where(report => report.Version != version)],
+            Versions = [.. Versions.Where(each => each.Version != version)],
+            Alerts =
+            [
+                .. Alerts.Where(alert =>
+                    alert.Version != version
+                    || (
+                        keepsHistory
+                        && alert is { ClearedAt: not null } or { Kind: AlertKinds.Retraining }
+                    )
+                ),
+            ],
+        };
 }

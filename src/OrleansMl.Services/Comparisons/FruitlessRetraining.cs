@@ -17,7 +17,8 @@ internal static class FruitlessRetraining
         CancellationToken cancellationToken
     )
     {
-        var (name, latest) = (result.Model.Name, result.Model.Version);
+        var name = result.Model.Name;
+        var latest = result.Model.Version;
         if (
             result is not { IsPromoted: false, Comparison.Against: { } holder }
             || holder.Name != name

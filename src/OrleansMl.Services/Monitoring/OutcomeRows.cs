@@ -40,7 +40,9 @@ internal sealed class OutcomeRows(
         foreach (var (index, outcome) in outcomes.Index())
         {
             if (FindProblem(model, policy, outcome) is { } problem)
-                throw new InvalidInputException($"outcomes[{index}]{problem}");
+                throw new InvalidInputException(
+                    FormattableString.Invariant($"outcomes[{index}]{problem}")
+                );
         }
 
         List<string> keys =

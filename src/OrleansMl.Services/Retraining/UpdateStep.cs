@@ -25,6 +25,9 @@ internal sealed class UpdateStep(
 {
     private const string BasisSuffix = "-basis";
 
+    // An update gives its rows the last word. So few, compared with the previous update's, would be mostly noise.
+    private const double MinBatchFraction = 0.1;
+
     public override string Name => RetrainingFlow.Update;
 
     public override IReadOnlyList<string> ResultFields => ["trained", "version", "run", "dataset"];
@@ -133,6 +136,23 @@ internal sealed class UpdateStep(
             flaw is not null && rows.Id.Version > learned && OutcomeColumns.CountOutcomes(rows) > 0;
         if (!needsRepair && rows.Shards.All(shard => shard.SinceVersion <= learned))
             return "There were no new rows to learn.";
+
+        var added = rows
+            .Shards.Where(shard => shard.SinceVersion > cycle.LearnedThrough)
+            .Sum(shard => shard.Rows);
+        var previous = rows
+            .Shards.Where(shard =>
+                shard.SinceVersion == cycle.LearnedThrough
+                && shard.SinceVersion > cycle.State.SourceCopy
+            )
+            .Sum(shard => shard.Rows);
+        if (
+            flaw is null
+            && added < Math.Min(MinBatchFraction * previous, cycle.State.CountNeeded(cycle.Policy))
+        )
+            return Invariant(
+                $"The new rows wait for more, because {cycle.Champion.Version.Id} has just learned {previous:N0} rows."
+            );
 
         var traffic = await grains.GetGrain<IModelTrafficGrain>(cycle.Model).GetAsync(stop);
         return traffic.Canary is { Phase: not (CanaryPhase.Promoted or CanaryPhase.RolledBack) }
