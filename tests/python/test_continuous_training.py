@@ -42,7 +42,7 @@ class Loop:
         self.client.import_dataset(self.name, first)
         output = {"name": "y", "type": label_type or ("number" if self.field == "actual" else "binary")}
         self.config = {"model": self.name, "dataset": self.name, "model_type": "trees", "output_features": [output]}
-        self.config |= {"input_features": {"except": list({"person", "at"} & set(first))}} | (config or {})
+        self.config |= {"input_features": {"except": list({"person", "at", "case"} & set(first))}} | (config or {})
         self.client.train(self.config, progress=False)
         self.client.retrain(self.name, continuous=True, **{"min_outcomes": NEVER} | settings)
 
@@ -60,8 +60,8 @@ class Loop:
     def rmse(self, rows):
         return np.sqrt(((self.predict(rows).prediction - rows.y) ** 2).mean())
 
-    def rows(self, suffix="outcomes"):
-        return self.client.export_dataset(f"{self.name}-{suffix}").dropna(subset=IDS[0])
+    def rows(self):
+        return self.client.export_dataset(f"{self.name}-outcomes").dropna(subset=IDS[0])
 
     def get(self, path=""):
         return self.silo.http("GET", f"/api/v1/models/{self.name}{path}")[1]
@@ -171,6 +171,7 @@ def test_outcomes_outlive_the_version_that_predicted_them(silo, tmp_path):
     (tmp_path / "flow.yaml").write_text(flow.replace("keep: 10", "keep: 2"))
     silo.oml("flow", "create", f"{loop.name}-retraining", str(tmp_path / "flow.yaml"))
     pruned = loop.cycle(draw(100, 1)).champion
+    run = loop.get(f"/versions/{pruned}")["lineage"]["run"]
     predicted = loop.predict(draw(100, 2))
 
     for seed in range(3, 7):
@@ -180,6 +181,7 @@ def test_outcomes_outlive_the_version_that_predicted_them(silo, tmp_path):
 
     assert pruned in loop.get()["deletedVersions"]
     assert 1 not in loop.get()["deletedVersions"]
+    assert silo.http("GET", f"/api/v1/runs/{run}")[0] == 404
     assert (counts["joined"], status.rows + status.held_rows) == (100, 600)
 
 
@@ -200,6 +202,21 @@ def test_positives_alone_wait_for_a_default_and_blocked_rows_get_none(silo):
     stored = loop.rows().astype({"order": int}).sort_values("order")
     assert list(stored.order) == list(allowed.order)
     assert list(stored.y) == list(allowed.y)
+
+
+def test_stopping_breaks_no_report_and_only_rows_are_acknowledged(silo):
+    rows = draw(700, 0).assign(case=range(700))
+    loop = Loop(silo, rows[:500], key="case")
+    loop.predict(rows[500:600])
+    loop.client.stop_retraining(loop.name)
+    unstored = loop.predict(rows[600:])
+
+    by_key = loop.report(rows[500:], key="case")
+    loop.cycle(continuous=True)
+    by_id = loop.report(unstored)
+
+    assert (by_key["joined"], by_key["unknown"], by_id["joined"], by_id["unknown"]) == (100, 100, 0, 100)
+    assert loop.cycle().rows == 100
 
 
 def test_rows_have_the_features_that_were_served(silo):
@@ -239,17 +256,48 @@ def test_an_erased_person_returns_neither_as_a_row_nor_in_an_update(start_silo):
     assert parents == [None, f"{loop.name}@{old + 1}"]
 
 
-def test_a_model_that_a_user_trains_again_keeps_its_outcomes(silo):
-    loop = Loop(silo, draw(500, 0, has_classes=True), label_type="category")
-    loop.cycle(draw(200, 1, has_classes=True))
+def test_a_model_that_a_user_trains_again_has_each_case_once(silo):
+    rows = draw(1_000, 0, has_classes=True).assign(case=range(1_000))
+    loop = Loop(silo, rows[:500], label_type="category", key="case")
+    loop.cycle(rows[500:700])
 
-    loop.client.append_dataset(loop.name, draw(100, 2, has_classes=True))
-    own = loop.client.train(loop.config, progress=False).model
-    loop.client.set_alias(own)
-    status = loop.cycle(draw(200, 3, has_classes=True))
+    loop.client.append_dataset(loop.name, rows[500:800])
+    loop.client.set_alias(loop.client.train(loop.config, progress=False).model)
+    status = loop.cycle(rows[800:])
 
     assert status.rows == 400
-    assert len(loop.client.export_dataset(status.dataset)) == 1_000
+    assert sorted(loop.client.export_dataset(status.dataset).case.astype(int)) == list(rows.case)
+
+
+def test_rows_from_before_a_new_input_are_set_aside_without_an_alert(silo):
+    loop = Loop(silo, draw(500, 0).drop(columns="b"))
+    loop.cycle(draw(200, 1).drop(columns="b"))
+    late = loop.predict(draw(200, 2).drop(columns="b"))
+
+    loop.client.import_dataset(loop.name, draw(500, 0))
+    loop.client.set_alias(loop.client.train(loop.config, progress=False).model)
+    loop.report(late)
+    status = loop.cycle(draw(100, 3))
+
+    assert (status.rows, status.held_rows, loop.alerts()) == (100, 400, [])
+    assert loop.rows().b.notna().all()
+
+
+def test_an_absurd_input_and_the_added_columns_stay_out_of_a_users_training(silo):
+    loop = Loop(silo, draw(500, 0))
+    rows = draw(100, 1)
+    rows.loc[7, "a"] = 1e30
+
+    loop.cycle(rows)
+    status = loop.cycle()
+    own = loop.client.train(loop.config | {"dataset": status.dataset}, progress=False).model
+
+    assert "An earlier cycle held back 1 row (implausible inputs)" in status.summary
+    assert [each["name"] for each in loop.get("/versions/" + own.rpartition("@")[2])["signature"]["inputs"]] == [
+        "a",
+        "b",
+        "shop",
+    ]
 
 
 def test_retraining_that_never_wins_gives_a_warning(silo):

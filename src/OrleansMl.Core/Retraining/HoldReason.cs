@@ -8,6 +8,9 @@ public sealed record HoldReason(string Cause, string Message)
     public const string RolledBack = "rolled_back";
     public const string UnknownLabels = "unknown_labels";
 
+    /// <summary>The rows were served before the model gained a column. That is no incident.</summary>
+    public const string EarlierColumns = "earlier_columns";
+
     /// <summary>Whether sound rows practically never look like this.</summary>
     internal bool IsCertain { get; init; } = true;
 

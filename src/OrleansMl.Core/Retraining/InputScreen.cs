@@ -11,6 +11,9 @@ public sealed class InputScreen
     private const int PrecedingBlocks = 3;
     private const int MinBlockRows = 32;
 
+    // One such value would ruin the scale of a linear model or a network. No heavy tail reaches it.
+    private const double AbsurdFactor = 1e6;
+
     private readonly SamplePlan _plan;
     private readonly IncidentDetector _detector;
 
@@ -85,6 +88,36 @@ public sealed class InputScreen
                             or IncidentCause.Zeros,
                 Inputs = [.. incident.Columns.Select(column => _plan.Inputs[column].Column.Name)],
             });
+    }
+
+    /// <summary>Returns the new rows with a number that is far larger than all earlier ones of its input.</summary>
+    internal IEnumerable<(int Row, HoldReason Reason)> FindAbsurdRows()
+    {
+        foreach (var (input, values) in _plan.Inputs.Zip(_values))
+        {
+            var largest = values
+                .Take(_first)
+                .Where(double.IsFinite)
+                .Select(Math.Abs)
+                .DefaultIfEmpty()
+                .Max();
+            if (input.Sampled.IsCategory || largest == 0)
+                continue;
+
+            var name = input.Column.Name;
+            var reason = new HoldReason(
+                "implausible_inputs",
+                $"Their value of '{name}' is over a million times the largest earlier one."
+            )
+            {
+                Inputs = [name],
+            };
+            for (var row = _first; row < values.Length; row++)
+            {
+                if (Math.Abs(values[row]) > AbsurdFactor * largest)
+                    yield return (row - _first, reason);
+            }
+        }
     }
 
     /// <summary>Ends the block. The values of one that is learned become the normal ones.</summary>

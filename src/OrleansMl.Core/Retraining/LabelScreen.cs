@@ -159,6 +159,15 @@ internal sealed class LabelScreen(
                 $"Their labels lie far outside the range of all earlier ones, {min:G4} to {max:G4}."
             )
         );
+        // Placeholders for an unknown outcome stand out sooner.
+        foreach (
+            var row in FindOutside((max - min) / 2)
+                .Where(row =>
+                    rows[row].Truth!.Value.AsNumber() is 0 or -1 or -99 or -999 or 999 or 9999
+                )
+        )
+            reasons[row] = reason;
+
         var outliers = FindOutside(margin);
 
         // Several are an incident, whose small labels stay within the margin.

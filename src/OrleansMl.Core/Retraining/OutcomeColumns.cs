@@ -8,17 +8,16 @@ namespace OrleansMl.Core.Retraining;
 /// <summary>The columns of the datasets that continuous training writes.</summary>
 public static class OutcomeColumns
 {
-    public static DatasetColumn Id { get; } = Create("prediction_id", ColumnKind.Text);
+    public static DatasetColumn Id { get; } = Create(OutcomeSource.IdColumn, ColumnKind.Text);
 
-    public static DatasetColumn Row { get; } = Create("prediction_row", ColumnKind.Integer);
+    public static DatasetColumn Row { get; } = Create(OutcomeSource.RowColumn, ColumnKind.Integer);
 
-    public static DatasetColumn Time { get; } = Create("predicted_at", ColumnKind.Date);
+    public static DatasetColumn Time { get; } = Create(OutcomeSource.TimeColumn, ColumnKind.Date);
 
     /// <summary>The cause for which a row is held back. Only the held dataset has it.</summary>
-    public static DatasetColumn Cause { get; } = Create("held_cause", ColumnKind.Text);
+    public static DatasetColumn Cause { get; } = Create(OutcomeSource.CauseColumn, ColumnKind.Text);
 
-    public static bool IsOwn(string name) =>
-        name == Id.Name || name == Row.Name || name == Time.Name || name == Cause.Name;
+    public static bool IsOwn(string name) => OutcomeSource.Columns.Contains(name);
 
     /// <summary>Returns the columns for outcomes that follow some rows: theirs, the kept ones and those of the prediction.</summary>
     public static IReadOnlyList<DatasetColumn> Of(

@@ -87,6 +87,10 @@ public sealed class OutcomeScreen(
 
         foreach (var (start, end, reason, usual) in held)
             Hold(reasons, start, end, reason, usual);
+
+        foreach (var (row, reason) in inputs?.FindAbsurdRows() ?? [])
+            reasons[row] ??= IsAccepted(reason) ? null : reason;
+
         return (
             reasons,
             new ScreenMemory

@@ -39,6 +39,9 @@ public sealed class RetrainedTask
     public IEnumerable<string> Inputs =>
         TrainedColumns.SignatureOf(Version).Inputs.Select(input => input.Column ?? input.Name);
 
+    /// <summary>The inputs and the label.</summary>
+    public IEnumerable<string> Columns => Inputs.Append(Label);
+
     public bool IsClassifier => Live.Evaluator is ClassificationEvaluator;
 
     public bool IsBinary => Config.Outputs[0].Type is FeatureType.Binary;
@@ -63,7 +66,8 @@ public sealed class RetrainedTask
     }
 
     /// <summary>Checks whether the model could learn rows that were held back for a cause. A binary one cannot gain a class.</summary>
-    public bool CanLearn(string? cause) => !(IsBinary && cause is HoldReason.UnknownLabels);
+    public bool CanLearn(string? cause) =>
+        cause is not HoldReason.EarlierColumns && !(IsBinary && cause is HoldReason.UnknownLabels);
 
     /// <summary>Returns a label as the model spells it, or as it is if it matches no class.</summary>
     public string? SpellLabel(OutcomeRow row) =>
@@ -97,7 +101,7 @@ public sealed class RetrainedTask
             { } large
         )
             return $"its input '{large.Name}' is an image or a tensor, which is not stored";
-        return task.Inputs.Append(task.Label).FirstOrDefault(OutcomeColumns.IsOwn) is { } reserved
+        return task.Columns.FirstOrDefault(OutcomeColumns.IsOwn) is { } reserved
             ? $"it uses the column '{reserved}', whose name is reserved"
             : null;
     }

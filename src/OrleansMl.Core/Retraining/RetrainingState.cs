@@ -34,6 +34,8 @@ public sealed record RetrainingState
     /// <summary>That training's configuration.</summary>
     public string Config { get; init; } = "";
 
+    public TrainedSchema Schema { get; init; } = new();
+
     /// <summary>The rows of the dataset after the last cycle.</summary>
     public long Rows { get; init; }
 

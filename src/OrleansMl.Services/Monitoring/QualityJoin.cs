@@ -20,6 +20,9 @@ internal sealed partial class QualityJoin(
     ILogger<QualityJoin> logger
 )
 {
+    private const string WithoutInputs =
+        "Predictions from while continuous training was off have no stored inputs. Their outcomes count for the quality, but become no rows.";
+
     /// <summary>Joins outcomes with their predictions. Returns null if there are none, or if the model stores no predictions.</summary>
     /// <param name="isRequired">Whether an outcome has only ground truth, so that it is an error if the model cannot use any.</param>
     public async Task<JoinResult?> JoinAsync(
@@ -32,7 +35,7 @@ internal sealed partial class QualityJoin(
         CancellationToken cancellationToken
     )
     {
-        var retraining = QualityPolicies.RetrainingOf(serving);
+        var retraining = serving.Retraining;
         var versions = outcomes.Select(outcome => outcome.Version);
         var tasks = retraining is null
             ? await reader.FindTasksAsync(model, versions, cancellationToken)
@@ -76,7 +79,10 @@ internal sealed partial class QualityJoin(
             model,
             window,
             tasks.ToDictionary(task => task.Key, task => task.Value.Evaluator)
-        );
+        )
+        {
+            ExpectsInputs = retraining is { IsStopped: false },
+        };
         var statuses = retraining is null
             ? await matcher.JoinAsync(context, usable, cancellationToken)
             : await rows.JoinAsync(context, retraining, usable, cancellationToken);
@@ -98,9 +104,15 @@ internal sealed partial class QualityJoin(
             Joined = statuses.Count(status => status is JoinStatus.Joined),
             Repeated = statuses.Count(status => status is JoinStatus.Repeated) - replaced,
             Corrected = statuses.Count(status => status is JoinStatus.Corrected) + replaced,
-            Unknown = outcomes.Count - statuses.Count(status => status is not JoinStatus.Unknown),
+            Unknown =
+                outcomes.Count
+                - statuses.Count(status =>
+                    status is not (JoinStatus.Unknown or JoinStatus.WithoutInputs)
+                ),
             Warning =
-                problems.Find(problem => problem is not null) ?? TableQueries.FindScattered(usable),
+                problems.Find(problem => problem is not null)
+                ?? TableQueries.FindScattered(usable)
+                ?? (statuses.Contains(JoinStatus.WithoutInputs) ? WithoutInputs : null),
         };
 
         string? FindProblem(GroundTruthOutcome outcome)

@@ -99,7 +99,7 @@ internal sealed class CollectStep(
             {
                 dataset = rows.Id,
                 rows = total.Added,
-                held = total.Held,
+                held = total.Held + total.SetAside,
                 corrected = total.Corrected,
             },
             [.. notes, .. total.Describe()]
@@ -218,7 +218,22 @@ internal sealed class CollectStep(
             outcomes,
             stop
         );
-        total = total with { Corrected = total.Corrected + corrected };
+        var outdated = added.FindAll(row => cycle.State.Schema.IsOutdated(row, cycle.Champion));
+        if (outdated.Count > 0)
+        {
+            var (columns, earlier) = await ScoringCalls.OffPoolAsync(
+                () => OutcomeBatches.Of(outdated, rows, cycle.Champion),
+                stop
+            );
+            held = await heldRows.SetAsideAsync(cycle, held, columns, [earlier], stop);
+            added = [.. added.ExceptBy(outdated.Select(row => row.Identity), row => row.Identity)];
+        }
+
+        total = total with
+        {
+            Corrected = total.Corrected + corrected,
+            SetAside = total.SetAside + outdated.Count,
+        };
         if (added.Count == 0)
             return (cycle, rows, total);
 

@@ -7,6 +7,7 @@ internal sealed record CollectedRows(
     long Added = 0,
     long Held = 0,
     long Corrected = 0,
+    long SetAside = 0,
     string? HoldNote = null
 )
 {
@@ -14,6 +15,9 @@ internal sealed record CollectedRows(
         [
             Added > 0 ? $"Added {Plurals.Count(Added, "row")}." : null,
             Corrected > 0 ? $"Corrected {Plurals.Count(Corrected, "row")}." : null,
+            SetAside > 0
+                ? $"Set aside {Plurals.Count(SetAside, "row")} from before the model gained a column."
+                : null,
             HoldNote,
         ];
 }

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Security;
@@ -15,6 +16,7 @@ internal sealed class FirstRows(
     IGrainFactory grains,
     Cycles cycles,
     OutcomeDatasets datasets,
+    HeldRows heldRows,
     IProjects projects
 )
 {
@@ -31,7 +33,7 @@ internal sealed class FirstRows(
                 .GetGrain<IDatasetGrain>(id.Name)
                 .GetVersionAsync(id.Version, cancellationToken)
             ?? throw new InvalidInputException(
-                $"{version.Id} cannot be updated, because its training rows, {id}, were deleted. Train the model again."
+                $"{version.Id} cannot be updated, because its training rows, {id}, were deleted. Restore them from the trash, or train the model again."
             );
     }
 
@@ -70,16 +72,26 @@ internal sealed class FirstRows(
             cycle.Champion,
             cycle.Policy
         );
+        var columns = cycle.State.Schema.Replace(cycle.Champion, cycle.Policy);
+        var kept = columns.Added.Count == 0 ? rows : null;
+        if (kept is null && rows is not null)
+            await heldRows.SetAsideAsync(cycle, rows, cancellationToken);
+
+        var keys = await ReadKeysAsync(kept, cycle.Policy.Key, cancellationToken);
         var first = ShardPart
             .Of(source)
             .Select(part =>
                 part with
                 {
                     Schema = [.. part.Schema.Where(column => !OutcomeColumns.IsOwn(column.Name))],
+                    Change =
+                        keys.Count == 0
+                            ? null
+                            : batch => DropKeys(batch, schema, cycle.Policy.Key!, keys),
                 }
             );
         var outcomes = ShardPart
-            .Of(rows)
+            .Of(kept)
             .Select(part => part with { Change = batch => KeepOutcomes(batch, schema) });
         List<ShardPart> parts =
         [
@@ -105,16 +117,46 @@ internal sealed class FirstRows(
                     Source = trained,
                     SourceCopy = copy.Id.Version,
                     Config = version.Lineage.Config!,
+                    Schema = columns,
                     Progress = new(),
                     Screen = new(),
                     Calibration = new(),
                 },
             cancellationToken
         );
+        var repeated = source.Rows + OutcomeColumns.CountOutcomes(copy) - copy.Rows;
+        var exception =
+            repeated == 0
+                ? ""
+                : FormattableString.Invariant($", except {repeated:N0} whose key has an outcome");
         return (
             cycle,
             copy,
-            $"Copied the {Plurals.Count(source.Rows, "row")} of {trained}, on which {version.Id} was trained."
+            $"Copied the {Plurals.Count(source.Rows, "row")} of {trained}, on which {version.Id} was trained{exception}.{DescribeOutcomes(rows, columns)}"
+        );
+    }
+
+    private static string DescribeOutcomes(DatasetManifest? earlier, TrainedSchema columns) =>
+        (OutcomeColumns.CountOutcomes(earlier), columns.Added) switch
+        {
+            (0, _) => "",
+            (var count, [var column, ..]) =>
+                $" Set aside {Plurals.Count(count, "earlier outcome")} without '{column}'.",
+            (var count, _) => $" Kept {Plurals.Count(count, "earlier outcome")}.",
+        };
+
+    private static DatasetBatch DropKeys(
+        DatasetBatch batch,
+        IReadOnlyList<DatasetColumn> schema,
+        string key,
+        HashSet<string> keys
+    )
+    {
+        var place = OutcomeColumns.IndexOf(schema, key);
+        return BatchRows.Where(
+            batch,
+            schema,
+            row => !keys.Contains(RowId.TextOf(schema[place], batch.Columns[place], row) ?? "")
         );
     }
 
@@ -125,5 +167,34 @@ internal sealed class FirstRows(
     {
         var predictions = OutcomeColumns.Identify(batch, schema);
         return BatchRows.Where(batch, schema, row => predictions[row].Id is not null);
+    }
+
+    /// <summary>Returns the keys of the outcomes. A later export of the application's table has these cases too.</summary>
+    private async Task<HashSet<string>> ReadKeysAsync(
+        DatasetManifest? rows,
+        string? key,
+        CancellationToken cancellationToken
+    )
+    {
+        HashSet<string> keys = [];
+        if (rows?.Schema.FirstOrDefault(column => column.Name == key) is not { } column)
+            return keys;
+
+        DatasetColumn[] columns = [OutcomeColumns.Id, OutcomeColumns.Row, column];
+        foreach (var shard in rows.Shards)
+        {
+            foreach (var batch in await datasets.ReadAsync(shard, columns, cancellationToken))
+            {
+                var outcomes = KeepOutcomes(batch, columns);
+                keys.UnionWith(
+                    Enumerable
+                        .Range(0, outcomes.Rows)
+                        .Select(row => RowId.TextOf(column, outcomes.Columns[^1], row))
+                        .OfType<string>()
+                );
+            }
+        }
+
+        return keys;
     }
 }

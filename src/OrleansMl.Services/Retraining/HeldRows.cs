@@ -16,6 +16,9 @@ namespace OrleansMl.Services.Retraining;
 /// </summary>
 internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProvider time)
 {
+    /// <summary>Begins the sentence about rows that a step has held back.</summary>
+    public const string Finding = "Held back";
+
     private const int MaxIncidents = 100;
 
     /// <summary>Holds rows back.</summary>
@@ -30,35 +33,16 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
         CancellationToken cancellationToken
     )
     {
-        // Columns that the other dataset has lost stay, because an erasure may need them.
-        IReadOnlyList<DatasetColumn> columns =
-        [
-            .. schema.UnionBy(held?.Schema ?? [OutcomeColumns.Cause], column => column.Name),
-        ];
-        List<DatasetBatch> marked = [];
-        foreach (var batch in batches)
-        {
-            var first = marked.Sum(each => each.Rows);
-            marked.Add(
-                OutcomeBatches.Replace(
-                    OutcomeBatches.Project(batch, schema, columns),
-                    columns,
-                    OutcomeColumns.Cause.Name,
-                    (row, _) => reasons[first + row].Cause
-                )
-            );
-        }
-
-        var added = await datasets.AppendAsync(
-            cycle.HeldDataset,
-            cycle.Model,
+        var added = await AppendAsync(
+            cycle,
             held,
-            columns,
-            marked,
+            schema,
+            batches,
+            row => reasons[row].Cause,
             cancellationToken
         );
         var main = reasons.GroupBy(reason => reason.Cause).MaxBy(same => same.Count())!.First();
-        var finding = $"Held back {Plurals.Count(reasons.Count, "row")}. {main.Message}";
+        var finding = $"{Finding} {Plurals.Count(reasons.Count, "row")}. {main.Message}";
         var subjects = reasons.SelectMany(reason => reason.Subjects).Distinct().ToList();
         var advice = cycle.Champion.CanLearn(main.Cause)
             ? $"If the rows are right, run 'oml model retrain {cycle.Model} --accept'."
@@ -114,6 +98,35 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
         }
     }
 
+    /// <summary>Holds back those outcomes of a dataset that are not held yet, without an alert.</summary>
+    public async Task SetAsideAsync(
+        Cycle cycle,
+        DatasetManifest rows,
+        CancellationToken cancellationToken
+    )
+    {
+        var held = await datasets.FindAsync(cycle.HeldDataset, version: null, cancellationToken);
+        if (await ReadMissingAsync(ShardPart.Of(rows), held, cancellationToken) is [_, ..] batches)
+            await SetAsideAsync(cycle, held, rows.Schema, batches, cancellationToken);
+    }
+
+    /// <summary>Holds back rows that lack a column of the champion, without an alert.</summary>
+    public Task<DatasetManifest> SetAsideAsync(
+        Cycle cycle,
+        DatasetManifest? held,
+        IReadOnlyList<DatasetColumn> schema,
+        IReadOnlyList<DatasetBatch> batches,
+        CancellationToken cancellationToken
+    ) =>
+        AppendAsync(
+            cycle,
+            held,
+            schema,
+            batches,
+            _ => HoldReason.EarlierColumns,
+            cancellationToken
+        );
+
     /// <summary>Moves the rows that some versions of the dataset added out of training.</summary>
     /// <returns>The cycle, and a sentence about the rows; null if there are none.</returns>
     public async Task<(Cycle Cycle, string? Note)> TakeAsync(
@@ -163,7 +176,10 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
     )
     {
         var held = await datasets.FindAsync(cycle.HeldDataset, version: null, cancellationToken);
-        var incident = cycle.State.Incidents is [.., var last] ? last : null;
+
+        // Corrections and erasures can leave an incident without rows.
+        var newest = held?.Shards.Max(shard => shard.SinceVersion);
+        var incident = cycle.State.Incidents.LastOrDefault(each => each.FirstVersion <= newest);
         var parts = ShardPart
             .Of(held)
             .ToLookup(part => part.Shard.SinceVersion >= incident?.FirstVersion);
@@ -205,7 +221,12 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
                 {
                     Accepts = false,
                     HeldAlert = null,
-                    Incidents = [.. state.Incidents.SkipLast(1)],
+                    Incidents =
+                    [
+                        .. state.Incidents.Where(each =>
+                            each.FirstVersion < incident?.FirstVersion
+                        ),
+                    ],
                     Screen = state.Screen with
                     {
                         Accepted = [.. state.Screen.Accepted.Union(incident?.Subjects ?? [])],
@@ -219,7 +240,7 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
             $"Accepted {Plurals.Count(accepted, "held row")}."
                 + (
                     unlearnable > 0
-                        ? $" Left {Plurals.Count(unlearnable, "row")} whose labels the model cannot learn; correct their outcomes."
+                        ? $" Left {Plurals.Count(unlearnable, "row")} that the model cannot learn, because a label is no class or a column is missing."
                         : ""
                 )
         );
@@ -237,6 +258,44 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
                 cycle.Champion.CanLearn(causes[row])
                 && RowId.TextOf(schema[label], batch.Columns[label], row) is not null;
         }
+    }
+
+    private Task<DatasetManifest> AppendAsync(
+        Cycle cycle,
+        DatasetManifest? held,
+        IReadOnlyList<DatasetColumn> schema,
+        IReadOnlyList<DatasetBatch> batches,
+        Func<int, string> causeOf,
+        CancellationToken cancellationToken
+    )
+    {
+        // Columns that the other dataset has lost stay, because an erasure may need them.
+        IReadOnlyList<DatasetColumn> columns =
+        [
+            .. schema.UnionBy(held?.Schema ?? [OutcomeColumns.Cause], column => column.Name),
+        ];
+        List<DatasetBatch> marked = [];
+        foreach (var batch in batches)
+        {
+            var first = marked.Sum(each => each.Rows);
+            marked.Add(
+                OutcomeBatches.Replace(
+                    OutcomeBatches.Project(batch, schema, columns),
+                    columns,
+                    OutcomeColumns.Cause.Name,
+                    (row, _) => causeOf(first + row)
+                )
+            );
+        }
+
+        return datasets.AppendAsync(
+            cycle.HeldDataset,
+            cycle.Model,
+            held,
+            columns,
+            marked,
+            cancellationToken
+        );
     }
 
     private async Task<List<DatasetBatch>> ReadMissingAsync(
@@ -268,7 +327,9 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
                     BatchRows.Where(
                         each.Batch,
                         each.Schema,
-                        row => !moved.ContainsKey(each.Predictions[row])
+                        row =>
+                            each.Predictions[row].Id is not null
+                            && !moved.ContainsKey(each.Predictions[row])
                     )
                 )
                 .Where(batch => batch.Rows > 0),

@@ -14,9 +14,6 @@ internal sealed class OutcomeDatasets(
     IDatasetShards shards
 )
 {
-    /// <summary>Precedes the model's name in the source of each version.</summary>
-    public const string SourcePrefix = "outcomes of model ";
-
     private const int KeptVersions = 5;
 
     public Task<DatasetManifest?> FindAsync(
@@ -225,7 +222,7 @@ internal sealed class OutcomeDatasets(
             AppendTo = parent?.Id.Version,
             ParentErasedAt = parent?.ErasedAt,
             Splits = new SplitPolicy(),
-            Source = SourcePrefix + model,
+            Source = OutcomeSource.Of(model),
             Schema = [],
             NewShards = [],
             Statistics = [],

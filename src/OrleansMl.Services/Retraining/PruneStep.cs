@@ -42,20 +42,22 @@ internal sealed class PruneStep(
         ];
         List<int> deleted = [];
         foreach (
-            var version in cycle
+            var old in cycle
                 .State.Versions.SkipLast(document.Keep)
-                .Select(each => each.Version)
-                .Where(version => !needed.Contains(version))
+                .Where(each => !needed.Contains(each.Version))
         )
         {
             if (
-                await TryPurgeAsync(
-                    new ResourceRef(DeletionKinds.Model, cycle.Model).At(version),
+                !await TryPurgeAsync(
+                    new ResourceRef(DeletionKinds.Model, cycle.Model).At(old.Version),
                     call,
                     stop
                 )
             )
-                deleted.Add(version);
+                continue;
+
+            await TryPurgeAsync(new ResourceRef(DeletionKinds.Run, old.Run), call, stop);
+            deleted.Add(old.Version);
         }
 
         var runs = cycle.State.Runs.Union([call.Run]).ToList();

@@ -6,7 +6,9 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Services.Monitoring;
 using static System.FormattableString;
@@ -80,16 +82,31 @@ internal sealed class RetrainingStatuses(
             Calibration = state.Calibration.Find(policy),
             IsRunning = flow?.Pending is not null || latest is { EndedAt: null },
         };
+        var last = await DescribeLastAsync(flow, cancellationToken) ?? "";
         string?[] sentences =
         [
-            await DescribeLastAsync(flow, cancellationToken),
+            last,
+            DescribeHeld(state, last),
+            DescribeProposal(snapshot, last),
             DescribeNext(status, state, flow),
         ];
         return status with
         {
-            Summary = string.Join(' ', sentences.OfType<string>()).ReplaceLineEndings(" "),
+            Summary = string.Join(' ', sentences.OfType<string>()).ReplaceLineEndings(" ").Trim(),
         };
     }
+
+    // A cycle with nothing to do must not hide what an earlier one has left open.
+    private static string? DescribeHeld(RetrainingState state, string last) =>
+        state.HeldAlert is { } alert && !last.Contains(HeldRows.Finding, StringComparison.Ordinal)
+            ? $"An earlier cycle held back {Plurals.Count((long)alert.Value, "row")} ({AlertText.DescribeCause(alert)})."
+            : null;
+
+    private static string? DescribeProposal(ModelSnapshot model, string last) =>
+        model.StageOf(model.LatestVersion) is VersionStage.Candidate
+        && !last.Contains("approval", StringComparison.Ordinal)
+            ? Invariant($"Version {model.LatestVersion} awaits approval.")
+            : null;
 
     private static string DescribeNext(
         RetrainingStatus status,

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Schedules;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
@@ -204,7 +205,7 @@ internal sealed class RetrainingSwitch(
             if (
                 await grains.GetGrain<IDatasetGrain>(name).GetAsync(cancellationToken)
                     is { Versions.Count: > 0 } dataset
-                && dataset.Latest?.Source != OutcomeDatasets.SourcePrefix + model
+                && dataset.Latest?.Source != OutcomeSource.Of(model)
             )
                 throw new ConflictException(
                     $"Continuous training of model '{model}' writes the dataset '{name}', which contains other data. Delete that dataset, or choose another model name."

@@ -135,7 +135,7 @@ internal sealed class UpdateStep(
         var needsRepair =
             flaw is not null && rows.Id.Version > learned && OutcomeColumns.CountOutcomes(rows) > 0;
         if (!needsRepair && rows.Shards.All(shard => shard.SinceVersion <= learned))
-            return "There were no new rows to learn.";
+            return $"There were no new rows to learn, so {cycle.Champion.Version.Id} stays.";
 
         var added = rows
             .Shards.Where(shard => shard.SinceVersion > cycle.LearnedThrough)
@@ -257,7 +257,7 @@ internal sealed class UpdateStep(
         if (run is not { Phase: TrainingRunPhase.Succeeded, Version: { } version })
             throw new InvalidInputException(run?.Error ?? "the training run was cancelled");
 
-        var trained = new CycleVersion(version.Version, run.Spec.Dataset.Version);
+        var trained = new CycleVersion(version.Version, run.Spec.Dataset.Version, $"{run.Id}");
         await Cycles.ChangeAsync(
             cycle,
             state => state with { Versions = [.. state.Versions.Union([trained])] },

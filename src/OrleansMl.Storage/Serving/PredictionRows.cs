@@ -19,6 +19,7 @@ internal sealed class PredictionRows(
     private const string Columns =
         "id, item, version, reference, predicted_at, value, label, actual, query_name, window_begin, window_seconds, in_sums";
     private const int ValueColumn = 5;
+    private const int RowStateColumn = 12;
 
     // A row with a new outcome awaits a cycle of continuous training, if its model has that.
     private const string Reopen = "row_state = CASE WHEN kept.row_state IS NOT NULL THEN 0 END";
@@ -39,7 +40,7 @@ internal sealed class PredictionRows(
         SELECT @model, 0, '', given.* FROM @rows WHERE true
         {JoinOnConflict}, label = excluded.label, actual = excluded.actual, query_name = excluded.query_name, {Reopen}
         WHERE kept.joined = 0 AND kept.value IS NOT NULL
-        RETURNING {Columns}
+        RETURNING {Columns}, row_state
         """;
 
     private static readonly Comparer<(string Id, int Row)> KeyOrder = Comparer<(
@@ -234,6 +235,7 @@ internal sealed class PredictionRows(
             {
                 var report = byKey[(row.GetString(0), (int)row.GetInt64(1))];
                 report.Status = JoinStatus.Unknown;
+                report.LacksInputs = context.ExpectsInputs && row.IsDBNull(RowStateColumn);
                 if (row.IsDBNull(ValueColumn))
                     early.Add(report);
                 else
@@ -244,8 +246,9 @@ internal sealed class PredictionRows(
         await KeepExpectedAsync(early, cancellationToken);
 
         var joined = await KeepScorableAsync(claimed, cancellationToken);
-        foreach (var row in joined)
-            byKey[(row.Prediction.Id, row.Prediction.Row)].Status = JoinStatus.Joined;
+        foreach (var report in joined.Select(row => byKey[(row.Prediction.Id, row.Prediction.Row)]))
+            report.Status = report.LacksInputs ? JoinStatus.WithoutInputs : JoinStatus.Joined;
+
         return joined;
     }
 
@@ -426,5 +429,7 @@ internal sealed class PredictionRows(
 
         // The upsert does not return a row that already has an outcome.
         public JoinStatus Status { get; set; } = JoinStatus.Repeated;
+
+        public bool LacksInputs { get; set; }
     }
 }

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Core.Tests.Retraining;
 

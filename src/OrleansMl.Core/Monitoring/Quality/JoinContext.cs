@@ -9,4 +9,8 @@ public sealed record JoinContext(
     string Model,
     QualityPeriod Window,
     IReadOnlyDictionary<int, TaskEvaluator> Evaluators
-);
+)
+{
+    /// <summary>Whether the outcomes are to become training rows, which needs their predictions' inputs.</summary>
+    public bool ExpectsInputs { get; init; }
+}

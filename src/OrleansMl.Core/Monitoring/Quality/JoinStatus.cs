@@ -14,4 +14,7 @@ public enum JoinStatus
 
     /// <summary>It replaced a different outcome.</summary>
     Corrected,
+
+    /// <summary>It was counted, but cannot become a training row; see <see cref="JoinContext.ExpectsInputs"/>.</summary>
+    WithoutInputs,
 }

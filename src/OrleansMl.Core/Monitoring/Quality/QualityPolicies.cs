@@ -40,7 +40,7 @@ public static class QualityPolicies
     public static TimeSpan FeedbackPeriodOf(ServingPolicy policy)
     {
         var period = TimeSpan.FromSeconds((policy.Traffic ?? NoRouting).FeedbackWindowSeconds);
-        return RetrainingOf(policy) is { } retraining
+        return policy.Retraining is { } retraining
             ? new[]
             {
                 period,

@@ -24,7 +24,8 @@ internal sealed record FeedbackContext(
         CancellationToken cancellationToken
     )
     {
-        var retraining = QualityPolicies.RetrainingOf(Serving);
+        // Stopping continuous training must not break an application that reports by key.
+        var retraining = Serving.Retraining;
         outcomes = await rows.ResolveKeysAsync(Model, retraining, outcomes, cancellationToken);
         var valid = FeedbackRules.Check(
             outcomes,
@@ -51,7 +52,10 @@ internal sealed record FeedbackContext(
             {
                 Unknown = (quality?.Unknown ?? 0) + valid.UnknownKeys,
             };
-        if (retraining is not null && late + (quality?.Unknown ?? 0) is > 0 and var lost)
+        if (
+            retraining is { IsStopped: false }
+            && late + (quality?.Unknown ?? 0) is > 0 and var lost
+        )
             await rows.CountUnknownAsync(Model, lost, cancellationToken);
 
         var counted =

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Architectures;
@@ -112,6 +113,7 @@ internal static class AllInputs
             dataset,
             [
                 .. except,
+                .. OutcomeSource.FindColumns(dataset),
                 .. config
                     .Outputs.SelectMany(output =>
                         new[] { output.Column, output.SampleWeight, output.Exposure }

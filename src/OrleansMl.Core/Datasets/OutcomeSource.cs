@@ -1,0 +1,24 @@
+using OrleansMl.Contracts.Datasets;
+
+namespace OrleansMl.Core.Datasets;
+
+/// <summary>Recognizes the datasets that continuous training writes, and the columns that it adds to them.</summary>
+public static class OutcomeSource
+{
+    public const string IdColumn = "prediction_id";
+    public const string RowColumn = "prediction_row";
+    public const string TimeColumn = "predicted_at";
+    public const string CauseColumn = "held_cause";
+
+    private const string Prefix = "outcomes of model ";
+
+    public static IReadOnlyList<string> Columns { get; } =
+    [IdColumn, RowColumn, TimeColumn, CauseColumn];
+
+    /// <summary>Returns the source of each version of a model's datasets.</summary>
+    public static string Of(string model) => Prefix + model;
+
+    /// <summary>Returns the columns that describe a row's prediction, and so are no inputs; none for other datasets.</summary>
+    public static IReadOnlyList<string> FindColumns(DatasetManifest dataset) =>
+        dataset.Source?.StartsWith(Prefix, StringComparison.Ordinal) == true ? Columns : [];
+}
