@@ -100,6 +100,18 @@ def test_inverted_labels_are_held_back_until_they_are_corrected(silo):
     assert list(loop.rows().y) == list(predicted.y)
 
 
+def test_three_exchanged_classes_are_held_back(silo):
+    def draw_sizes(count, seed, names):
+        rows = draw(count, seed)
+        return rows.assign(y=np.array(names)[np.digitize(rows.y, [9, 11])])
+
+    loop = Loop(silo, draw_sizes(1_000, 0, ["low", "medium", "high"]), label_type="category")
+
+    status = loop.cycle(draw_sizes(200, 1, ["medium", "low", "high"]))
+
+    assert (status.rows, status.held_rows) == (0, 200)
+
+
 def test_a_broken_input_is_held_back_until_its_change_is_accepted(silo):
     loop = Loop(silo, draw(1_000, 0))
     broken = draw(300, 1)

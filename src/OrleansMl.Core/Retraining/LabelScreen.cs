@@ -40,6 +40,7 @@ internal sealed class LabelScreen(
 
     private const double MirroredCorrelation = -0.5;
     private const double MinConfidence = 0.6;
+    private const double MinExchanged = 0.3;
 
     /// <summary>Returns the fault of each row that shows one alone or as a part of a run; null for the others.</summary>
     public HoldReason?[] CheckRows()
@@ -113,7 +114,10 @@ internal sealed class LabelScreen(
         // Exchanged classes, and a rare class that is inverted, leave too few rows of some class for the check above.
         var accuracy = sums[MetricNames.Accuracy].Estimate()?.Value;
         return
-            accuracy < 0.5 / task.Classes.Count
+            (
+                accuracy < 0.5 / task.Classes.Count
+                || CountExchanged(block) >= MinExchanged * block.Count
+            )
             && block.Average(row => row.Prediction.Value.Confidence) >= MinConfidence
             ? new(
                 Inverted,
@@ -137,6 +141,25 @@ internal sealed class LabelScreen(
             ) == true
             ? Math.Clamp(Math.Log((1 - probability) / probability), -MaxRowEvidence, MaxRowEvidence)
             : 0;
+    }
+
+    /// <summary>Returns how many more rows would be right if two or more classes changed their names.</summary>
+    private int CountExchanged(IReadOnlyList<OutcomeRow> block)
+    {
+        var renamed = block
+            .GroupBy(row => row.Prediction.Value.Label, task.SpellLabel)
+            .Select(labels =>
+                (
+                    Usual: labels.CountBy(label => label!).MaxBy(each => each.Value),
+                    Right: labels.Count(label => label == labels.Key)
+                )
+            )
+            .Select(each => (Label: each.Usual.Key, Gain: each.Usual.Value - each.Right))
+            .Where(each => each.Gain >= MinClassRows)
+            .OrderByDescending(each => each.Gain)
+            .DistinctBy(each => each.Label)
+            .ToList();
+        return renamed.Count > 1 ? renamed.Sum(each => each.Gain) : 0;
     }
 
     private void FindOutliers(HoldReason?[] reasons)
