@@ -32,7 +32,8 @@ def predict(table: Table, kind: str, train: pd.DataFrame, test: pd.DataFrame, in
     model.fit(known, train[TARGET], sample_weight=weights)
     if table.classes is None:
         return model.predict(unknown)
-    probabilities = pd.DataFrame(model.predict_proba(unknown), columns=model.classes_)
+    # LightGBM returns two columns even if it has seen one class.
+    probabilities = pd.DataFrame(model.predict_proba(unknown)[:, : len(model.classes_)], columns=model.classes_)
     return probabilities.reindex(columns=table.classes, fill_value=0).to_numpy()
 
 
