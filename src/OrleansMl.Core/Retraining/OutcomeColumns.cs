@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Retraining;

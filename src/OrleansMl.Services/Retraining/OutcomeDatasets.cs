@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;

@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Architectures;

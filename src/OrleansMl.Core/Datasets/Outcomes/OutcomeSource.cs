@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 
-namespace OrleansMl.Core.Datasets;
+namespace OrleansMl.Core.Datasets.Outcomes;
 
 /// <summary>Recognizes the datasets that continuous training writes, and the columns that it adds to them.</summary>
 public static class OutcomeSource
