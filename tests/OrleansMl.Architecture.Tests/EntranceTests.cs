@@ -66,6 +66,7 @@ public sealed partial class EntranceTests
         ["a command"] =
         [
             "POST /datasets/{name}/versions/{version}/verdict",
+            "POST /models/{model}/retraining/runs",
             "POST /models/{model}/traffic/canary",
             "POST /v2/repository/index",
             "POST /v2/repository/models/{model}/load",

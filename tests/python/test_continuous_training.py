@@ -113,9 +113,10 @@ def test_three_exchanged_classes_are_held_back(silo):
 
 
 def test_a_broken_input_is_held_back_until_its_change_is_accepted(silo):
-    loop = Loop(silo, draw(1_000, 0))
-    broken = draw(300, 1)
+    loop = Loop(silo, draw(1_000, 0).round({"b": 0}).astype({"b": int}))
+    broken = draw(300, 1).round({"b": 0})
     broken.loc[::3, "a"] = -9999
+    broken.loc[0, "b"] = 0.5
 
     held = loop.cycle(broken)
     (alert,) = loop.alerts()
@@ -124,6 +125,7 @@ def test_a_broken_input_is_held_back_until_its_change_is_accepted(silo):
     assert (held.rows, held.held_rows, alert["cause"], alert["feature"]) == (0, 300, "placeholder", "a")
     assert "Held back 300 rows" in held.summary
     assert (accepted.rows, accepted.held_rows, loop.alerts()) == (300, 0, [])
+    assert list(loop.rows().b) == list(broken.b)
 
 
 def test_a_third_class_of_a_binary_model_cannot_be_accepted(silo):

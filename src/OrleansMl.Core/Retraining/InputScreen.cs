@@ -10,6 +10,7 @@ public sealed class InputScreen
     // The detector knows a jump only from the blocks before it.
     private const int PrecedingBlocks = 3;
     private const int MinBlockRows = 32;
+    private const int MinRowsForSmallFactor = 256;
 
     // One such value would ruin the scale of a linear model or a network. No heavy tail reaches it.
     private const double AbsurdFactor = 1e6;
@@ -22,6 +23,7 @@ public sealed class InputScreen
     private readonly int _first;
     private IReadOnlyList<ColumnMemory>? _memory;
     private BlockFindings? _findings;
+    private BlockFindings? _overall;
 
     /// <param name="history">Sound rows in their order, with the columns of the plan's inputs.</param>
     /// <param name="added">The new rows, with the same columns.</param>
@@ -80,7 +82,7 @@ public sealed class InputScreen
                 incident.Sentence
             )
             {
-                IsCertain = incident is { IsCertain: true, MayBeSeason: false },
+                IsCertain = incident.IsCertain && (!incident.MayBeSeason || SpansAllRows(incident)),
                 ResemblesDrift =
                     incident.Cause
                         is IncidentCause.UnitChange
@@ -123,6 +125,18 @@ public sealed class InputScreen
     /// <summary>Ends the block. The values of one that is learned become the normal ones.</summary>
     internal void Conclude(bool isHeld) =>
         _memory = _findings!.Remember(isHeld ? _findings.Incidents : []);
+
+    private bool SpansAllRows(Incident incident)
+    {
+        var end = _values[0].Length;
+        if (end - _first < MinRowsForSmallFactor)
+            return false;
+
+        _overall ??= _detector.Check(Slice(_first, end), null);
+        return _overall.Incidents.Any(each =>
+            each.IsCertain && each.Cause == incident.Cause && each.Columns[0] == incident.Columns[0]
+        );
+    }
 
     private double[][] Slice(int start, int end) =>
         Array.ConvertAll(_values, column => column[start..end]);

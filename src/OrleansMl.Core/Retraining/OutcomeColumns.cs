@@ -52,6 +52,24 @@ public static class OutcomeColumns
         ];
     }
 
+    /// <summary>Returns columns that can take the rows of another dataset, in which an integer column may have got fractions.</summary>
+    public static IReadOnlyList<DatasetColumn> Widen(
+        IReadOnlyList<DatasetColumn> schema,
+        DatasetManifest? other
+    ) =>
+        [
+            .. schema.Select(column =>
+                column.Kind is ColumnKind.Integer
+                && other?.Schema.FirstOrDefault(each => each.Name == column.Name)?.Kind
+                    is ColumnKind.Number
+                    ? column with
+                    {
+                        Kind = ColumnKind.Number,
+                    }
+                    : column
+            ),
+        ];
+
     /// <summary>Returns how many of a dataset's rows are outcomes.</summary>
     public static long CountOutcomes(DatasetManifest? rows) =>
         rows?.Statistics.Sum(split =>

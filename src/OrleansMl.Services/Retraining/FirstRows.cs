@@ -68,7 +68,11 @@ internal sealed class FirstRows(
 
         // An earlier key stays, so that an erasure still finds the outcomes by it.
         var schema = OutcomeColumns.Of(
-            [.. source.Schema.UnionBy(rows?.Schema ?? [], column => column.Name)],
+            [
+                .. OutcomeColumns
+                    .Widen(source.Schema, rows)
+                    .UnionBy(rows?.Schema ?? [], column => column.Name),
+            ],
             cycle.Champion,
             cycle.Policy
         );

@@ -183,19 +183,20 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
         var parts = ShardPart
             .Of(held)
             .ToLookup(part => part.Shard.SinceVersion >= incident?.FirstVersion);
+        var target = OutcomeColumns.Widen(rows.Schema, held);
         List<DatasetBatch> batches =
         [
             .. (await ReadMissingAsync(parts[true], rows, cancellationToken))
                 .Select(batch => Select(batch, isLearnable: true))
                 .Where(batch => batch.Rows > 0)
-                .Select(batch => OutcomeBatches.Project(batch, held!.Schema, rows.Schema)),
+                .Select(batch => OutcomeBatches.Project(batch, held!.Schema, target)),
         ];
         if (batches.Count > 0)
             rows = await datasets.AppendAsync(
                 cycle.Dataset,
                 cycle.Model,
                 rows,
-                rows.Schema,
+                target,
                 batches,
                 cancellationToken
             );
@@ -272,7 +273,9 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
         // Columns that the other dataset has lost stay, because an erasure may need them.
         IReadOnlyList<DatasetColumn> columns =
         [
-            .. schema.UnionBy(held?.Schema ?? [OutcomeColumns.Cause], column => column.Name),
+            .. OutcomeColumns
+                .Widen(schema, held)
+                .UnionBy(held?.Schema ?? [OutcomeColumns.Cause], column => column.Name),
         ];
         List<DatasetBatch> marked = [];
         foreach (var batch in batches)
