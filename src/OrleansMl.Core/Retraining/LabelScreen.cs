@@ -40,7 +40,7 @@ internal sealed class LabelScreen(
 
     private const double MirroredCorrelation = -0.5;
     private const double MinConfidence = 0.6;
-    private const double MinExchanged = 0.3;
+    private const double MinExchanged = 0.15;
 
     /// <summary>Returns the fault of each row that shows one alone or as a part of a run; null for the others.</summary>
     public HoldReason?[] CheckRows()
@@ -146,20 +146,20 @@ internal sealed class LabelScreen(
     /// <summary>Returns how many more rows would be right if two or more classes changed their names.</summary>
     private int CountExchanged(IReadOnlyList<OutcomeRow> block)
     {
-        var renamed = block
-            .GroupBy(row => row.Prediction.Value.Label, task.SpellLabel)
-            .Select(labels =>
-                (
-                    Usual: labels.CountBy(label => label!).MaxBy(each => each.Value),
-                    Right: labels.Count(label => label == labels.Key)
-                )
-            )
-            .Select(each => (Label: each.Usual.Key, Gain: each.Usual.Value - each.Right))
-            .Where(each => each.Gain >= MinClassRows)
-            .OrderByDescending(each => each.Gain)
-            .DistinctBy(each => each.Label)
-            .ToList();
-        return renamed.Count > 1 ? renamed.Sum(each => each.Gain) : 0;
+        var renamed = (
+            from labels in block.GroupBy(row => row.Prediction.Value.Label, task.SpellLabel)
+            let usual = labels.CountBy(label => label!).MaxBy(each => each.Value)
+            let gain = usual.Value - labels.Count(label => label == labels.Key)
+            where gain >= MinClassRows
+            select (Predicted: labels.Key, Reported: usual.Key, Gain: gain)
+        ).ToList();
+
+        // A real change moves the rows in one direction, whereas an exchange leads back to its start.
+        var exchanged = renamed.FindAll(each =>
+            renamed.Exists(other => other.Predicted == each.Reported)
+            && renamed.Exists(other => other.Reported == each.Predicted)
+        );
+        return exchanged.Count > 1 ? exchanged.Sum(each => each.Gain) : 0;
     }
 
     private void FindOutliers(HoldReason?[] reasons)

@@ -25,7 +25,7 @@ internal static class RetrainingEndpoints
             .WithSummary("Show what a model's continuous training did last, and what it waits for");
         retraining
             .MapPut("/{model}/retraining", StartAsync)
-            .Needs(OperationAccess.StartRetraining)
+            .Needs(OperationAccess.ControlRetraining)
             .Audited("model.retraining.start", "model", "model")
             .WithName("startModelRetraining")
             .WithSummary("Turn continuous training on, or change its settings")

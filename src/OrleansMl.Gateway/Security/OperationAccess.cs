@@ -30,7 +30,7 @@ internal static class OperationAccess
     public static readonly AccessRequirement ImportModel = new(Operate, ModelScope.Route);
     public static readonly AccessRequirement SetServingPolicy = new(Operate, ModelScope.Route);
     public static readonly AccessRequirement ControlCanary = new(Operate, ModelScope.Route);
-    public static readonly AccessRequirement StartRetraining = new(Operate, ModelScope.None);
+
     public static readonly AccessRequirement ControlRetraining = new(Operate, ModelScope.Route);
     public static readonly AccessRequirement PublishToDevices = new(Operate, ModelScope.Route);
     public static readonly AccessRequirement ReadPipelines = new(Read, ModelScope.All);

@@ -138,7 +138,16 @@ public sealed class TrafficCommandTests : IDisposable
         );
         gateway
             .OnJson("GET", "/api/v1/models/fashion/serving", serving)
-            .OnJson("PUT", "/api/v1/models/fashion/serving", serving);
+            .OnJson(
+                "PUT",
+                "/api/v1/models/fashion/serving",
+                new
+                {
+                    model = "fashion",
+                    revision = 2,
+                    policy = new { watch = new { } },
+                }
+            );
         var file = Path.Combine(_folder, "policy.json");
         await File.WriteAllTextAsync(
             file,

@@ -19,7 +19,7 @@ internal static class ModelActionPages
         MapForm("end-canary", OperationAccess.ControlCanary, CanaryForms.EndAsync);
         MapForm("publish", OperationAccess.PublishToDevices, PublishForm.DescribeAsync);
         MapForm("monitoring", OperationAccess.SetServingPolicy, MonitoringForm.DescribeAsync);
-        MapForm("retraining", OperationAccess.StartRetraining, RetrainingForms.ConfigureAsync);
+        MapForm("retraining", OperationAccess.ControlRetraining, RetrainingForms.ConfigureAsync);
         MapForm("retrain", OperationAccess.ControlRetraining, RetrainingForms.ControlAsync);
 
         void MapForm(

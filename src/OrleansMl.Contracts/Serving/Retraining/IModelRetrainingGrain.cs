@@ -21,7 +21,7 @@ public interface IModelRetrainingGrain : IGrainWithStringKey
     /// <exception cref="InvalidInputException">A setting is invalid, or the model is no classifier or regression that was trained here.</exception>
     /// <exception cref="NotFoundException">No such model.</exception>
     /// <exception cref="ConflictException">Another flow or dataset has a name that is needed, or the cluster's upgrade is unfinished.</exception>
-    [ClientAccess(Permission.Operate, ClientScope.None, Action = "model.retraining.start")]
+    [ClientAccess(Permission.Operate, ClientScope.Key, Action = "model.retraining.start")]
     [Alias("Start")]
     Task<RetrainingStatus> StartAsync(
         RetrainingPolicy policy,

@@ -13,8 +13,6 @@ internal static class RetrainingAccess
         POST /api/v1/models/{model}/retraining/runs
         IModelRetrainingGrain.StopAsync
         IModelRetrainingGrain.RunAsync
-
-        operator admin | own | all models
         PUT /api/v1/models/{model}/retraining
         IModelRetrainingGrain.StartAsync
         """;
