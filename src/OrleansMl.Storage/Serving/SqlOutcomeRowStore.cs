@@ -230,7 +230,7 @@ internal sealed class SqlOutcomeRowStore(Database database) : IOutcomeRowStore
                     connection,
                     model,
                     "row_state = 1, claims = coalesce(claims, 0) + 1",
-                    "row_state <> 2",
+                    "true",
                     oldest,
                     ReadClaimed,
                     token
@@ -382,7 +382,7 @@ internal sealed class SqlOutcomeRowStore(Database database) : IOutcomeRowStore
             ? ""
             : " RETURNING id, item, version, predicted_at, value, inputs, label, actual, claims";
         var update = new SqlStatement(
-            $"UPDATE oml_quality_prediction SET {assignments} FROM @rows WHERE model = @model AND id = given.given_id AND item = given.given_item AND {condition}{returned}",
+            $"UPDATE oml_quality_prediction SET {assignments} FROM @rows WHERE model = @model AND id = given.given_id AND item = given.given_item AND row_state < 2 AND {condition}{returned}",
             ("model", model)
         )
         {
@@ -394,6 +394,11 @@ internal sealed class SqlOutcomeRowStore(Database database) : IOutcomeRowStore
             OnRow = read is null ? null : row => changed.Add(read(row)),
             IsPlannedEachTime = true,
         };
+
+        // Statistics lag behind a burst of outcomes. The planner then expects one row, and would scan all keys for each.
+        if (database is PostgreSqlDatabase)
+            await connection.RunAsync("SET LOCAL enable_nestloop = off", cancellationToken);
+
         await database.RunBatchAsync(connection, [update], cancellationToken);
         return changed;
     }
