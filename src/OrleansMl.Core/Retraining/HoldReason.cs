@@ -17,6 +17,9 @@ public sealed record HoldReason(string Cause, string Message)
     /// <summary>Whether a new season or a storm looks like this too, which also raises the loss.</summary>
     internal bool ResemblesDrift { get; init; }
 
+    /// <summary>Whether all rows of the cycle show it together, even if some blocks alone do not.</summary>
+    internal bool SpansCycle { get; init; }
+
     /// <summary>The columns at fault; empty if the labels are.</summary>
     public IReadOnlyList<string> Inputs { get; init; } = [];
 

@@ -83,6 +83,7 @@ public sealed class InputScreen
             )
             {
                 IsCertain = incident.IsCertain && (!incident.MayBeSeason || SpansAllRows(incident)),
+                SpansCycle = incident.MayBeSeason && SpansAllRows(incident),
                 ResemblesDrift =
                     incident.Cause
                         is IncidentCause.UnitChange

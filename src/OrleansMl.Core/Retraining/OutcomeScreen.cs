@@ -80,7 +80,11 @@ public sealed class OutcomeScreen(
             );
             inputs?.Conclude(isHeld: fault is not null);
             if (fault is not null)
-                held.Add((start, end, fault, usual ?? loss));
+                held.Add(
+                    fault.SpansCycle
+                        ? (0, rows.Count, fault, usual ?? loss)
+                        : (start, end, fault, usual ?? loss)
+                );
             else if (open.Count >= MinRowsForLoss)
                 losses.Add(loss);
         }
