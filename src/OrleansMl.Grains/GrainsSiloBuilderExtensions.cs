@@ -73,6 +73,7 @@ using OrleansMl.Services.Training;
 using OrleansMl.Services.Training.Online;
 using OrleansMl.Services.Validation;
 using OrleansMl.Services.Work;
+using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Grains;
 
@@ -145,6 +146,8 @@ public static class GrainsSiloBuilderExtensions
             provider.GetRequiredService<WorkRunner>()
         );
         services.AddSingleton<WorkItemServices>();
+        services.AddCheckedOptions<ShardOptions>(ShardOptions.Section);
+        services.AddShardJobs();
         services.AddSingleton<PoolQueries>();
         services.AddSingleton<IComputeUsage, PoolQueries>();
         services.AddKeyedSingleton<IAttemptRunner, TrainingRunner>(WorkKey.RunType);

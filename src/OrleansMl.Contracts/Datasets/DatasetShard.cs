@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Datasets.Shards;
 
 namespace OrleansMl.Contracts.Datasets;
 
@@ -50,6 +51,30 @@ public sealed record DatasetShard
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? Units { get; init; }
 
+    /// <summary>The origins of the rows, in row order; null if all were added together and have no source. Read them with <see cref="GetRuns"/>.</summary>
+    [Id(40)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<RowRun>? Runs { get; init; }
+
+    /// <summary>The range of the dataset's time column in this shard; null if it was not recorded.</summary>
+    [Id(41)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TimeRange? Times { get; init; }
+
+    /// <summary>Returns the origins of the rows, in row order.</summary>
+    public IReadOnlyList<RowRun> GetRuns() =>
+        Runs
+        ??
+        [
+            new RowRun
+            {
+                Rows = Rows,
+                SinceVersion = SinceVersion,
+                SourceVersion = SourceVersion,
+                ImportedIn = ImportedIn,
+            },
+        ];
+
     /// <summary>Returns the dataset version in which the shard's rows were originally imported.</summary>
     public int GetImportVersion() => ImportedIn ?? SinceVersion;
 
@@ -64,7 +89,9 @@ public sealed record DatasetShard
         && Bytes == other.Bytes
         && SinceVersion == other.SinceVersion
         && SourceVersion == other.SourceVersion
-        && ImportedIn == other.ImportedIn;
+        && ImportedIn == other.ImportedIn
+        && Times == other.Times
+        && (Runs ?? []).SequenceEqual(other.Runs ?? []);
 
     /// <summary>Returns a hash code that is consistent with <see cref="Equals(DatasetShard)"/>.</summary>
     public override int GetHashCode() => HashCode.Combine(Artifact, SinceVersion);

@@ -10,6 +10,7 @@ using OrleansMl.Core.Security;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;
+using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Grains.Datasets;
 
@@ -256,6 +257,10 @@ internal sealed partial class DatasetGrain(
         var deleting = _state.Current.Deleting;
         if (deleting.Count == 0)
             return;
+
+        // The cache holds only what the newest version was computed from.
+        if (deleting.Any(version => _state.Current.Versions.All(kept => kept.Version < version)))
+            await ShardCache.ClearAsync(references, $"dataset/{Name}", cancellationToken);
 
         await Manifests.DeleteAsync(deleting, cancellationToken);
         foreach (var version in deleting)

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Deletion;
+using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Grains.Work;
 
@@ -54,6 +55,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : ITrashableGra
             return;
 
         await PurgeRecordsAsync(trashed, cancellationToken);
+        await ShardCache.ClearAsync(References, Owner, cancellationToken);
         await References.ReleaseAsync(Owner, cancellationToken);
 
         if (ReservesIdAfterPurge(trashed))

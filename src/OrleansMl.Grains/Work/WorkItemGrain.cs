@@ -8,6 +8,7 @@ using OrleansMl.Core.Work;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work;
+using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Grains.Work;
 
@@ -317,6 +318,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
             if (State.ExpiresAt > Now || await IsPinnedAsync())
                 return;
             await DequeueIfCancelledAsync();
+            await ShardCache.ClearAsync(References, Owner, CancellationToken.None);
             await References.ReleaseAsync(Owner, CancellationToken.None);
             await ReleaseInputsAsync();
             if (Expire() is { } retained)

@@ -1,10 +1,12 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Erasure.Datasets;
 using OrleansMl.Services.Erasure.Models;
 using OrleansMl.Services.Work;
+using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Erasure;
 
@@ -24,6 +26,7 @@ internal sealed class ErasureWork(
     AffectedModels models,
     ModelReplacement replacement,
     StorageCleanup cleanup,
+    IArtifactReferences references,
     TimeProvider time
 ) : IWork<ErasureWork.Reference, ErasureWork.Reference>
 {
@@ -100,6 +103,8 @@ internal sealed class ErasureWork(
         attempt.BeginPass(isReadOnly);
         await tables.EraseEventsAsync(attempt, stop);
         await datasets.RunAsync(attempt, stop);
+        if (!isReadOnly)
+            await ShardCache.ClearAsync(references, attempt.Includes, stop);
         if (!isReadOnly)
             await attempt.CloseSourcesAsync(time.GetUtcNow());
 

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Erasure;
 
@@ -26,6 +27,8 @@ internal sealed class FileSearch(
     )
     {
         var files = (await database.ListFilesAsync(cancellationToken))
+            // Every pass drops the cached results of shards, whether or not they hold a value.
+            .Where(file => ResourceOf(file).Type != ShardCache.Root)
             .Where(file => attempt.Includes(ResourceOf(file).Name))
             .ToList();
         foreach (var (done, file) in files.Index())

@@ -1,0 +1,65 @@
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
+
+namespace OrleansMl.Services.Work.Shards;
+
+/// <inheritdoc/>
+internal sealed class ShardHelper<TWork, TJob, TShard, TResult>(
+    TWork work,
+    ShardCache cache,
+    ShardLanes lanes
+) : IShardHelper
+    where TWork : IShardWork<TJob, TShard, TResult>
+    where TResult : class, IShardResult
+{
+    public async Task<int> RunAsync(
+        ISiloShardsGrain leader,
+        string queue,
+        SharedJob job,
+        CancellationToken stop
+    )
+    {
+        using var worker = await work.OpenAsync(FromJson<TJob>(job.Job), stop);
+        var counts = await Task.WhenAll(
+            Enumerable
+                .Range(0, Math.Min(job.MaxConcurrency, lanes.Count))
+                .Select(_ => RunLaneAsync())
+        );
+        return counts.Sum();
+
+        // A shard is taken only once a lane is free, so that a busy silo delays none.
+        async Task<int> RunLaneAsync()
+        {
+            var count = 0;
+            while (await lanes.RunAsync(RunNextAsync, stop))
+                count++;
+            return count;
+        }
+
+        async Task<bool> RunNextAsync()
+        {
+            if (await leader.TakeAsync(queue, stop) is not { } taken)
+                return false;
+
+            ArtifactId? stored = null;
+            try
+            {
+                var result = await worker.RunAsync(FromJson<TShard>(taken.Shard), stop);
+                stored = await cache.WriteAsync(job.CachePrefix, taken.Hash, result, stop);
+            }
+            catch (InvalidInputException)
+            {
+                // The message may quote a row, so only the job's own task reports it.
+            }
+            finally
+            {
+                await leader.FinishAsync(queue, taken.Index, stored, CancellationToken.None);
+            }
+            return stored is not null;
+        }
+    }
+
+    private static T FromJson<T>(string json) =>
+        JsonSerializer.Deserialize<T>(json, ContractsJson.Options)!;
+}

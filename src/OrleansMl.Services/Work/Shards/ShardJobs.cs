@@ -1,0 +1,113 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
+
+namespace OrleansMl.Services.Work.Shards;
+
+/// <summary>Runs a job shard by shard: it reuses cached results, computes the others, and lets other silos take some if there are many.</summary>
+public sealed class ShardJobs(
+    ShardCache cache,
+    ShardLanes lanes,
+    ILocalArtifacts artifacts,
+    IOptions<ShardOptions> options,
+    IServiceProvider services,
+    TimeProvider time,
+    IClusterUpgrade? upgrade = null
+)
+{
+    /// <summary>
+    /// Returns the results in the order of the shards, as they become ready. A failed shard throws when its turn comes. The results'
+    /// files are protected until the calling attempt ends. A shard must not run another job.
+    /// </summary>
+    public async IAsyncEnumerable<TResult> RunAsync<TJob, TShard, TResult>(
+        IShardWork<TJob, TShard, TResult> work,
+        ShardJob<TJob, TShard> job,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+        where TResult : class, IShardResult
+    {
+        var prefix = await ChooseCacheAsync(work.Kind, job, cancellationToken);
+        using var run = new ShardRun<TJob, TShard, TResult>(
+            work,
+            job,
+            prefix,
+            cache,
+            lanes,
+            artifacts,
+            time
+        );
+        var missing = await run.FindMissingAsync(cancellationToken);
+        var queue = new ShardQueue(missing, time);
+
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        if (prefix is not null)
+            Share(work.Kind, job, prefix, missing, queue, stop.Token);
+        var computing = run.ComputeAsync(queue, stop.Token);
+        try
+        {
+            for (var index = 0; index < job.Shards.Count; index++)
+                yield return await run.GetAsync(index, cancellationToken);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await computing;
+        }
+
+        if (prefix is not null)
+            await cache.TrimAsync(
+                prefix,
+                job.Holder is null ? new HashSet<string>() : [.. run.Hashes],
+                cancellationToken
+            );
+    }
+
+    // An erasure on a silo of the previous release would miss the cache, and a task's only shard is never resumed.
+    private async Task<string?> ChooseCacheAsync<TJob, TShard>(
+        string kind,
+        ShardJob<TJob, TShard> job,
+        CancellationToken cancellationToken
+    ) =>
+        job is { Holder: null, Shards.Count: <= 1 }
+        || (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
+            ? null
+            : ShardCache.PrefixOf(job.Holder ?? $"{job.TaskType}/{job.TaskId}", kind);
+
+    private void Share<TJob, TShard>(
+        string kind,
+        ShardJob<TJob, TShard> job,
+        string prefix,
+        IReadOnlyList<int> missing,
+        ShardQueue queue,
+        CancellationToken stop
+    )
+    {
+        var rows = missing.Sum(index => job.Shards[index].Size) / job.SizePerRow;
+        if (job.Role is null || missing.Count < 2 || rows < options.Value.MinSharedRows)
+            return;
+
+        var queues = services.GetRequiredService<SharedQueues>();
+        if (queues.ListHelpers(job.Role) is not { Count: > 0 } helpers)
+            return;
+
+        var shared = new SharedJob(kind, ToJson(job.Job), prefix, job.MaxConcurrency);
+
+        // Not awaited, because cancelling the helper of a dead silo takes as long as noticing its death.
+        _ = queues.ShareAsync(
+            job.TaskId,
+            new(shared, queue, Assign),
+            helpers.Take(missing.Count - 1),
+            stop
+        );
+
+        ShardAssignment Assign(int index) =>
+            new(index, ShardCache.HashOf(job.Shards[index].Key), ToJson(job.Shards[index].Shard));
+    }
+
+    private static string ToJson<T>(T value) =>
+        JsonSerializer.Serialize(value, ContractsJson.Options);
+}
