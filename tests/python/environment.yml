@@ -42,3 +42,5 @@ dependencies:
   - tensorboard=2.20
   # scripts/bench sources
   - psycopg2
+  # scripts/bench scale
+  - python-duckdb=1.5
