@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
@@ -130,8 +131,10 @@ internal sealed class CheckedTables(
     /// <summary>Streams the raw values of some columns, with the dataset version that added them.</summary>
     public IEnumerable<(DatasetBatch Batch, int Import)> Read(IReadOnlyList<string> columns) =>
         from shard in context.Job.ShardPaths.Zip(context.Job.Dataset.Shards)
-        from batch in loader.Reader.ReadShard(shard.First, context.Job.Dataset.Schema, columns)
-        select (batch, shard.Second.GetImportVersion());
+        from read in shard.Second.CutAtRuns(
+            loader.Reader.ReadShard(shard.First, context.Job.Dataset.Schema, columns)
+        )
+        select (read.Batch, shard.Second.GetRuns()[read.Run].GetImportVersion());
 
     private string? NameGroup(string name, double code)
     {

@@ -193,14 +193,7 @@ public sealed class TorchTrainingEngine
             || plan.Online is not null
             || plan.Model.Heads[0].Task?.IsBoostedTrees() is false
                 ? null
-                : new LeakageScan(
-                    _reader,
-                    job.WithRowsSince(plan.Update is null ? null : plan.Continuation!.Since),
-                    choice.Plan,
-                    placement,
-                    budget,
-                    observer
-                );
+                : new LeakageScan(_reader, job, choice.Plan, placement, budget, observer);
         if (!trainer.Run())
             return AttemptResults.HandOver(trainer);
 

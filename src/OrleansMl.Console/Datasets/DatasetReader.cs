@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Caching.Memory;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Browsing;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Services.Datasets.Browsing;
 using OrleansMl.Services.Lineage;
@@ -82,8 +83,8 @@ internal sealed class DatasetReader(DatasetRows rows, DatasetProfiler profiler) 
         CancellationToken cancellationToken
     ) =>
         CacheAsync(
-            ["all", .. KeyOf(version.Shards, columns)],
-            () => profiler.DescribeAsync(version.Shards, columns, cancellationToken),
+            ["all", .. KeyOf(version.Shards.GetRanges(), columns)],
+            () => profiler.DescribeAsync(version.Shards.GetRanges(), columns, cancellationToken),
             cancellationToken
         );
 
@@ -93,14 +94,19 @@ internal sealed class DatasetReader(DatasetRows rows, DatasetProfiler profiler) 
         CancellationToken cancellationToken
     ) =>
         CacheAsync(
-            ["splits", .. KeyOf(version.Shards, columns)],
-            () => profiler.DescribeSplitsAsync(version.Shards, columns, cancellationToken),
+            ["splits", .. KeyOf(version.Shards.GetRanges(), columns)],
+            () =>
+                profiler.DescribeSplitsAsync(
+                    version.Shards.GetRanges(),
+                    columns,
+                    cancellationToken
+                ),
             cancellationToken
         );
 
     public Task<IReadOnlyList<ColumnProfile>> CompareAsync(
-        (IReadOnlyList<DatasetShard> Rows, IReadOnlyList<DatasetColumn> Columns) before,
-        (IReadOnlyList<DatasetShard> Rows, IReadOnlyList<DatasetColumn> Columns) after,
+        (IReadOnlyList<ShardRange> Rows, IReadOnlyList<DatasetColumn> Columns) before,
+        (IReadOnlyList<ShardRange> Rows, IReadOnlyList<DatasetColumn> Columns) after,
         CancellationToken cancellationToken
     ) =>
         CacheAsync(
@@ -116,11 +122,10 @@ internal sealed class DatasetReader(DatasetRows rows, DatasetProfiler profiler) 
     }
 
     private static IEnumerable<string> KeyOf(
-        IReadOnlyList<DatasetShard> shards,
+        IReadOnlyList<ShardRange> rows,
         IReadOnlyList<DatasetColumn> columns
     ) =>
-        shards
-            .Select(shard => shard.Artifact.Hex)
+        rows.Select(range => $"{range.Shard.Artifact.Hex} {range.Skip} {range.Rows}")
             .Concat(
                 columns.SelectMany(column =>
                     column.TruthWords.Prepend($"{column.Kind} {column.Name}")

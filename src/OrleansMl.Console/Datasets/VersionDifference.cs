@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 
 namespace OrleansMl.Console.Datasets;
 
@@ -7,10 +8,10 @@ internal sealed class VersionDifference
 {
     public VersionDifference(DatasetManifest before, DatasetManifest after)
     {
-        // Shards are matched by their import, because an append with a time column rewrites the earlier ones.
-        var imports = before.Shards.Select(shard => shard.GetImportVersion()).ToHashSet();
-        AddedShards = [.. after.Shards.Where(shard => !imports.Contains(shard.GetImportVersion()))];
-        AddedRows = AddedShards.Sum(shard => shard.Rows);
+        // Rows are matched by their import, because an append can rewrite the earlier shards.
+        var imports = before.Shards.GetRuns().Select(run => run.GetImportVersion()).ToHashSet();
+        AddedRanges = after.Shards.GetRanges(run => !imports.Contains(run.GetImportVersion()));
+        AddedRows = AddedRanges.Sum(range => range.Rows);
         SharedRows = after.Rows - AddedRows;
 
         var earlier = before.Schema.ToDictionary(column => column.Name);
@@ -35,8 +36,8 @@ internal sealed class VersionDifference
         );
     }
 
-    /// <summary>The shards of imports that the reference does not contain.</summary>
-    public IReadOnlyList<DatasetShard> AddedShards { get; }
+    /// <summary>The rows of imports that the reference does not contain.</summary>
+    public IReadOnlyList<ShardRange> AddedRanges { get; }
 
     public long AddedRows { get; }
 

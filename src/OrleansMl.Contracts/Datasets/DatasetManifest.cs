@@ -24,7 +24,7 @@ public sealed record DatasetManifest
     public required IReadOnlyList<DatasetColumn> Schema { get; init; }
 
     /// <summary>
-    /// The version's shards (data files), in order. To see which version added a shard, check its <see cref="DatasetShard.SinceVersion"/>.
+    /// The version's shards (data files), in order. To see which version added a row, call <see cref="DatasetShard.GetRuns"/>.
     /// </summary>
     [Id(3)]
     public required IReadOnlyList<DatasetShard> Shards { get; init; }

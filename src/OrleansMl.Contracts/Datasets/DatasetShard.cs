@@ -24,7 +24,7 @@ public sealed record DatasetShard
     [Id(2)]
     public required long Bytes { get; init; }
 
-    /// <summary>The dataset version that added the shard.</summary>
+    /// <summary>The dataset version that added the shard's rows; the newest one if the shard has several <see cref="Runs"/>.</summary>
     [Id(3)]
     public required int SinceVersion { get; init; }
 

@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Datasets;
 /// <param name="Columns">The requested columns, in the requested order.</param>
 public sealed record DatasetBatch(int Rows, byte[] Splits, IReadOnlyList<ColumnBatch> Columns)
 {
-    /// <summary>Each row's starting line (1-based) in its source text file. Null if the source had no lines or the shard does not store them.</summary>
+    /// <summary>Each row's starting line (1-based) in its source text file. Null if the source had no lines or the shard does not store them. In a merged shard, 0 for a row that had none.</summary>
     public long[]? Lines { get; init; }
 
     /// <summary>The name of the file that all of <see cref="Lines"/> refer to.</summary>

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Training;
@@ -47,10 +48,12 @@ public static partial class JoinedRows
             Shards =
             [
                 .. rows.Shards.Select(shard =>
-                    shard with
-                    {
-                        SinceVersion = shard.SourceVersion ?? id.Version,
-                    }
+                    shard.WithRuns(run =>
+                        run with
+                        {
+                            SinceVersion = run.SourceVersion ?? id.Version,
+                        }
+                    )
                 ),
             ],
         };

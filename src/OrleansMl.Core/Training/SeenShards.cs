@@ -1,10 +1,12 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 
 namespace OrleansMl.Core.Training;
 
-/// <summary>The rows of a dataset version that a model version has seen. A row's shard and split decide, so no values are read.</summary>
+/// <summary>The rows of a dataset version that a model version has seen. A row's run and split decide, so no values are read.</summary>
 public sealed class SeenShards
 {
     private readonly SeenRows _seen;
@@ -19,7 +21,7 @@ public sealed class SeenShards
     }
 
     /// <summary>Whether the model version may have seen any test row.</summary>
-    public bool HasTestRows => _rows.Shards.Any(shard => Contains(shard, DatasetSplits.Test));
+    public bool HasTestRows => _rows.Shards.GetRuns().Any(run => Contains(run, DatasetSplits.Test));
 
     /// <summary>Returns null if it is unknown which rows were seen, as for another dataset, or for one that was imported again.</summary>
     public static SeenShards? Of(SeenRows? seen, DatasetManifest rows)
@@ -33,27 +35,27 @@ public sealed class SeenShards
             isJoin
             && (
                 JoinedRows.SourceOf(rows)?.Name != seen.Dataset.Name
-                || rows.Shards.Any(shard => shard.SourceVersion is null)
+                || rows.Shards.GetRuns().Any(run => run.SourceVersion is null)
             )
         )
             return null;
 
         var shards = new SeenShards(seen, rows, isJoin);
-        return rows.Shards.All(shards.IsLater) ? null : shards;
+        return rows.Shards.GetRuns().All(shards.IsLater) ? null : shards;
     }
 
-    /// <summary>Returns whether a shard was added after the model version was trained.</summary>
-    public bool IsLater(DatasetShard shard) => VersionOf(shard) > _seen.Dataset.Version;
+    /// <summary>Returns whether rows were added after the model version was trained.</summary>
+    public bool IsLater(RowRun run) => VersionOf(run) > _seen.Dataset.Version;
 
-    /// <summary>Returns whether the model version may have seen a shard's rows of a split.</summary>
-    public bool Contains(DatasetShard shard, byte split)
+    /// <summary>Returns whether the model version may have seen a run's rows of a split.</summary>
+    public bool Contains(RowRun run, byte split)
     {
-        if (IsLater(shard))
+        if (IsLater(run))
             return false;
         if (split == DatasetSplits.Train)
             return true;
 
-        var version = VersionOf(shard);
+        var version = VersionOf(run);
         var isTest = split == DatasetSplits.Test;
         if (_seen.Until is not { } until)
             return !(
@@ -69,6 +71,6 @@ public sealed class SeenShards
     }
 
     // Rows that were blocked and restored may have been trained on before they were blocked.
-    private int VersionOf(DatasetShard shard) =>
-        _isJoin ? shard.SourceVersion!.Value : shard.GetImportVersion();
+    private int VersionOf(RowRun run) =>
+        _isJoin ? run.SourceVersion!.Value : run.GetImportVersion();
 }

@@ -1,4 +1,6 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.Jobs;
@@ -77,19 +79,15 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
     /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.EventsBefore"/>.</summary>
     public long? EventsBefore { get; init; }
 
-    /// <summary>Returns the job with only the shards that were added after a dataset version; with all of them for null.</summary>
-    public TrainingJob WithRowsSince(int? version) =>
-        version is null
-            ? this
-            : this with
-            {
-                Dataset = Dataset with
-                {
-                    Shards = [.. Dataset.Shards.Where(shard => shard.SinceVersion > version)],
-                },
-                ShardPaths =
-                [
-                    .. ShardPaths.Where((_, i) => Dataset.Shards[i].SinceVersion > version),
-                ],
-            };
+    /// <summary>Streams some columns of the rows that were added after a dataset version; of all rows for null.</summary>
+    public IEnumerable<DatasetBatch> ReadRowsSince(
+        IDatasetReader reader,
+        IReadOnlyList<string> columns,
+        int? version
+    ) =>
+        version is { } since
+            ? Dataset
+                .AddedAfter(since)
+                .SelectMany(range => range.Read(reader, ShardPaths, Dataset.Schema, columns))
+            : ShardPaths.SelectMany(path => reader.ReadShard(path, Dataset.Schema, columns));
 }

@@ -119,7 +119,8 @@ internal sealed class ShardReader : IDatasetReader
                         buffers
                     ) with
                     {
-                        File = name,
+                        // A merged shard has no name for rows that came without lines.
+                        File = name is "" ? null : name,
                     };
             }
             finally

@@ -1,6 +1,7 @@
 using System.Collections;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Training.WarmStart;
 
@@ -21,23 +22,19 @@ internal static class NewlyTrainableRows
         if (start.TrainedUntil is not { } trainedUntil || dataset.Splits.Time is null)
             return null;
 
-        // Only the start's own shards count: later rows can move the first time of a group.
-        var known = shards
-            .Where((_, i) => dataset.Shards[i].SinceVersion <= start.Dataset?.Version)
-            .ToList();
+        // Only the start's own rows count: later rows can move the first time of a group.
+        var known = dataset.Shards.GetRanges(run => run.SinceVersion <= start.Dataset?.Version);
         var keys = new SplitKeys(
             dataset.Splits,
-            columns => known.SelectMany(path => reader.ReadShard(path, dataset.Schema, columns))
+            columns =>
+                known.SelectMany(range => range.Read(reader, shards, dataset.Schema, columns))
         );
 
         var heldOut = new BitArray(checked((int)dataset.Rows));
-        var shardStart = 0;
-        for (var i = 0; i < shards.Count; shardStart += (int)dataset.Shards[i++].Rows)
+        foreach (var range in known)
         {
-            if (dataset.Shards[i].SinceVersion > start.Dataset?.Version)
-                continue;
-            var place = shardStart;
-            foreach (var batch in reader.ReadShard(shards[i], dataset.Schema, keys.Columns))
+            var place = (int)range.Position;
+            foreach (var batch in range.Read(reader, shards, dataset.Schema, keys.Columns))
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 for (var row = 0; row < batch.Rows; row++)

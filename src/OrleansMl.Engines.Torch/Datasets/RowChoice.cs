@@ -1,6 +1,7 @@
 using System.Collections;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Updates.Numbers;
@@ -61,6 +62,7 @@ internal sealed class RowChoice
             : 0;
         var classes = new Dictionary<string, long>();
         var earlier = new Dictionary<string, PriorityQueue<long, ulong>>();
+        var runs = new RunIndex(dataset.Shards);
         var place = 0L;
         var newRows = 0L;
         var heldOutBefore = NewlyTrainableRows.Find(
@@ -86,10 +88,7 @@ internal sealed class RowChoice
                         continue;
                     var label = ClassOf(plan.Heads[0], batch.Columns[0], row);
                     classes[label] = classes.GetValueOrDefault(label) + 1;
-                    if (
-                        dataset.Shards[i].SinceVersion > since
-                        || heldOutBefore?[(int)place] == true
-                    )
+                    if (runs.At(place).SinceVersion > since || heldOutBefore?[(int)place] == true)
                         newRows++;
                     else if (max > 0)
                         Add(label, place);

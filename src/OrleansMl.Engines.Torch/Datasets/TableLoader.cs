@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Distributed;
@@ -96,11 +97,11 @@ internal sealed class TableLoader(
             Scales = scales,
         };
         var spelling = new RowSpelling(plan);
+        var runs = new RunIndex(dataset.Shards);
         var position = 0L;
         var progress = StartProgress?.Invoke();
         for (var i = 0; i < shards.Count; i++)
         {
-            filler.Version = dataset.Shards[i].SinceVersion;
             foreach (var stored in reader.ReadShard(shards[i], dataset.Schema, columns))
             {
                 Heartbeat(stop);
@@ -111,6 +112,7 @@ internal sealed class TableLoader(
                         Heartbeat(stop);
                     if (decodes || row % RowsPerReport == 0)
                         progress?.Report(position + row);
+                    filler.Version = runs.At(position + row).SinceVersion;
                     if (filler.Add(batch, row) == rawSplit && !raw.Full)
                         raw.Add(batch.Columns, row);
                 }

@@ -27,7 +27,7 @@ internal sealed class RefitMembers
     {
         _plan = plan;
         Plans = plan.Members.Count > 0 ? plan.Members : [new MemberPlan(1, plan)];
-        var reader = new BlockReader(loader.Reader, job, pulse);
+        var reader = new BlockReader(loader.Reader, job, plan.Continuation?.Since, pulse);
         var selector = new RowSelector(reader, job, plan);
         Rows = plan.Update is null
             ? selector.ForRetraining()

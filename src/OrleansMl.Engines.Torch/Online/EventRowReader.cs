@@ -39,7 +39,7 @@ internal sealed class EventRowReader(
     public DatasetManifest CreateManifest(DatasetManifest dataset) =>
         dataset with
         {
-            Shards = [dataset.Shards[0] with { Rows = events.Count }],
+            Shards = [dataset.Shards[0] with { Rows = events.Count, Runs = null }],
             Statistics =
             [
                 new SplitStatistics

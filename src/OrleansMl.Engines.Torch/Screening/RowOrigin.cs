@@ -53,7 +53,7 @@ internal readonly record struct RowOrigin(
                             first + row,
                             batch.Splits[row],
                             batch.File,
-                            batch.Lines?[row],
+                            batch.Lines?[row] is > 0 and var line ? line : null,
                             batch.Columns is [_, var files] && files.Texts![row] is { } hash
                                 ? images.NameOf(hash)
                                 : null

@@ -1,7 +1,9 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Grains.Operations;
 
 namespace OrleansMl.Grains.Datasets;
@@ -71,6 +73,13 @@ internal static class DatasetChecks
                 throw new InvalidInputException(
                     $"dataset '{name}', shard {shard.Artifact}: a shard must not be empty, got {shard.Rows} rows in {shard.Bytes} bytes."
                 );
+            if (
+                shard.Runs is { } runs
+                && (runs.Any(run => run.Rows < 1) || runs.Sum(run => run.Rows) != shard.Rows)
+            )
+                throw new InvalidInputException(
+                    $"dataset '{name}', shard {shard.Artifact}: expected runs that are not empty and have {shard.Rows} rows in total, got {runs.Count} runs with {runs.Sum(run => run.Rows)} rows."
+                );
         }
 
         foreach (var split in commit.Statistics)
@@ -99,10 +108,10 @@ internal static class DatasetChecks
 
         if (
             commit.ParentShards is { } replaced
-            && !replaced.Select(s => s.Rows).SequenceEqual(parent.Shards.Select(s => s.Rows))
+            && !JoinRuns(replaced).SequenceEqual(JoinRuns(parent.Shards))
         )
             throw new InvalidInputException(
-                $"dataset {parent.Id}: the request must replace all {parent.Shards.Count} shards (data files) of this version. Each new shard must have as many rows as the shard that it replaces."
+                $"dataset {parent.Id}: the request must replace all {parent.Shards.Count} shards (data files) of this version. The new shards must have as many rows of each version, in the same order."
             );
 
         if (parent.Schema.Count != commit.Schema.Count)
@@ -158,6 +167,12 @@ internal static class DatasetChecks
                 $"An erasure rewrote {parent?.Id} while the command was running; repeat the command."
             );
     }
+
+    // A merge keeps the runs, but not the shards. A sync may change their sources.
+    private static IReadOnlyList<RowRun> JoinRuns(IReadOnlyList<DatasetShard> shards) =>
+        shards is [var first, ..]
+            ? first.WithRuns(shards.GetRuns().Select(run => run with { Source = null })).GetRuns()
+            : [];
 
     private static string DescribeColumn(DatasetColumn column) =>
         $"'{column.Name}' ({column.Kind}{(column.Shape.Count == 0 ? "" : $" [{string.Join(", ", column.Shape)}]")})";

@@ -1,7 +1,9 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Contracts.Privacy;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Privacy;
 
 namespace OrleansMl.Grains.Datasets;
@@ -85,12 +87,9 @@ internal sealed class DatasetCommits(string name, DatasetOptions options, TimePr
         [
             .. (commit.ParentShards ?? parent?.Shards ?? []).SkipLast(commit.Rewrites),
             .. commit.NewShards.Select(shard =>
-                commit.Revision is not null && shard.SinceVersion > 0
-                    ? shard
-                    : shard with
-                    {
-                        SinceVersion = id.Version,
-                    }
+                shard.WithRuns(run =>
+                    KeepsVersion(shard, run) ? run : run with { SinceVersion = id.Version }
+                )
             ),
         ];
 
@@ -122,6 +121,9 @@ internal sealed class DatasetCommits(string name, DatasetOptions options, TimePr
             Sync = commit.Sync,
             Anomalies = commit.Verdict?.Anomalies ?? [],
         };
+
+        bool KeepsVersion(DatasetShard shard, RowRun run) =>
+            commit.Revision is not null && shard.SinceVersion > 0 && run.SinceVersion > 0;
     }
 
     public DatasetState Complete(

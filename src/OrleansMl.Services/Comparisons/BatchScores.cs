@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training;
@@ -131,7 +132,10 @@ public sealed class BatchScores(
             return null;
 
         var seen = await VersionRows.FindSeenAsync(grains, version, cancellationToken);
-        if (SeenShards.Of(seen, rows) is not { } shards || !rows.Shards.Any(shards.IsLater))
+        if (
+            SeenShards.Of(seen, rows) is not { } shards
+            || !rows.Shards.GetRuns().Any(shards.IsLater)
+        )
             return null;
 
         // If the first version cannot score the rows, as after a column was dropped, the version is scored alone.

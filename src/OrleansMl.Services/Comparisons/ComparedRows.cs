@@ -1,9 +1,11 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Training;
 using OrleansMl.Services.Training;
 
@@ -21,6 +23,7 @@ internal sealed record ComparedRows
     private ComparedRows(DatasetManifest dataset, IReadOnlyList<Side> sides, string split)
     {
         Dataset = dataset;
+        Runs = new(dataset.Shards);
         Sides = sides;
         Split = split;
     }
@@ -32,6 +35,8 @@ internal sealed record ComparedRows
     public ComparedRows? Fallback { get; private init; }
 
     private DatasetManifest Dataset { get; }
+
+    private RunIndex Runs { get; }
 
     private IReadOnlyList<Side> Sides { get; }
 
@@ -82,19 +87,21 @@ internal sealed record ComparedRows
     /// <summary>Returns whether a shard that begins at a position is worth reading.</summary>
     public bool MayInclude(DatasetShard shard, long first) =>
         Judging?.Judged!.ContainsAny(first, shard.Rows)
-        ?? (Split != EvaluateDocument.NewRows || IsNew(shard));
+        ?? (Split != EvaluateDocument.NewRows || shard.GetRuns().Any(IsNew));
 
     /// <summary>Returns the selected rows of a batch that begins at a position, in a shard that <see cref="MayInclude"/> accepts.</summary>
-    public int[] Select(DatasetBatch batch, DatasetShard shard, long first)
+    public int[] Select(DatasetBatch batch, long first)
     {
         var rows = Judging is null
             ? batch.RowsOf(Split is All or EvaluateDocument.NewRows ? null : Split)
             : [.. batch.RowsOf(null).Where(row => Judging.Judged!.Contains(first + row))];
+        if (Judging is null && Split == EvaluateDocument.NewRows)
+            rows = Array.FindAll(rows, row => IsNew(Runs.At(first + row)));
         return IsFiltered ? Array.FindAll(rows, IsUnseen) : rows;
 
         bool IsUnseen(int row) =>
             Sides.All(side =>
-                side.Seen?.Contains(shard, batch.Splits[row]) != true
+                side.Seen?.Contains(Runs.At(first + row), batch.Splits[row]) != true
                 || side.Judged?.Contains(first + row) == true
             );
     }
@@ -138,10 +145,11 @@ internal sealed record ComparedRows
             return plain.Split == Test || sides.All(side => side.Seen is null) ? plain : unseen;
 
         // Old test rows judge by the past, which rejects versions that follow a drift. So they come last.
-        if (plain.Dataset.Shards.Any(plain.IsNew))
+        if (plain.Dataset.Shards.GetRuns().Any(plain.IsNew))
             return added with { Fallback = unseen };
 
-        var isOlder = sides[0].Seen is not { } seen || plain.Dataset.Shards.Any(seen.IsLater);
+        var isOlder =
+            sides[0].Seen is not { } seen || plain.Dataset.Shards.GetRuns().Any(seen.IsLater);
         return
             sides.Take(isOlder ? sides.Count : 1).FirstOrDefault(side => side.Judged is not null)
                 is { } judging
@@ -153,7 +161,7 @@ internal sealed record ComparedRows
             : unseen;
     }
 
-    private bool IsNew(DatasetShard shard) => Sides.All(side => side.Seen?.IsLater(shard) != false);
+    private bool IsNew(RowRun run) => Sides.All(side => side.Seen?.IsLater(run) != false);
 
     /// <param name="Seen">Null if the version's rows are unknown, in which case all rows count as unseen.</param>
     private sealed record Side(ModelVersionId Model, SeenShards? Seen, JudgedRows? Judged);

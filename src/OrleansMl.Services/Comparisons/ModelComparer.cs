@@ -139,7 +139,7 @@ public sealed class ModelComparer(
         var withoutTruth = 0L;
         using var images = await DatasetImages.OpenAsync(artifacts, dataset, cancellationToken);
         await foreach (
-            var (batch, shard, start, columns, parts) in ReadAsync(
+            var (batch, start, columns, parts) in ReadAsync(
                 dataset,
                 program,
                 chosen,
@@ -147,7 +147,7 @@ public sealed class ModelComparer(
             )
         )
         {
-            var wanted = chosen.Select(batch, shard, start);
+            var wanted = chosen.Select(batch, start);
             foreach (var labels in document.Split == "test" ? weakLabels : [])
                 wanted = [.. wanted.Where(row => labels.IsScored(columns[labels.Source], row))];
             withoutTruth += wanted.Count(row =>
@@ -303,7 +303,7 @@ public sealed class ModelComparer(
         using var program = PrepareSlices(document, dataset);
         List<(string?[], RowKey?)> rows = [];
         await foreach (
-            var (batch, _, _, columns, parts) in ReadAsync(
+            var (batch, _, columns, parts) in ReadAsync(
                 dataset,
                 program,
                 chosen: null,
@@ -338,7 +338,6 @@ public sealed class ModelComparer(
 
     private async IAsyncEnumerable<(
         DatasetBatch Batch,
-        DatasetShard Shard,
         long Start,
         Dictionary<string, ColumnBatch> Columns,
         IReadOnlyList<ColumnBatch>? Slices
@@ -370,7 +369,6 @@ public sealed class ModelComparer(
                     .ToDictionary(pair => pair.First.Name, pair => pair.Second);
                 yield return (
                     batch,
-                    shard,
                     start,
                     columns,
                     slices?.Run([.. single.Select(column => columns[column.Name])], batch.Rows)

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Datasets;
@@ -33,9 +34,9 @@ public static class BlockedRows
             return $"Dataset version {id} is blocked, {Consequence} {advice}";
 
         var version = await grain.DescribeVersionAsync(id.Version, cancellationToken);
-        var inherited = version?.Shards.FirstOrDefault(shard =>
-            blocked.Contains(shard.GetImportVersion())
-        );
+        var inherited = version
+            ?.Shards.GetRuns()
+            .FirstOrDefault(run => blocked.Contains(run.GetImportVersion()));
         return inherited is null
             ? null
             : $"Dataset version {id} contains rows of the blocked version {id.Name}@{inherited.GetImportVersion()}, {Consequence} {advice}";

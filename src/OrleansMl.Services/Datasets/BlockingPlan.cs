@@ -1,17 +1,20 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Validation;
 
 namespace OrleansMl.Services.Datasets;
 
-/// <summary>Determines which shards the newest version must have after some verdicts. It changes nothing.</summary>
+/// <summary>Determines which shards the newest version must have after some verdicts. It commits nothing.</summary>
 /// <param name="grain">The dataset's grain.</param>
+/// <param name="revisions">Cuts merged shards.</param>
 /// <param name="validation">Compares rows.</param>
 /// <param name="dataset">The dataset now.</param>
 /// <param name="earlier">Its verdicts when the command began.</param>
 internal sealed class BlockingPlan(
     IDatasetGrain grain,
+    DatasetRevisions revisions,
     DataValidation validation,
     DatasetSnapshot dataset,
     IReadOnlyList<DatasetVerdict> earlier
@@ -37,6 +40,8 @@ internal sealed class BlockingPlan(
 
     /// <summary>Sentences on what happens to the rows.</summary>
     public IReadOnlyList<string> Notes => _notes;
+
+    private IEnumerable<int> Imports => _shards.SelectMany(part => part.Imports);
 
     public async Task CreateAsync(
         IReadOnlyList<DatasetVerdict> verdicts,
@@ -83,9 +88,9 @@ internal sealed class BlockingPlan(
         );
         NeedsVersion |= !RevisionShard
             .Of(newest)
-            .Select(part => part.Import)
+            .SelectMany(part => part.Imports)
             .ToHashSet()
-            .SetEquals(_shards.Select(part => part.Import));
+            .SetEquals(Imports);
         if (NeedsVersion && _shards.Count == 0)
             throw new ConflictException(
                 $"The blocked rows cannot be removed from {newest!.Id}, because the dataset would then be empty. Delete dataset version {newest.Id} first."
@@ -95,11 +100,15 @@ internal sealed class BlockingPlan(
     private async Task RemoveAsync(DatasetManifest version, CancellationToken cancellationToken)
     {
         var number = version.Id.Version;
-        var rows = _shards.Where(part => part.Import == number).Sum(part => part.Shard.Rows);
+        var rows = FindRows(number).Sum(range => range.Rows);
         if (rows == 0)
             return;
 
-        _shards.RemoveAll(part => part.Import == number);
+        _shards = await revisions.KeepImportsAsync(
+            _shards,
+            import => import != number,
+            cancellationToken
+        );
         _changes.Add($"without the rows of {version.Id}");
         _notes.Add(
             $"This version's {Plurals.Count(rows, "row was", "rows were")} removed from the dataset."
@@ -114,7 +123,11 @@ internal sealed class BlockingPlan(
         );
         _shards.InsertRange(
             0,
-            RevisionShard.Of(replaced).Where(part => !_blocked.Contains(part.Import))
+            await revisions.KeepImportsAsync(
+                RevisionShard.Of(replaced),
+                import => !_blocked.Contains(import),
+                cancellationToken
+            )
         );
     }
 
@@ -125,10 +138,11 @@ internal sealed class BlockingPlan(
     )
     {
         var number = version.Id.Version;
-        List<RevisionShard> own =
-        [
-            .. RevisionShard.Of(version).Where(part => part.Import == number),
-        ];
+        var own = await revisions.KeepImportsAsync(
+            RevisionShard.Of(version),
+            import => import == number,
+            cancellationToken
+        );
         if (own.Count == 0)
             return;
         if (await FindReasonToSkipAsync(version, own, cancellationToken) is { } reason)
@@ -137,16 +151,32 @@ internal sealed class BlockingPlan(
             return;
         }
 
-        if (version.Parent is null)
-            _shards.RemoveAll(part => part.Import < number);
+        var older = version.Parent is null
+            ? []
+            : await revisions.KeepImportsAsync(
+                _shards,
+                import => import < number,
+                cancellationToken
+            );
+        var newer = await revisions.KeepImportsAsync(
+            _shards,
+            import => import > number,
+            cancellationToken
+        );
         // The rows are new to flows and to incremental training from the version that brings them in.
         var restored = own.Select(part =>
             part with
             {
-                Shard = part.Shard with { SinceVersion = 0, ImportedIn = number },
+                Shard = part.Shard.WithRuns(run =>
+                    run with
+                    {
+                        SinceVersion = 0,
+                        ImportedIn = number,
+                    }
+                ),
             }
         );
-        _shards = [.. _shards.Concat(restored).OrderBy(part => part.Import)];
+        _shards = [.. older, .. restored, .. newer];
 
         // Flows run once for each version, so one that they have seen or passed cannot announce the rows.
         var wasRejectedAfterImport =
@@ -163,7 +193,8 @@ internal sealed class BlockingPlan(
         );
         foreach (
             var other in version
-                .Shards.Select(shard => shard.GetImportVersion())
+                .Shards.GetRuns()
+                .Select(run => run.GetImportVersion())
                 .Distinct()
                 .Where(_blocked.Contains)
         )
@@ -177,10 +208,10 @@ internal sealed class BlockingPlan(
     )
     {
         var number = version.Id.Version;
-        if (_shards.Exists(part => part.Import == number))
+        if (Imports.Contains(number))
             return "This version's rows are already in the dataset.";
         if (
-            _shards is [{ Import: var first }, ..]
+            Imports.FirstOrDefault() is var first
             && first > number
             && await GetAsync(first, cancellationToken) is not { Parent: not null }
         )
@@ -188,15 +219,13 @@ internal sealed class BlockingPlan(
         if (version.Parent is null)
             return null;
 
-        foreach (
-            var later in _shards.Where(part => part.Import > number).GroupBy(part => part.Import)
-        )
+        foreach (var later in Imports.Where(import => import > number).Distinct())
         {
-            var manifest = await GetAsync(later.Key, cancellationToken);
+            var manifest = await GetAsync(later, cancellationToken);
             var files = manifest?.Origin;
             // After a sync's version is deleted, the next sync reads its rows again. The version may then be restored from the trash.
             if (GetIncrement(manifest) <= GetIncrement(version))
-                return $"This version's rows were not added, because {Id(later.Key)} read them from the source again.";
+                return $"This version's rows were not added, because {Id(later)} read them from the source again.";
 
             var sharesFile = (files?.Files ?? []).Intersect(version.Origin?.Files ?? []).Any();
             var sharesName = (files?.Sources ?? [])
@@ -208,23 +237,30 @@ internal sealed class BlockingPlan(
             if (!sharesFile && !sharesName)
                 continue;
 
-            var schema = DatasetRevisions.MergeSchemas(later.First().Source, [version]);
+            var laterRows = FindRows(later);
+            var schema = DatasetRevisions.MergeSchemas(
+                _shards[laterRows[0].Index].Source,
+                [version]
+            );
             var overlap = await validation.FindOverlapAsync(
                 schema,
-                [.. own.Select(part => part.Shard)],
-                [.. later.Select(part => part.Shard)],
+                own.Select(part => part.Shard).GetRanges(),
+                laterRows,
                 file: null,
                 cancellationToken
             );
             if (overlap.Shared == overlap.Rows)
-                return $"This version's rows are already in the dataset, because {Id(later.Key)} imported them again.";
+                return $"This version's rows are already in the dataset, because {Id(later)} imported them again.";
             if (sharesFile || overlap.IsRepetition)
                 throw new ConflictException(
-                    $"{version.Id} cannot be unblocked: {overlap.Shared:#,0} of its {overlap.Rows:#,0} rows were imported again by {Id(later.Key)}. After unblocking, those rows would appear twice. Block {Id(later.Key)} first, or append only the missing rows."
+                    $"{version.Id} cannot be unblocked: {overlap.Shared:#,0} of its {overlap.Rows:#,0} rows were imported again by {Id(later)}. After unblocking, those rows would appear twice. Block {Id(later)} first, or append only the missing rows."
                 );
         }
         return null;
     }
+
+    private IReadOnlyList<ShardRange> FindRows(int import) =>
+        _shards.Select(part => part.Shard).GetRanges(run => run.GetImportVersion() == import);
 
     // Other appends only carry the position over.
     private static int? GetIncrement(DatasetManifest? version) =>
@@ -237,7 +273,7 @@ internal sealed class BlockingPlan(
     {
         if (
             verdict.By.Length > 0
-            && version.Shards.All(shard => shard.GetImportVersion() != version.Id.Version)
+            && version.Shards.GetRuns().All(run => run.GetImportVersion() != version.Id.Version)
         )
             throw new ConflictException(
                 $"{version.Id} cannot be blocked or unblocked, because all its rows come from earlier versions ({version.Source}). To exclude or restore rows, block or unblock the version that added them."

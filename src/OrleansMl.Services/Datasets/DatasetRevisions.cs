@@ -38,49 +38,29 @@ public sealed class DatasetRevisions(
         List<RevisionShard> parts = [.. RevisionShard.Of(current)];
         for (var i = parts.Count - 1; i >= 0; i--)
         {
-            if (parts[i].Import != import)
+            if (!parts[i].Imports.Contains(import))
                 continue;
 
             var shard = parts[i].Shard;
             var schema = current!.Schema;
-            List<DatasetBatch> kept = [];
-            await shards.ReadAsync(
+            var kept = await shards.RewriteAsync(
                 artifacts,
                 shard,
                 schema,
-                batch =>
-                    kept.Add(
-                        BatchRows.Where(
-                            batch,
-                            schema,
-                            row => batch.File != file || batch.Lines![row] != line
-                        )
-                    ),
+                (batch, run, _) =>
+                    run.GetImportVersion() == import && batch.File == file
+                        ? BatchRows.Where(batch, schema, row => batch.Lines![row] != line)
+                        : batch,
                 cancellationToken
             );
-            kept.RemoveAll(batch => batch.Rows == 0);
-            if (kept.Sum(batch => (long)batch.Rows) == shard.Rows)
+            if (kept?.Rows == shard.Rows)
                 continue;
             if (current.Rows == 1)
                 return false;
 
             parts.RemoveAt(i);
-            if (kept.Count > 0)
-            {
-                var stored = await shards.StoreAsync(schema, kept, cancellationToken);
-                parts.Insert(
-                    i,
-                    new(
-                        current,
-                        shard with
-                        {
-                            Artifact = stored.Artifact,
-                            Rows = stored.Rows,
-                            Bytes = stored.Bytes,
-                        }
-                    )
-                );
-            }
+            if (kept is not null)
+                parts.Insert(i, new(current, kept));
             await CommitAsync(
                 name,
                 current,
@@ -92,6 +72,31 @@ public sealed class DatasetRevisions(
             break;
         }
         return true;
+    }
+
+    /// <summary>Returns the shards with only the rows of some imports. A merged shard that also has other rows is rewritten.</summary>
+    internal async Task<List<RevisionShard>> KeepImportsAsync(
+        IEnumerable<RevisionShard> parts,
+        Func<int, bool> keeps,
+        CancellationToken cancellationToken
+    )
+    {
+        List<RevisionShard> kept = [];
+        foreach (var part in parts)
+        {
+            if (
+                await shards.KeepRunsAsync(
+                    artifacts,
+                    part.Shard,
+                    part.Source.Schema,
+                    run => keeps(run.GetImportVersion()),
+                    cancellationToken
+                ) is
+                { } shard
+            )
+                kept.Add(part with { Shard = shard });
+        }
+        return kept;
     }
 
     /// <summary>Commits a version of exactly these shards, and the verdicts with it.</summary>
@@ -117,7 +122,7 @@ public sealed class DatasetRevisions(
         List<DatasetShard> all = [.. parts.Select(part => part.Shard)];
 
         var split = SplitColumns.DecideSplits(template.Splits)
-            ? await ResplitAsync(schema, template, all, cancellationToken)
+            ? await ResplitAsync(schema, template, parts, cancellationToken)
             : new ResplitResult(
                 template.Splits,
                 [],
@@ -137,7 +142,7 @@ public sealed class DatasetRevisions(
             [
                 .. split
                     .ParentShards.Concat(split.AddedShards)
-                    .OrderBy(shard => shard.GetImportVersion()),
+                    .OrderBy(shard => shard.GetRuns()[0].GetImportVersion()),
             ],
             Splits = split.Splits,
             Statistics = split.Statistics,
@@ -197,19 +202,28 @@ public sealed class DatasetRevisions(
     private async Task<ResplitResult> ResplitAsync(
         IReadOnlyList<DatasetColumn> schema,
         DatasetManifest template,
-        List<DatasetShard> all,
+        IReadOnlyList<RevisionShard> parts,
         CancellationToken cancellationToken
     )
     {
         var policy = template.Splits;
-        if (template.Shards.All(all.Contains))
+        var byIsKept = parts.ToLookup(
+            part => part.Source.Id == template.Id && part.Shard.SinceVersion > 0,
+            part => part.Shard
+        );
+        if (byIsKept[true].Sum(shard => shard.Rows) == template.Rows)
             return await resplitter.ResplitAsync(
                 schema,
                 policy,
-                template,
-                [.. all.Where(shard => !template.Shards.Contains(shard))],
+                template with
+                {
+                    Shards = [.. byIsKept[true]],
+                },
+                [.. byIsKept[false]],
                 cancellationToken
             );
+
+        List<DatasetShard> all = [.. parts.Select(part => part.Shard)];
 
         // The boundaries stay, so that training rows remain training rows, unless the removed rows were a whole split.
         var split = await resplitter.ResplitAsync(

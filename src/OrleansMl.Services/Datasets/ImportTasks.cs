@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Effects;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
@@ -154,9 +155,7 @@ public sealed class ImportTasks(
         {
             Manifest = manifest,
             NewRows = result.Notes is null
-                ? manifest
-                    .Shards.Where(shard => shard.SinceVersion == version.Version)
-                    .Sum(shard => shard.Rows)
+                ? manifest.AddedAfter(version.Version - 1).Sum(range => range.Rows)
                 : 0,
             Notes = result.Notes ?? manifest.Reading,
         };

@@ -5,8 +5,8 @@ namespace OrleansMl.Services.Datasets;
 /// <summary>A shard for a new version, with the version that describes its columns.</summary>
 internal sealed record RevisionShard(DatasetManifest Source, DatasetShard Shard)
 {
-    /// <summary>The version whose import read its rows.</summary>
-    public int Import => Shard.GetImportVersion();
+    /// <summary>The versions whose imports read its rows, in row order.</summary>
+    public IEnumerable<int> Imports => Shard.GetRuns().Select(run => run.GetImportVersion());
 
     public static IEnumerable<RevisionShard> Of(DatasetManifest? version) =>
         version?.Shards.Select(shard => new RevisionShard(version, shard)) ?? [];

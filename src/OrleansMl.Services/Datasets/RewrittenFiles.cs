@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Services.Validation;
 
 namespace OrleansMl.Services.Datasets;
@@ -21,8 +22,8 @@ internal static class RewrittenFiles
         {
             var overlap = await validation.FindOverlapAsync(
                 result.Schema,
-                result.Shards,
-                parent!.Shards,
+                result.Shards.GetRanges(),
+                parent!.Shards.GetRanges(),
                 file.Name,
                 cancellationToken
             );

@@ -1,8 +1,10 @@
 using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Validation;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
@@ -88,17 +90,12 @@ public sealed class ValidateWork(
             .Verdicts.Where(verdict => verdict.By.Length > 0)
             .Select(verdict => verdict.Version)
             .ToHashSet();
-        List<DatasetShard> rows =
-        [
-            .. manifest.Shards.Where(shard =>
-                shard.GetImportVersion() == manifest.Id.Version
-                || (shard.GetImportVersion() > since && !decided.Contains(shard.GetImportVersion()))
-            ),
-        ];
+        var rows = manifest.Shards.GetRanges(IsChecked);
         var report = await validation.CheckAsync(
             manifest.Schema,
             rows,
-            areAppended: work.Document.Against is null && rows.Count < manifest.Shards.Count,
+            areAppended: work.Document.Against is null
+                && rows.Sum(range => range.Rows) < manifest.Rows,
             before,
             work.Document.Expect
                 ?? DataValidation.ParseExpectations(dataset)
@@ -119,7 +116,10 @@ public sealed class ValidateWork(
         if (!work.Document.Mark)
             return report;
         // Mark oldest first, so that none of them briefly becomes the latest. Manual verdicts are preserved.
-        var judged = rows.Select(shard => shard.GetImportVersion())
+        var judged = manifest
+            .Shards.GetRuns()
+            .Where(IsChecked)
+            .Select(run => run.GetImportVersion())
             .Append(manifest.Id.Version)
             .Intersect(dataset.Versions)
             .Except(decided)
@@ -130,6 +130,10 @@ public sealed class ValidateWork(
             stop
         );
         return report;
+
+        bool IsChecked(RowRun run) =>
+            run.GetImportVersion() == manifest.Id.Version
+            || (run.GetImportVersion() > since && !decided.Contains(run.GetImportVersion()));
     }
 
     private static DatasetVersionId VersionOf(string input) =>

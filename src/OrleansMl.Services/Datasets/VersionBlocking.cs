@@ -33,7 +33,7 @@ public sealed class VersionBlocking(
         var dataset = initial;
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            var plan = new BlockingPlan(grain, validation, dataset, initial.Verdicts);
+            var plan = new BlockingPlan(grain, revisions, validation, dataset, initial.Verdicts);
             await plan.CreateAsync(verdicts, cancellationToken);
 
             var planned = dataset;

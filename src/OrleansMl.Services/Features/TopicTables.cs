@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
 using OrleansMl.Services.Datasets;
@@ -242,7 +243,11 @@ public sealed class TopicTables(
                 },
                 cancellationToken
             );
-            shards.Add(written.Shard with { ImportedIn = shard.GetImportVersion() });
+            shards.Add(
+                written.Shard.WithRuns(
+                    shard.GetRuns().Select(run => run with { ImportedIn = run.GetImportVersion() })
+                )
+            );
             statistics = DatasetStatistics.Combine(
                 statistics,
                 written.Statistics,

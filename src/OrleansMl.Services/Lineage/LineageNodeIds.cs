@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Datasets.Shards;
 
 namespace OrleansMl.Services.Lineage;
 
@@ -63,14 +64,13 @@ public static class LineageNodeIds
             inputs.Add(Of(new DatasetVersionId(manifest.Id.Name, parent)));
         inputs.AddRange(
             manifest
-                .Shards.Where(shard =>
-                    shard.SinceVersion == manifest.Id.Version
-                    && shard.ImportedIn is not null
+                .Shards.GetRuns()
+                .Where(run =>
+                    run.SinceVersion == manifest.Id.Version
+                    && run.ImportedIn is not null
                     && manifest.Origin is null
                 )
-                .Select(shard =>
-                    Of(new DatasetVersionId(manifest.Id.Name, shard.GetImportVersion()))
-                )
+                .Select(run => Of(new DatasetVersionId(manifest.Id.Name, run.GetImportVersion())))
                 .Distinct()
         );
         if (manifest.Origin?.ScreenedFrom is { } screened)

@@ -289,7 +289,7 @@ internal sealed class ReportDataLoader(
                 var batch = batches.Current;
                 foreach (var sample in samples)
                 {
-                    if (sample.Draw(batch, shard, read, first) is not { Length: > 0 } rows)
+                    if (sample.Draw(batch, read, first) is not { Length: > 0 } rows)
                         continue;
 
                     var taken = read.Index()

@@ -1,5 +1,7 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
@@ -22,6 +24,7 @@ internal sealed class ReportSample(
     // As in training, test rows that labeling functions labeled are left out if people labeled enough others.
     private readonly ProbabilisticLabels? _humanOnly =
         split == "test" && weakLabels is { TestsOnHumanLabels: true } ? weakLabels : null;
+    private readonly RunIndex _runs = new(dataset.Shards);
     private long? _total;
     private long _seen;
     private ulong? _firstQuery;
@@ -36,16 +39,8 @@ internal sealed class ReportSample(
 
     public List<ColumnBatch[]> Parts { get; } = [];
 
-    public int[] Draw(
-        DatasetBatch batch,
-        DatasetShard shard,
-        List<DatasetColumn> columns,
-        long first
-    )
+    public int[] Draw(DatasetBatch batch, List<DatasetColumn> columns, long first)
     {
-        if (IsLearned(shard))
-            return [];
-
         _total ??= EstimateTotal();
         var total = _total.Value;
         var source = columns.FindIndex(column => column.Name == _humanOnly?.Source);
@@ -53,6 +48,8 @@ internal sealed class ReportSample(
         List<int> drawn = [];
         foreach (var row in batch.RowsOf(split == RowSelection.All ? null : split))
         {
+            if (Learned is not null && IsLearned(_runs.At(first + row)))
+                continue;
             if (_humanOnly?.IsScored(batch.Columns[source], row) == false)
                 continue;
             if (!(query < 0 ? DrawRow(total) : DrawQuery(batch.Columns[query], row, total)))
@@ -97,14 +94,13 @@ internal sealed class ReportSample(
         return labeled.Length == rows.Count ? rows : rows.Take(labeled);
     }
 
-    private bool IsLearned(DatasetShard shard) =>
-        Learned?.Contains(shard, DatasetSplits.Test) == true;
+    private bool IsLearned(RowRun run) => Learned?.Contains(run, DatasetSplits.Test) == true;
 
     // A manifest does not count each shard's test rows, so they are assumed to be spread evenly.
     private long EstimateTotal()
     {
         var total = _humanOnly?.HumanTestRows ?? RowSelection.CountRows(dataset, split);
-        var learned = dataset.Shards.Where(IsLearned).Sum(shard => shard.Rows);
+        var learned = dataset.Shards.GetRuns().Where(IsLearned).Sum(run => run.Rows);
         return total - (long)(total * ((double)learned / Math.Max(1, dataset.Rows)));
     }
 

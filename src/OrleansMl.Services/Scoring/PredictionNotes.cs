@@ -27,7 +27,7 @@ internal static class PredictionNotes
                     .Select(note => new UnansweredRow
                     {
                         Row = before + note.Row + 1,
-                        Line = batch.Lines?[note.Row],
+                        Line = batch.Lines?[note.Row] is > 0 and var line ? line : null,
                         File = batch.Lines is null ? null : batch.File,
                         Column = note.Column,
                         Reason = note.Text,

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Validation;
 
@@ -38,7 +39,7 @@ public sealed class DataValidation(
                 0,
                 await CheckAsync(
                     schema,
-                    rows,
+                    rows.GetRanges(),
                     areAppended,
                     dataset!.Latest,
                     expected,
@@ -76,13 +77,13 @@ public sealed class DataValidation(
             : null;
 
     /// <summary>Validates rows against expectations and an optional baseline.</summary>
-    /// <param name="rows">The rows' shards.</param>
+    /// <param name="rows">The rows to check.</param>
     /// <param name="areAppended">Whether the rows are appended, in which case they must not duplicate existing rows.</param>
     /// <param name="before">The baseline version, or null to check only the declared expectations.</param>
     /// <exception cref="Contracts.InvalidInputException">The expectations do not match the schema.</exception>
     public async Task<DataReport> CheckAsync(
         IReadOnlyList<DatasetColumn> schema,
-        IReadOnlyList<DatasetShard> rows,
+        IReadOnlyList<ShardRange> rows,
         bool areAppended,
         DatasetManifest? before,
         DataExpectations expected,
@@ -99,7 +100,7 @@ public sealed class DataValidation(
             var news = await OpenAsync(rows, leases, cancellationToken);
             var olds = before is null
                 ? news
-                : await OpenAsync(before.Shards, leases, cancellationToken);
+                : await OpenAsync(before.Shards.GetRanges(), leases, cancellationToken);
             var report = await OffPoolAsync(
                 () =>
                     Check(
@@ -116,7 +117,13 @@ public sealed class DataValidation(
                     },
                 cancellationToken
             );
-            return RecordedUnits.AddAnomalies(report, schema, rows, before?.Schema ?? [], expected);
+            return RecordedUnits.AddAnomalies(
+                report,
+                schema,
+                [.. rows.Select(range => range.Shard)],
+                before?.Schema ?? [],
+                expected
+            );
         }
         finally
         {
@@ -134,7 +141,7 @@ public sealed class DataValidation(
         List<IArtifactLease> leases = [];
         try
         {
-            var files = await OpenAsync(dataset.Shards, leases, cancellationToken);
+            var files = await OpenAsync(dataset.Shards.GetRanges(), leases, cancellationToken);
             return await OffPoolAsync(
                 () =>
                 {
@@ -163,15 +170,15 @@ public sealed class DataValidation(
         }
     }
 
-    /// <summary>Counts the rows that two sets of shards share.</summary>
+    /// <summary>Counts the rows that two sets of rows share.</summary>
     /// <param name="schema">Columns that both have.</param>
     /// <param name="rows">The first set; memory grows with its rows.</param>
     /// <param name="others">The second set.</param>
     /// <param name="file">Restricts both to the rows from a file of this name, where shards record it; null compares all rows.</param>
     public async Task<RowOverlap> FindOverlapAsync(
         IReadOnlyList<DatasetColumn> schema,
-        IReadOnlyList<DatasetShard> rows,
-        IReadOnlyList<DatasetShard> others,
+        IReadOnlyList<ShardRange> rows,
+        IReadOnlyList<ShardRange> others,
         string? file,
         CancellationToken cancellationToken
     )
@@ -199,14 +206,14 @@ public sealed class DataValidation(
             leases.ForEach(lease => lease.Dispose());
         }
 
-        IEnumerable<DatasetBatch> Batches(List<(string Path, long Rows)> files) =>
+        IEnumerable<DatasetBatch> Batches(List<(string Path, long Skip, long Rows)> files) =>
             Read(files, schema, long.MaxValue, cancellationToken)
                 .Where(batch => file is null || (batch.File ?? file) == file);
     }
 
     /// <summary>Recomputes column statistics, because the manifest's are per split and coarse for wide tables.</summary>
     private IReadOnlyList<ColumnStatistics> Sum(
-        List<(string Path, long Rows)> files,
+        List<(string Path, long Skip, long Rows)> files,
         IReadOnlyList<DatasetColumn> schema,
         DateOrders? orders,
         CancellationToken cancellationToken
@@ -231,10 +238,10 @@ public sealed class DataValidation(
 
     private DataReport Check(
         IReadOnlyList<DatasetColumn> schema,
-        List<(string Path, long Rows)> news,
+        List<(string Path, long Skip, long Rows)> news,
         bool areAppended,
         IReadOnlyList<DatasetColumn> schemaBefore,
-        List<(string Path, long Rows)> olds,
+        List<(string Path, long Skip, long Rows)> olds,
         DataExpectations expected,
         CancellationToken cancellationToken
     )
@@ -267,7 +274,7 @@ public sealed class DataValidation(
 
     private RowCounts CountSample(
         RowCheck check,
-        List<(string Path, long Rows)> files,
+        List<(string Path, long Skip, long Rows)> files,
         IReadOnlyList<DatasetColumn> schema,
         CancellationToken cancellationToken
     )
@@ -279,7 +286,7 @@ public sealed class DataValidation(
     }
 
     private IEnumerable<DatasetBatch> Read(
-        List<(string Path, long Rows)> files,
+        List<(string Path, long Skip, long Rows)> files,
         IReadOnlyList<DatasetColumn> schema,
         long max,
         CancellationToken cancellationToken
@@ -297,33 +304,35 @@ public sealed class DataValidation(
 
     /// <summary>Selects evenly spaced runs of about <paramref name="max"/> rows in total, or all rows if there are no more.</summary>
     private static IEnumerable<(string Path, long Skip, long Take)> Parts(
-        List<(string Path, long Rows)> files,
+        List<(string Path, long Skip, long Rows)> files,
         long max
     )
     {
         var all = files.Sum(file => file.Rows);
         if (all <= max)
-            return files.Select(file => (file.Path, 0L, file.Rows));
+            return files.Select(file => (file.Path, file.Skip, file.Rows));
 
         var step = all / (max / PartRows);
         return files.SelectMany(file =>
             Enumerable
                 .Range(0, (int)((file.Rows + step - 1) / step))
-                .Select(i => (file.Path, i * step, Math.Min(PartRows, file.Rows - (i * step))))
+                .Select(i =>
+                    (file.Path, file.Skip + (i * step), Math.Min(PartRows, file.Rows - (i * step)))
+                )
         );
     }
 
-    private async Task<List<(string Path, long Rows)>> OpenAsync(
-        IReadOnlyList<DatasetShard> files,
+    private async Task<List<(string Path, long Skip, long Rows)>> OpenAsync(
+        IReadOnlyList<ShardRange> files,
         List<IArtifactLease> leases,
         CancellationToken cancellationToken
     )
     {
-        List<(string, long)> opened = [];
+        List<(string, long, long)> opened = [];
         foreach (var file in files)
         {
-            leases.Add(await artifacts.AcquireAsync(file.Artifact, cancellationToken));
-            opened.Add((leases[^1].Path, file.Rows));
+            leases.Add(await artifacts.AcquireAsync(file.Shard.Artifact, cancellationToken));
+            opened.Add((leases[^1].Path, file.Skip, file.Rows));
         }
         return opened;
     }

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Browsing;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Validation;
 using OrleansMl.Services.Datasets.Browsing;
 
@@ -111,7 +112,7 @@ public sealed class ColumnProfileTests
             SinceVersion = 1,
         };
 
-        var sample = ShardScan.Sample([.. Enumerable.Repeat(shard, 5)], limit);
+        var sample = ShardScan.Sample(Enumerable.Repeat(shard, 5).GetRanges(), limit);
 
         Assert.Equal(
             Enumerable.Repeat(rows / 5, 5),

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Tests.Monitoring;
 using OrleansMl.Core.Tests.Training.Architectures;
 using OrleansMl.Core.Training;
@@ -94,7 +95,7 @@ public sealed class ComparedRowsTests : IDisposable
         Assert.Null(update.Until);
         Assert.Equal(
             [true, true, false],
-            rows.Shards.Select(shard => tuned.Contains(shard, DatasetSplits.Test))
+            rows.Shards.GetRuns().Select(run => tuned.Contains(run, DatasetSplits.Test))
         );
     }
 
@@ -173,7 +174,7 @@ public sealed class ComparedRowsTests : IDisposable
             from shard in dataset.Shards
             let first = (shard.SinceVersion - 1) * ShardRows
             where chosen.MayInclude(shard, first)
-            from row in chosen.Select(batch, shard, first)
+            from row in chosen.Select(batch, first)
             select first + row
         );
     }

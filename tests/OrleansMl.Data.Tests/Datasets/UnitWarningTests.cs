@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Validation;
 using OrleansMl.Data.Datasets;
 using OrleansMl.Data.Datasets.Tables;
@@ -63,7 +64,7 @@ public sealed class UnitWarningTests : IDisposable
 
         var report = await validation.CheckAsync(
             added.Schema,
-            added.Shards,
+            added.Shards.GetRanges(),
             areAppended: true,
             dataset,
             new DataExpectations(),

@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Validation;
 using OrleansMl.Data.Datasets;
 using OrleansMl.Data.Tests.Datasets;
@@ -392,7 +393,7 @@ public sealed class DataValidationTests : IDisposable
         return await Validation()
             .CheckAsync(
                 news.Schema,
-                news.Shards,
+                news.Shards.GetRanges(),
                 areAppended,
                 Import.Commit(old),
                 expected ?? new DataExpectations(),

@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Validation;
 using OrleansMl.Data.Datasets;
 using OrleansMl.Data.Tests.Datasets;
@@ -217,7 +218,7 @@ public sealed class SeasonalDataTests : IDisposable
     ) =>
         _validation.CheckAsync(
             rows.Schema,
-            rows.Shards,
+            rows.Shards.GetRanges(),
             areAppended: true,
             before,
             expected,

@@ -2,9 +2,73 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Datasets.Export;
 
-/// <summary>Filters the rows of a batch.</summary>
+/// <summary>Filters, cuts and joins the rows of batches.</summary>
 public static class BatchRows
 {
+    /// <summary>The rows of a row group in an imported shard.</summary>
+    private const int MaxJoinedRows = 8_192;
+    private const long MaxJoinedElements = 1 << 20;
+
+    /// <summary>Returns consecutive rows of a batch whose arrays are no longer than its rows.</summary>
+    public static DatasetBatch Slice(DatasetBatch batch, int start, int rows)
+    {
+        ArgumentNullException.ThrowIfNull(batch);
+        if (rows == batch.Rows)
+            return batch;
+
+        var columns = batch.Columns.Select(values => new ColumnBatch
+        {
+            Numbers = Cut(values.Numbers),
+            Integers = Cut(values.Integers),
+            Booleans = Cut(values.Booleans),
+            Texts = Cut(values.Texts),
+            Tensors = Cut(values.Tensors),
+            Missing = Cut(values.Missing),
+            Pixels = Cut(values.Pixels),
+            Vectors = Cut(values.Vectors),
+        });
+        return new DatasetBatch(rows, Cut(batch.Splits)!, [.. columns])
+        {
+            Lines = Cut(batch.Lines),
+            File = batch.File,
+        };
+
+        T[]? Cut<T>(T[]? values)
+        {
+            var width = (values?.Length ?? 0) / batch.Rows;
+            return values?[(start * width)..((start + rows) * width)];
+        }
+    }
+
+    /// <summary>Joins small neighbors that come from the same file, because each batch becomes a row group.</summary>
+    /// <param name="batches">Batches that were read from shards with the same columns. Either all have lines, or none.</param>
+    public static IEnumerable<DatasetBatch> Coalesce(IEnumerable<DatasetBatch> batches)
+    {
+        List<DatasetBatch> waiting = [];
+        var rows = 0;
+        var elements = 0L;
+        foreach (var batch in batches)
+        {
+            rows += batch.Rows;
+            elements += CountElements(batch);
+            if (
+                waiting is [var first, ..]
+                && (
+                    rows > MaxJoinedRows || elements > MaxJoinedElements || first.File != batch.File
+                )
+            )
+            {
+                yield return Join(waiting);
+                waiting.Clear();
+                rows = batch.Rows;
+                elements = CountElements(batch);
+            }
+            waiting.Add(batch);
+        }
+        if (waiting.Count > 0)
+            yield return Join(waiting);
+    }
+
     /// <summary>Copies the rows that satisfy a predicate on their index.</summary>
     public static DatasetBatch Where(
         DatasetBatch batch,
@@ -24,6 +88,35 @@ public static class BatchRows
             File = batch.File,
         };
     }
+
+    private static long CountElements(DatasetBatch batch) =>
+        batch.Columns.Sum(values =>
+            values.Pixels?.Length
+            ?? values.Vectors?.Length
+            ?? values.Tensors?.Sum(cell => (long?)cell?.Length)
+            ?? batch.Rows
+        );
+
+    private static DatasetBatch Join(List<DatasetBatch> batches) =>
+        batches is [var only]
+            ? only
+            : new(
+                batches.Sum(batch => batch.Rows),
+                [.. batches.SelectMany(batch => batch.Splits)],
+                [
+                    .. batches[0]
+                        .Columns.Select(
+                            (_, i) =>
+                                ColumnBatch.Join(batches.ConvertAll(batch => batch.Columns[i]))
+                        ),
+                ]
+            )
+            {
+                Lines = batches[0].Lines is null
+                    ? null
+                    : [.. batches.SelectMany(batch => batch.Lines!)],
+                File = batches[0].File,
+            };
 
     private static ColumnBatch Copy(ColumnBatch values, int[] rows, int width) =>
         new()

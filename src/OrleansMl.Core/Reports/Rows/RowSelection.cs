@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Tasks;
 
@@ -63,7 +64,7 @@ internal sealed record RowSelection(string Split, bool? IsHeldOut, string? Membe
         // Only the reports of tables can leave out some of a split's rows.
         if (
             TaskRegistry.Of(version.Signature).IsNamed
-            || dataset.Shards.All(shard => seen.Contains(shard, DatasetSplits.Test))
+            || dataset.Shards.GetRuns().All(run => seen.Contains(run, DatasetSplits.Test))
         )
             return new(Split, IsHeldOut: false, Obstacle)
             {

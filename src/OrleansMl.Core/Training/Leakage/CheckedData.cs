@@ -25,11 +25,13 @@ internal sealed class CheckedData
     private readonly HashSet<string> _freeTexts;
     private readonly HashSet<string> _tagLists;
     private readonly byte _heldOut;
+    private readonly int? _since;
 
     public CheckedData(IDatasetReader reader, TrainingJob job, TrainingPlan plan, Action pulse)
     {
         _reader = reader;
         _job = job;
+        _since = plan.Update is null ? null : plan.Continuation!.Since;
         Pulse = pulse;
         _schema = job.Dataset.Schema.ToDictionary(column => column.Name);
 
@@ -115,17 +117,14 @@ internal sealed class CheckedData
         return Math.Clamp(MaxSampleCells / Math.Max(1, cells), MinSampleRows, MaxSampleRows);
     }
 
-    /// <summary>Streams all rows of some columns.</summary>
+    /// <summary>Streams some columns of all rows, or of the new rows of an update.</summary>
     public IEnumerable<DatasetBatch> Read(IEnumerable<DatasetColumn> columns)
     {
         string[] names = [.. columns.Select(column => column.Name)];
-        foreach (var path in _job.ShardPaths)
+        foreach (var batch in _job.ReadRowsSince(_reader, names, _since))
         {
-            foreach (var batch in _reader.ReadShard(path, _job.Dataset.Schema, names))
-            {
-                Pulse();
-                yield return batch;
-            }
+            Pulse();
+            yield return batch;
         }
     }
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.FineTuning;
@@ -93,7 +94,5 @@ public sealed record ModelStart(string Version, ModelPlan Plan, DatasetVersionId
 
     /// <summary>Counts the rows added to all splits since the base version was trained.</summary>
     public long NewRowsOf(DatasetManifest dataset) =>
-        dataset
-            .Shards.Where(shard => shard.SinceVersion > Dataset?.Version)
-            .Sum(shard => shard.Rows);
+        Dataset is { } known ? dataset.AddedAfter(known.Version).Sum(range => range.Rows) : 0;
 }

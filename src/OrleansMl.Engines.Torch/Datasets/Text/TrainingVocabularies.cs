@@ -107,10 +107,7 @@ internal static class TrainingVocabularies
             _ => DatasetSplits.Train,
         };
         var position = 0L;
-        foreach (
-            var batch in job.WithRowsSince(counter?.Since)
-                .ShardPaths.SelectMany(path => reader.ReadShard(path, job.Dataset.Schema, [column]))
-        )
+        foreach (var batch in job.ReadRowsSince(reader, [column], counter?.Since))
         {
             pulse.Beat();
 

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -7,14 +8,17 @@ using OrleansMl.Engines.Torch.Datasets;
 namespace OrleansMl.Engines.Torch.Increments.Rows;
 
 /// <summary>Reads single blocks of a job's dataset, so that an update's cost does not grow with the old rows.</summary>
+/// <param name="since">The dataset version after which rows are new; null if all are.</param>
 /// <param name="pulse">Called for each batch; may throw to stop.</param>
-internal sealed class BlockReader(IDatasetReader reader, TrainingJob job, Action pulse)
+internal sealed class BlockReader(IDatasetReader reader, TrainingJob job, int? since, Action pulse)
 {
+    private readonly RunIndex _runs = new(job.Dataset.Shards);
     private readonly Dictionary<string, int> _classCodes = new(StringComparer.Ordinal);
 
-    public IReadOnlyList<RowBlock> Blocks { get; } = RowBlock.Of(job.Dataset);
+    public IReadOnlyList<RowBlock> Blocks { get; } = RowBlock.Of(job.Dataset, since);
 
-    public int VersionOf(RowBlock block) => job.Dataset.Shards[block.Shard].SinceVersion;
+    /// <summary>Returns whether a block was added after the start version's rows.</summary>
+    public bool IsAppended(RowBlock block) => _runs.At(block.Position).SinceVersion > since;
 
     /// <summary>Reads the rows of some blocks that have every target.</summary>
     public List<ScannedRow> Scan(IEnumerable<RowBlock> blocks, ModelPlan model)
@@ -25,7 +29,6 @@ internal sealed class BlockReader(IDatasetReader reader, TrainingJob job, Action
         List<ScannedRow> rows = [];
         foreach (var block in blocks)
         {
-            var version = VersionOf(block);
             foreach (var (first, batch) in Read(block, columns))
             {
                 for (var row = 0; row < batch.Rows; row++)
@@ -34,7 +37,7 @@ internal sealed class BlockReader(IDatasetReader reader, TrainingJob job, Action
                         rows.Add(
                             new(
                                 first + row,
-                                version,
+                                _runs.At(first + row).SinceVersion,
                                 batch.Splits[row],
                                 time is null
                                     ? 0

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 
 namespace OrleansMl.Engines.Torch.Increments.Rows;
 
@@ -11,18 +12,24 @@ internal sealed record RowBlock(int Shard, long Skip, int Rows, long Position)
     /// <summary>The size of a row group in a shard.</summary>
     private const int MaxRows = 8_192;
 
-    /// <summary>Divides a dataset into blocks, in its order.</summary>
-    public static List<RowBlock> Of(DatasetManifest dataset)
+    /// <summary>Divides a dataset into blocks, in its order. No block has both rows up to a version and later ones.</summary>
+    public static List<RowBlock> Of(DatasetManifest dataset, int? since)
     {
+        var ranges = dataset
+            .Shards.GetRanges(run => run.SinceVersion > since)
+            .Concat(dataset.Shards.GetRanges(run => since is null || run.SinceVersion <= since));
         List<RowBlock> blocks = [];
-        var position = 0L;
-        foreach (var (index, shard) in dataset.Shards.Index())
+        foreach (var range in ranges.OrderBy(range => range.Position))
         {
-            for (var skip = 0L; skip < shard.Rows; skip += MaxRows)
+            for (var done = 0L; done < range.Rows; done += MaxRows)
                 blocks.Add(
-                    new(index, skip, (int)Math.Min(MaxRows, shard.Rows - skip), position + skip)
+                    new(
+                        range.Index,
+                        range.Skip + done,
+                        (int)Math.Min(MaxRows, range.Rows - done),
+                        range.Position + done
+                    )
                 );
-            position += shard.Rows;
         }
         return blocks;
     }

@@ -194,7 +194,7 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
         HasClasses ? rows.DistinctBy(ClassOf).Count() : 0;
 
     private bool HasNewRows(RowBlock block) =>
-        reader.VersionOf(block) > plan.Continuation!.Since
+        reader.IsAppended(block)
         || (
             _heldOutByTime is { } flags
             && Enumerable.Range((int)block.Position, block.Rows).Any(flags.Get)

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Browsing;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 
 namespace OrleansMl.Services.Datasets.Browsing;
 
@@ -20,27 +21,27 @@ public sealed class DatasetProfiler(ILocalArtifacts artifacts, IDatasetShards re
 
     /// <summary>Profiles columns over one group of rows.</summary>
     public Task<IReadOnlyList<ColumnProfile>> DescribeAsync(
-        IReadOnlyList<DatasetShard> rows,
+        IReadOnlyList<ShardRange> rows,
         IReadOnlyList<DatasetColumn> columns,
         CancellationToken cancellationToken
     ) => ProfileAsync([(rows, columns)], bySplit: false, cancellationToken);
 
     /// <summary>Profiles columns with one group per split, in the order of <see cref="DatasetSplits.Names"/>.</summary>
     public Task<IReadOnlyList<ColumnProfile>> DescribeSplitsAsync(
-        IReadOnlyList<DatasetShard> rows,
+        IReadOnlyList<ShardRange> rows,
         IReadOnlyList<DatasetColumn> columns,
         CancellationToken cancellationToken
     ) => ProfileAsync([(rows, columns)], bySplit: true, cancellationToken);
 
     /// <summary>Profiles two groups of rows, and measures the drift. Columns at the same position must have comparable types.</summary>
     public Task<IReadOnlyList<ColumnProfile>> CompareAsync(
-        (IReadOnlyList<DatasetShard> Rows, IReadOnlyList<DatasetColumn> Columns) before,
-        (IReadOnlyList<DatasetShard> Rows, IReadOnlyList<DatasetColumn> Columns) after,
+        (IReadOnlyList<ShardRange> Rows, IReadOnlyList<DatasetColumn> Columns) before,
+        (IReadOnlyList<ShardRange> Rows, IReadOnlyList<DatasetColumn> Columns) after,
         CancellationToken cancellationToken
     ) => ProfileAsync([before, after], bySplit: false, cancellationToken);
 
     private async Task<IReadOnlyList<ColumnProfile>> ProfileAsync(
-        (IReadOnlyList<DatasetShard> Rows, IReadOnlyList<DatasetColumn> Columns)[] sources,
+        (IReadOnlyList<ShardRange> Rows, IReadOnlyList<DatasetColumn> Columns)[] sources,
         bool bySplit,
         CancellationToken cancellationToken
     )
@@ -50,16 +51,16 @@ public sealed class DatasetProfiler(ILocalArtifacts artifacts, IDatasetShards re
             1 + (column.Shape.Aggregate(1L, (a, b) => a * b) / ElementsPerValue)
         );
         var maxRows = Math.Clamp(MaxValues / Math.Max(1, valuesPerRow), 1, MaxRows);
-        var rows = sources.Sum(source => Math.Min(maxRows, source.Rows.Sum(shard => shard.Rows)));
+        var rows = sources.Sum(source => Math.Min(maxRows, source.Rows.Sum(range => range.Rows)));
 
         List<ColumnProfile> profiles = [];
         foreach (var pass in PlanPasses(schema, rows))
         {
             List<ColumnValues[]> groups = [];
-            foreach (var (shards, columns) in sources)
+            foreach (var (ranges, columns) in sources)
                 groups.AddRange(
                     await CollectAsync(
-                        shards,
+                        ranges,
                         [.. columns.Take(pass)],
                         maxRows,
                         bySplit,
@@ -108,7 +109,7 @@ public sealed class DatasetProfiler(ILocalArtifacts artifacts, IDatasetShards re
     }
 
     private async Task<ColumnValues[][]> CollectAsync(
-        IReadOnlyList<DatasetShard> shards,
+        IReadOnlyList<ShardRange> ranges,
         DatasetColumn[] columns,
         long maxRows,
         bool bySplit,
@@ -121,7 +122,7 @@ public sealed class DatasetProfiler(ILocalArtifacts artifacts, IDatasetShards re
                 .Range(0, bySplit ? DatasetSplits.Names.Count : 1)
                 .Select(_ => Array.ConvertAll(columns, column => new ColumnValues(column))),
         ];
-        foreach (var (shard, runs) in ShardScan.Sample(shards, maxRows))
+        foreach (var (shard, runs) in ShardScan.Sample(ranges, maxRows))
             await ShardScan.RunAsync(
                 artifacts,
                 shard,

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets.Shards;
 
 namespace OrleansMl.Services.Datasets.Browsing;
 
@@ -28,15 +29,18 @@ internal static class ShardScan
 
     /// <summary>Selects all rows, or evenly spaced runs of at most <paramref name="maxRows"/> rows in total.</summary>
     public static List<(DatasetShard Shard, List<(long Skip, long Take)> Runs)> Sample(
-        IReadOnlyList<DatasetShard> shards,
+        IReadOnlyList<ShardRange> ranges,
         long maxRows
     )
     {
         var every =
             1
-            + Math.Max((shards.Count - 1) / MaxShards, shards.Sum(shard => shard.Bytes) / MaxBytes);
-        var chosen = shards.Where((_, index) => index % every == 0).ToList();
-        var rows = chosen.Sum(shard => shard.Rows);
+            + Math.Max(
+                (ranges.Count - 1) / MaxShards,
+                ranges.Sum(range => range.Shard.Bytes) / MaxBytes
+            );
+        var chosen = ranges.Where((_, index) => index % every == 0).ToList();
+        var rows = chosen.Sum(range => range.Rows);
         var count =
             rows <= maxRows
                 ? 1
@@ -44,26 +48,25 @@ internal static class ShardScan
         var length = Math.Min(rows, maxRows) / count;
         long[] starts = [.. Enumerable.Range(0, count).Select(run => run * rows / count)];
 
-        return
-        [
-            .. Locate(chosen)
-                .Select(place =>
+        List<(DatasetShard, List<(long, long)>)> sample = [];
+        var first = 0L;
+        foreach (var range in chosen)
+        {
+            var runs = starts
+                .Select(start =>
                     (
-                        place.Shard,
-                        Runs: starts
-                            .Select(start =>
-                                (
-                                    From: Math.Max(0, start - place.Start),
-                                    To: Math.Min(place.Shard.Rows, start + length - place.Start)
-                                )
-                            )
-                            .Where(run => run.To > run.From)
-                            .Select(run => (run.From, run.To - run.From))
-                            .ToList()
+                        From: Math.Max(0, start - first),
+                        To: Math.Min(range.Rows, start + length - first)
                     )
                 )
-                .Where(part => part.Runs.Count > 0),
-        ];
+                .Where(run => run.To > run.From)
+                .Select(run => (range.Skip + run.From, run.To - run.From))
+                .ToList();
+            if (runs.Count > 0)
+                sample.Add((range.Shard, runs));
+            first += range.Rows;
+        }
+        return sample;
     }
 
     /// <summary>Fetches a shard and passes its path to an action that runs off the thread pool.</summary>

@@ -6,6 +6,7 @@ using OrleansMl.Core.Connections;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Datasets.Queries;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Lineage;
@@ -86,7 +87,7 @@ public sealed class SourceImport(
         if (plan is not { Previous: not null, Parent: { } parent })
             yield break;
 
-        var first = parent.Shards.Min(shard => shard.GetImportVersion());
+        var first = parent.Shards.GetRuns().Min(run => run.GetImportVersion());
         foreach (
             var version in start
                 .Blocked.Where(version => version > first)

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Queries;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Erasure;
 
 namespace OrleansMl.Services.Datasets.Sources;
@@ -74,7 +75,11 @@ internal sealed record SourcePlan(
                 $"Dataset version {name}@{start.LastVersion} was not created by a sync, so it is not known which rows are new. Run a full sync (--full), which replaces the dataset's rows."
             );
 
-        if (start.Latest.Shards.Any(shard => shard.GetImportVersion() <= previous.ReplacedVersion))
+        if (
+            start
+                .Latest.Shards.GetRuns()
+                .Any(run => run.GetImportVersion() <= previous.ReplacedVersion)
+        )
             throw new ConflictException(
                 $"The last full sync of dataset '{name}' was blocked, so it is not known which rows are new to {start.Latest.Id}. Unblock its version, or run a full sync (--full)."
             );

@@ -15,7 +15,7 @@ namespace OrleansMl.Services.Erasure.Datasets;
 internal sealed class ShardErasure(ILocalArtifacts artifacts, IDatasetShards shards)
 {
     private readonly Dictionary<string, RowEraser> _searched = [];
-    private readonly Dictionary<string, DatasetShard> _rewritten = [];
+    private readonly Dictionary<(string Key, DatasetShard Shard), DatasetShard> _rewritten = [];
     private readonly List<string> _summarized = [];
     private DatasetStatistics? _statistics;
 
@@ -63,35 +63,33 @@ internal sealed class ShardErasure(ILocalArtifacts artifacts, IDatasetShards sha
             if (found.RemovedRows == shard.Rows)
                 continue;
 
-            if (found.RemovedRows + found.RedactedCells > 0 && !_rewritten.ContainsKey(key))
+            if (found.RemovedRows + found.RedactedCells == 0)
             {
-                using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
-                var batches = shards
-                    .ReadRows(file.Path, version.Schema, 0, shard.Rows, withLines: true)
-                    .Select(
-                        CreateFilter(
-                            new(values, version.Schema),
-                            positions,
-                            first,
-                            cancellationToken
-                        )
-                    );
-                _rewritten[key] = await shards.StoreAsync(
-                    version.Schema,
-                    batches.Where(batch => batch.Rows > 0),
-                    cancellationToken
-                );
+                kept.Add(shard);
+                continue;
             }
 
-            var stored = _rewritten.GetValueOrDefault(key, shard);
-            kept.Add(
-                shard with
-                {
-                    Artifact = stored.Artifact,
-                    Rows = stored.Rows,
-                    Bytes = stored.Bytes,
-                }
-            );
+            // The same file can have other runs in another version.
+            if (!_rewritten.TryGetValue((key, shard), out var rewritten))
+            {
+                var filter = CreateFilter(
+                    new(values, version.Schema),
+                    positions,
+                    first,
+                    cancellationToken
+                );
+                rewritten = (
+                    await shards.RewriteAsync(
+                        artifacts,
+                        shard,
+                        version.Schema,
+                        (batch, _, _) => filter(batch),
+                        cancellationToken
+                    )
+                )!;
+                _rewritten[(key, shard)] = rewritten;
+            }
+            kept.Add(rewritten with { Units = shard.Units });
         }
         return kept;
     }

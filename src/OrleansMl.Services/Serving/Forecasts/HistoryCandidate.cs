@@ -1,5 +1,7 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets.Shards;
 
 namespace OrleansMl.Services.Serving.Forecasts;
 
@@ -16,8 +18,11 @@ public sealed record HistoryCandidate(
     /// <summary>The files of a dry run; null for a stored version.</summary>
     internal ILocalArtifacts? Files { get; private init; }
 
+    /// <summary>Restricts the rows to those that one version added; null for all rows.</summary>
+    internal int? AddedIn { get; init; }
+
     /// <summary>The version that the later ones up to this one were appended to.</summary>
-    internal int Root => Shards.Select(shard => shard.SinceVersion).Append(Id.Version).Min();
+    internal int Root => Shards.GetRuns().Select(run => run.SinceVersion).Append(Id.Version).Min();
 
     internal string Name => Files is null ? $"{Id}" : $"the new version of '{Id.Name}'";
 
@@ -39,12 +44,16 @@ public sealed record HistoryCandidate(
             schema,
             [
                 .. parent?.Shards ?? [],
-                .. shards.Select(shard => shard with { SinceVersion = Uncommitted }),
+                .. shards.Select(shard =>
+                    shard.WithRuns(run => run with { SinceVersion = Uncommitted })
+                ),
             ]
         )
         {
             Files = files,
         };
+
+    internal bool Includes(RowRun run) => AddedIn is null || run.SinceVersion == AddedIn;
 
     /// <summary>Returns whether this is a version or was appended to it.</summary>
     internal bool Extends(int version) => Root <= version && version <= Id.Version;

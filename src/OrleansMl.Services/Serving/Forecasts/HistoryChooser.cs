@@ -232,7 +232,7 @@ internal sealed class HistoryChooser(
         // Appended values only get a note, so that they do not discard the sound import before them.
         var imported = source with
         {
-            Shards = [.. source.Shards.Where(shard => shard.SinceVersion == root)],
+            AddedIn = root,
         };
         return await CheckAsync(await ReadAsync(imported, cancellationToken)) is null
             ? null

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Training.Tasks.Forecasts;
 using OrleansMl.Services.Operations;
 
@@ -46,23 +47,31 @@ internal sealed class SeriesFiles(
                 .Columns.Concat(hasKnown ? reader.Known.Columns : [])
                 .Select(name => dataset.Schema.First(column => column.Name == name)),
         ];
-        foreach (var shard in dataset.Shards)
+        foreach (var shard in dataset.Shards.Where(shard => shard.GetRuns().Any(dataset.Includes)))
         {
             using var file = await (dataset.Files ?? artifacts).AcquireAsync(
                 shard.Artifact,
                 cancellationToken
             );
-            await DedicatedThread.RunAsync(
-                () => Add(file.Path, shard.GetImportVersion()),
-                cancellationToken
-            );
+            await DedicatedThread.RunAsync(() => Add(file.Path, shard), cancellationToken);
         }
         return reader;
 
-        SeriesReader Add(string path, int import)
+        SeriesReader Add(string path, DatasetShard shard)
         {
-            foreach (var batch in shards.ReadRows(path, columns, 0, long.MaxValue))
-                reader.Add(hasKnown ? reader.Known.Take(batch) : batch, import);
+            var runs = shard.GetRuns();
+            foreach (
+                var (batch, run) in shard.CutAtRuns(
+                    shards.ReadRows(path, columns, 0, long.MaxValue)
+                )
+            )
+            {
+                if (dataset.Includes(runs[run]))
+                    reader.Add(
+                        hasKnown ? reader.Known.Take(batch) : batch,
+                        runs[run].GetImportVersion()
+                    );
+            }
             return reader;
         }
     }
