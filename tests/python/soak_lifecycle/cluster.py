@@ -39,7 +39,7 @@ class Cluster:
         self._settings = settings | {"Security:ApiKeys": f"root:{hashlib.sha256(self.key.encode()).hexdigest()}"}
         self._data = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="oml-lifecycle-")))
         self._backup = self._data / "backup"
-        self._database = self._start_database(cleanup) if silos > 1 else None
+        self._database = self._start_database(cleanup) if self._needs_database() else None
         cleanup.callback(self._stop_all, signal.SIGKILL)
         self.start_missing()
 
@@ -79,6 +79,9 @@ class Cluster:
         else:
             self._run("restore", self._backup, "--to", self._data / "silo-0")
         self.start_missing()
+
+    def _needs_database(self) -> bool:
+        return len(self.urls) > 1
 
     def _start_database(self, cleanup: ExitStack) -> str:
         # PostgreSQL may run as another user.

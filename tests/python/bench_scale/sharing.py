@@ -1,0 +1,105 @@
+"""One job on several silos, each pinned to one core."""
+
+import signal
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from soak_lifecycle.cluster import Cluster
+
+from .meter import Cost
+from .results import Results
+from .steps import Steps, start, start_meter
+from .table import Table
+
+JOBS = ["import", "training-set", "scoring"]
+FILES = 16
+MODEL_ROWS = 60_000
+# More than OrleansMl:Shards:MinSharedRows, so that every silo takes part.
+WARM_UP_ROWS = 400_000
+MAX_BUSIER = 0.62
+MIN_OVERLAP = 0.5
+MAX_TOTAL_OF_FOUR = 1.25
+# Repeating all that the killed silo did would add 0.35, and starting again 0.7.
+KILLED_AFTER = 0.7
+MAX_TOTAL_WITH_KILL = 1.2
+
+
+@dataclass(frozen=True)
+class Outcome:
+    cost: Cost
+    digest: str | None
+
+
+def plan(steps: Steps, table: Table, model: str | None, jobs: list[str]) -> dict[str, tuple[Callable, str | None]]:
+    """Returns each job with the dataset that it creates."""
+    files = table.files(FILES)
+    planned = {"import": (lambda: steps.import_files(files), steps.name)}
+    if "training-set" in jobs:
+        planned |= {"view": (steps.create_view, None), "training-set": (steps.join, steps.joined)}
+    if "scoring" in jobs:
+        planned["scoring"] = (lambda: steps.score(model=model), steps.scored)
+    return planned
+
+
+def warm_up(options, cluster: Cluster) -> str | None:
+    """Returns the model that scores."""
+    small = Steps(cluster, "small")
+    if "scoring" in options.jobs:
+        small.import_files([Table(options.data, MODEL_ROWS).file()])
+        small.train()
+
+    table = Table(options.data, WARM_UP_ROWS)
+    for action, _ in plan(Steps(cluster, "warm-up"), table, small.model, options.jobs).values():
+        action()
+    return small.model
+
+
+def kill_after(cluster: Cluster, limit: float) -> Callable[[float], None]:
+    def on_progress(cpu: float) -> None:
+        if cpu >= limit and len(cluster.process_ids) == len(cluster.urls):
+            cluster.stop(len(cluster.urls) - 1, signal.SIGKILL)
+
+    return on_progress
+
+
+def run(options, silos: int, undisturbed: dict[str, Outcome] | None = None) -> dict[str, Outcome]:
+    """With `undisturbed`, the last silo is killed during each job, and started again after it."""
+    outcomes = {}
+    with start(options, silos) as cluster:
+        model = warm_up(options, cluster)
+        meter = start_meter(cluster)
+        steps = Steps(cluster, "events")
+        table = Table(options.data, options.shared_rows, options.random_order)
+        for job, (action, dataset) in plan(steps, table, model, options.jobs).items():
+            kills = undisturbed and job in options.jobs and job in JOBS
+            cost = meter.measure(
+                action, kill_after(cluster, KILLED_AFTER * undisturbed[job].cost.cpu) if kills else None
+            )
+            outcomes[job] = Outcome(cost, dataset and steps.digest(dataset))
+            if kills:
+                assert len(cluster.process_ids) < silos, f"{job} ended before the silo was killed"
+                cluster.start_missing()
+                meter = start_meter(cluster)
+    return outcomes
+
+
+def measure(options, results: Results) -> None:
+    runs: dict[str, dict[str, Outcome]] = {}
+    for name in ["1", *(each for each in ("2", "4", "killed") if each in options.silos)]:
+        runs[name] = run(options, 2, runs.get("2", runs["1"])) if name == "killed" else run(options, int(name))
+        for job, outcome in runs[name].items():
+            results.add("silos", job, options.shared_rows, outcome.cost, silos=name)
+
+    alone = runs.pop("1")
+    for job in (each for each in JOBS if each in options.jobs):
+        cpu = alone[job].cost.cpu
+        if two := runs.get("2"):
+            results.at_most(f"{job}: the busier of 2 silos", max(two[job].cost.cpu_by_silo) / cpu, MAX_BUSIER)
+            results.at_least(f"{job}: fraction of the time in which both work", two[job].cost.overlap, MIN_OVERLAP)
+        if four := runs.get("4"):
+            results.at_most(f"{job}: 4 silos together", four[job].cost.cpu / cpu, MAX_TOTAL_OF_FOUR)
+        if killed := runs.get("killed"):
+            ratio = killed[job].cost.cpu / (two or alone)[job].cost.cpu
+            results.at_most(f"{job}: with a killed silo, over without", ratio, MAX_TOTAL_WITH_KILL)
+        different = sum(outcomes[job].digest != alone[job].digest for outcomes in runs.values())
+        results.at_most(f"{job}: results that differ from one silo's", different, 0)
