@@ -201,6 +201,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddCheckedOptions<ScoringOptions>(ScoringOptions.Section);
         services.AddSingleton<ScoringCalls>();
         services.AddSingleton<DatasetScoring>();
+        services.AddShardWork<ScoringShards>(ScoringShards.Name);
         services.AddSingleton<RequestScoring>();
         services.AddWork<ScoringWork>(
             ScoringWork.Kind,

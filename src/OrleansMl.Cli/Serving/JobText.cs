@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Scoring;
+using OrleansMl.Core.Work;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -9,6 +10,7 @@ internal static class JobText
     public static string Line(InferenceJobSnapshot job) =>
         $"job {job.Id} {PhaseText.WithVerb(job.Phase)}, {TextFormat.Count(job.RowsDone)} of {Plurals.Count(job.Spec.Rows, "row")}"
         + (job.RowsPerSecond > 0 ? $", {TextFormat.Count((long)job.RowsPerSecond)} rows/s" : "")
+        + (ProgressText.TimeLeft(job) is { } left ? $", {left}" : "")
         + (job.CancelRequested ? ", cancellation requested" : "")
         + (job.Error is null ? "" : $": {job.Error}");
 
@@ -30,7 +32,7 @@ internal static class JobText
                 $"{(job.Phase is InferenceJobPhase.Succeeded ? "wrote to" : "destination:")} {ScoringDestinations.Describe(destination)}"
             );
         if (job.ResultDataset is { } result)
-            session.Line($"created dataset {result}");
+            session.Line($"{(spec.Rows == 0 ? "kept" : "created")} dataset {result}");
         else if (job.Phase is InferenceJobPhase.Succeeded)
             session.Line(
                 $"download the result with: oml job download {job.Id} {(job.Result is null ? "FOLDER" : "FILE")}"

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Datasets;
@@ -7,7 +8,7 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.DatasetLineage")]
 public sealed record DatasetLineage
 {
-    /// <summary>The model version that made the predictions.</summary>
+    /// <summary>The model version that made the predictions, or the newest ones if scores were appended.</summary>
     [Id(0)]
     public required ModelVersionId Model { get; init; }
 
@@ -22,4 +23,11 @@ public sealed record DatasetLineage
     /// <summary>The scoring job.</summary>
     [Id(3)]
     public required string Job { get; init; }
+
+    /// <summary>
+    /// Whether scores were appended after rows had been left out or removed, so that a score's position may differ from its row's.
+    /// </summary>
+    [Id(4)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsShifted { get; init; }
 }

@@ -32,4 +32,9 @@ public sealed record WorkProgress
     /// <summary>Additional progress counters, keyed by name.</summary>
     [Id(3)]
     public IReadOnlyDictionary<string, long> Counts { get; init; } = new Dictionary<string, long>();
+
+    /// <summary>The estimated seconds until <see cref="Total"/> is reached, at the attempt's rate so far; null if it is unknown.</summary>
+    [Id(4)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? SecondsLeft { get; init; }
 }

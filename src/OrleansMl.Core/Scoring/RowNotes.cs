@@ -15,6 +15,7 @@ public static class RowNotes
         return new JobNotes
         {
             ColumnMatch = first.ColumnMatch ?? second.ColumnMatch,
+            Increment = first.Increment ?? second.Increment,
             UnitWarnings = first.UnitWarnings ?? second.UnitWarnings,
             BlockedDataWarning = first.BlockedDataWarning ?? second.BlockedDataWarning,
             Compute = first.Compute is null
@@ -43,6 +44,8 @@ public static class RowNotes
     {
         if (notes is null)
             yield break;
+        if (notes.Increment is { } increment)
+            yield return increment;
         if (notes.BlockedDataWarning is { } blocked)
             yield return blocked;
         foreach (var warning in notes.UnitWarnings ?? [])

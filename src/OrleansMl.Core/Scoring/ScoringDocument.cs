@@ -29,6 +29,12 @@ public sealed record ScoringDocument
     [Words("train", "validation", "test")]
     public string? Split { get; init; }
 
+    [Key(
+        "With 'new', the job scores only the rows that its output has no scores for yet, and appends them to it."
+    )]
+    [Words("all", "new")]
+    public TrainingRowScope Rows { get; init; }
+
     /// <summary>Columns to keep.</summary>
     [Key("Dataset columns to copy to the output.")]
     [Count(0, 1_000)]
@@ -99,6 +105,7 @@ public sealed record ScoringDocument
             Dataset = Dataset.Name,
             DatasetVersion = Dataset.Version,
             Split = Split,
+            NewRows = Rows is TrainingRowScope.New,
             Keep = Keep,
             Prefix = Prefix,
             PredictionIds = PredictionIds,

@@ -90,19 +90,4 @@ public sealed class ScoringPlan
                 $"keep: two columns of the scored dataset would have the name '{twice?.Key ?? DatasetSplits.ColumnName}'. To avoid the duplicate name, set a prefix for the model's output columns."
             );
     }
-
-    /// <summary>Enumerates the chunks in row order, each as a shard, first row and row count.</summary>
-    public static IEnumerable<(int Shard, long Skip, long Take)> Chunks(
-        DatasetManifest manifest,
-        int chunkRows
-    )
-    {
-        ArgumentNullException.ThrowIfNull(manifest);
-        for (var shard = 0; shard < manifest.Shards.Count; shard++)
-        {
-            var rows = manifest.Shards[shard].Rows;
-            for (long skip = 0; skip < rows; skip += chunkRows)
-                yield return (shard, skip, Math.Min(chunkRows, rows - skip));
-        }
-    }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Core.Work;
@@ -20,13 +21,31 @@ public static class ProgressText
         var done = progress.Total is { } all
             ? $"{Amount(progress.Done)} of {Amount(all)}{unit}{Share(progress.Done, all)}"
             : $"{Amount(progress.Done)}{unit}";
-        return string.Join(
+        var text = string.Join(
             ", ",
             progress.Counts.Select(count => $"{Count(count.Value)} {count.Key}").Prepend(done)
         );
+        return progress.SecondsLeft is { } left ? $"{text}, {TimeLeft(left)}" : text;
 
         string Amount(long amount) => isSize ? bytes(amount) : Count(amount);
     }
+
+    /// <summary><c>about 3 min left</c>.</summary>
+    public static string TimeLeft(double seconds) =>
+        TimeSpan.FromSeconds(seconds) switch
+        {
+            { TotalMinutes: < 2 } => $"about {Count((long)Math.Ceiling(seconds))} s left",
+            { TotalHours: < 2 } left =>
+                $"about {Count((long)Math.Round(left.TotalMinutes))} min left",
+            var left => $"about {Count((long)Math.Round(left.TotalHours))} h left",
+        };
+
+    /// <summary>Returns a running job's time left; null if it is unknown.</summary>
+    public static string? TimeLeft(InferenceJobSnapshot job) =>
+        job is { Phase: InferenceJobPhase.Running, RowsPerSecond: > 0 }
+        && job.RowsDone < job.Spec.Rows
+            ? TimeLeft((job.Spec.Rows - job.RowsDone) / job.RowsPerSecond)
+            : null;
 
     private static string Count(long count) => count.ToString("N0", CultureInfo.InvariantCulture);
 

@@ -74,7 +74,13 @@ internal sealed class InferenceJobGrain(
                 await References.AddAsync(Owner, [request], cancellationToken);
             await HoldAsync(spec, cancellationToken);
             await CommitAsync(
-                new InferenceJobState { Spec = spec },
+                new InferenceJobState
+                {
+                    Spec = spec,
+                    Notes = spec.Increment is { } increment
+                        ? new() { Increment = increment.Note }
+                        : null,
+                },
                 new WorkStateMachine { SubmittedAt = Now }
             );
         }

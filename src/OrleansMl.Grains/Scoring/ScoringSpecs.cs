@@ -65,7 +65,9 @@ internal static class ScoringSpecs
             throw new InvalidInputException(
                 $"job '{id}': 'chunkRows' must be from 1 to {MaxChunkRows}, got {spec.ChunkRows}."
             );
-        if (spec.Rows < 1)
+        if (spec is { Increment: not null, Output: null })
+            throw new InvalidInputException($"job '{id}': 'rows: new' needs an 'output' dataset.");
+        if (spec.Rows < (spec.Increment is null ? 1 : 0))
             throw new InvalidInputException($"job '{id}': the input has no rows.");
         if (spec.Rows > (long)spec.ChunkRows * maxChunks)
             throw new InvalidInputException(

@@ -1,13 +1,10 @@
 using Microsoft.Extensions.Options;
-using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
-using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
@@ -21,6 +18,7 @@ internal sealed class ScoringWork(
     IGrainFactory grains,
     ILocalArtifacts artifacts,
     DatasetScoring datasets,
+    ScoringShards shards,
     RequestScoring requests,
     BulkCompute compute,
     ScoreDelivery delivery,
@@ -43,97 +41,50 @@ internal sealed class ScoringWork(
         projects.Require(job.Id, ResourceUses.Of(job.Spec));
 
         var report = new ChunkReporter(grains, projects, delivery, work, time, stop);
-        var batchRows = options.Value.BatchRows;
-
-        JobResult result;
-        if (job.Spec.Dataset is not { } dataset)
-            result = await requests.RunAsync(
+        var result = job.Spec.Dataset is { } dataset
+            ? await ScoreDatasetAsync(work, dataset, report, stop)
+            : await requests.RunAsync(
                 job,
                 await signatures.GetAsync(job.Spec.Model, stop),
-                batchRows,
+                options.Value.BatchRows,
                 report,
                 stop
             );
-        else
-        {
-            var manifest =
-                await grains
-                    .GetGrain<IDatasetGrain>(dataset.Name)
-                    .GetVersionAsync(dataset.Version, stop)
-                ?? throw new NotFoundException($"Dataset version {dataset} was not found.");
-            // Every attempt joins the same versions at the same time, so that a resumed job does not mix values.
-            var rows = RowSource.Of(manifest) with
-            {
-                FeatureSources = job.Spec.FeatureSources,
-                Now = job.SubmittedAt,
-                AllowsOrder = true,
-                Kept = job.Spec.PredictionIds
-                    ? KeptColumns.Of(
-                        (
-                            await grains
-                                .GetGrain<IModelServingGrain>(job.Spec.Model.Name)
-                                .GetAsync(stop)
-                        )
-                            .Policy
-                            .Retraining
-                    )
-                    : [],
-            };
-            using var inputs = await signatures.OfRowsAsync(job.Spec.Model, rows, stop);
-            if (job.Spec.WriteTo is { } destination)
-                await delivery.CheckAsync(
-                    job.Id,
-                    destination,
-                    ScoringPlan
-                        .Of(inputs, job.Spec.Keep, job.Spec.Prefix, job.Spec.PredictionIds)
-                        .Schema,
-                    stop
-                );
-
-            var training = await GrainRetry.CallAsync(
-                () => TrainingDatasets.FindAsync(models, grains, artifacts, job.Spec.Model, stop),
-                time,
-                stop
-            );
-
-            if (await TakesLargeCallsAsync(job.Spec, stop))
-                batchRows *= LightJobs.BatchFactor;
-
-            await using var slot = await compute.LoadAsync(work, [job.Spec.Model], stop);
-            result = await datasets
-                .OnSlot(slot)
-                .RunAsync(
-                    job,
-                    manifest,
-                    inputs,
-                    training is { Policy: null } ? training.Schema : [],
-                    batchRows,
-                    report,
-                    stop
-                );
-        }
-
         return new ScoringStep { Result = result.Result, Dataset = result.Dataset };
     }
 
-    // Prediction IDs, monitoring and limits work call by call, so larger calls would change their results.
-    private async Task<bool> TakesLargeCallsAsync(
-        InferenceJobSpec spec,
-        CancellationToken cancellationToken
+    private async Task<JobResult> ScoreDatasetAsync(
+        WorkContext<InferenceJobSnapshot, ScoringStep> work,
+        DatasetVersionId dataset,
+        ChunkReporter report,
+        CancellationToken stop
     )
     {
-        if (
-            spec.PredictionIds
-            || !await compute.IsLightJobAsync(spec.Model, spec.Rows, cancellationToken)
-        )
-            return false;
-
-        var serving = await GrainRetry.CallAsync(
-            async () => await models.GetPolicyAsync(spec.Model.Name, cancellationToken),
+        var job = work.Document;
+        var manifest = await shards.ReadAsync(dataset, stop);
+        var earlier = job.Spec.Increment?.AppendTo is { } version
+            ? await shards.ReadAsync(new(job.Spec.Output!, version), stop)
+            : null;
+        var training = await GrainRetry.CallAsync(
+            () => TrainingDatasets.FindAsync(models, grains, artifacts, job.Spec.Model, stop),
             time,
-            cancellationToken
+            stop
         );
-        return serving.Policy is { Watch: null, Limits: null };
+
+        await using var slot = await compute.LoadAsync(work, [job.Spec.Model], stop);
+        using var scorer = await shards.OpenAsync(job, manifest, slot, stop);
+        if (job.Spec.WriteTo is { } destination)
+            await delivery.CheckAsync(job.Id, destination, scorer.Plan.Schema, stop);
+
+        return await datasets.RunAsync(
+            job,
+            manifest,
+            earlier,
+            scorer,
+            training is { Policy: null } ? training.Schema : [],
+            report,
+            stop
+        );
     }
 
     private sealed class ChunkReporter(

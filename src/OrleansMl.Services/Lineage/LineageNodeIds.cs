@@ -170,6 +170,9 @@ public static class LineageNodeIds
             job.Output ?? "",
             .. job.Keep,
             .. job.PredictionIds ? ["with prediction IDs"] : Array.Empty<string>(),
+            .. job.Increment is { AppendTo: { } earlier }
+                ? [$"appended to {earlier}"]
+                : Array.Empty<string>(),
             // Release 0.2.0 scored every row with the latest feature values; the marker keeps those results from being reused.
             .. job.FeatureSources?.Prepend("point-in-time") ?? [],
         ]);

@@ -6,6 +6,7 @@ using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Prediction;
+using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Scoring;
 
@@ -14,8 +15,6 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
 {
     private const int MaxAttempts = 8;
 
-    // Exceeds any model's number of priority levels and so maps to the lowest. Online requests go first.
-    private const int LowestPriority = 100;
     private static readonly TimeSpan InitialRetryDelay = TimeSpan.FromMilliseconds(200);
 
     // All pauses together are much shorter, so a version that is unavailable for longer is not retried.
@@ -214,7 +213,7 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
                         Inputs = inputs,
                         Parameters = new InferenceParameters
                         {
-                            Priority = LowestPriority,
+                            Priority = ShardLanes.BulkPriority,
                             Explain = Explain,
                         },
                     },

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Tensors;
@@ -14,7 +15,8 @@ namespace OrleansMl.Services.Scoring;
 public sealed class ScoringPlanner(
     IModelSource models,
     ModelSignatures signatures,
-    BulkCompute compute
+    BulkCompute compute,
+    IClusterUpgrade? upgrade = null
 )
 {
     public const int DefaultChunkRows = 8_192;
@@ -73,6 +75,13 @@ public sealed class ScoringPlanner(
             throw new InvalidInputException(
                 $"Dataset {manifest.Id} has no rows{(request.Split is null ? "" : $" in the split '{request.Split}'")}."
             );
+
+        var increment = request.NewRows
+            ? known?.Spec.Increment
+                ?? await FindIncrementAsync(grains, request, manifest, plan, cancellationToken)
+            : null;
+        if (increment is not null)
+            rows = ScoringIncrements.CountRows(manifest, increment.After);
         if (request.PredictionIds && known is null)
             await RequireJoinableAsync(model, rows, cancellationToken);
 
@@ -102,11 +111,17 @@ public sealed class ScoringPlanner(
             Prefix = request.Prefix,
             PredictionIds = request.PredictionIds,
             Output = request.Output,
+            Increment = increment,
             ChunkRows =
                 request.ChunkRows
                 // A resubmission keeps the chunks that an earlier release chose.
                 ?? (isLight ? known?.Spec.ChunkRows : null)
-                ?? (int)Math.Clamp(manifest.Rows / AimedChunks, fitting, 1_000_000),
+                ?? (int)
+                    Math.Clamp(
+                        (increment is null ? manifest.Rows : rows) / AimedChunks,
+                        fitting,
+                        1_000_000
+                    ),
             KeepFor = request.KeepFor,
             Rows = rows,
             SubmittedBy = by,
@@ -139,6 +154,24 @@ public sealed class ScoringPlanner(
                 ?? throw new NotFoundException($"Model '{model}' was not found."),
             reference
         );
+    }
+
+    private async Task<ScoringIncrement> FindIncrementAsync(
+        IGrainFactory grains,
+        BatchAsk request,
+        DatasetManifest rows,
+        ScoringPlan plan,
+        CancellationToken cancellationToken
+    )
+    {
+        ScoringIncrements.Check(
+            request,
+            upgrade is not null && await upgrade.IsOpenAsync(cancellationToken)
+        );
+        var scores = await grains
+            .GetGrain<IDatasetGrain>(request.Output!)
+            .GetVersionAsync(version: null, cancellationToken);
+        return ScoringIncrements.Find(request.Model, rows, plan.Schema, scores);
     }
 
     private async Task RequireJoinableAsync(

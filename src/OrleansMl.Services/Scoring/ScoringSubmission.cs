@@ -8,6 +8,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Serving.Routing;
 using static System.FormattableString;
@@ -67,8 +68,13 @@ public sealed class ScoringSubmission(
         if (!ScoringDocument.TryParse(text, out var document, out var errors))
             throw DocumentError.ToException("job", errors);
 
-        // The destination may have changed since the earlier job wrote to it, and its IDs may have expired.
-        if (document.WriteTo is not null || document.PredictionIds)
+        // The destination or the output may have changed since the earlier job wrote to it, and its IDs may have expired.
+        if (
+            document
+            is { WriteTo: not null }
+                or { PredictionIds: true }
+                or { Rows: TrainingRowScope.New }
+        )
             return null;
 
         var spec = await planner.PlanAsync(

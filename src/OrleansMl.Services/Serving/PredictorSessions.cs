@@ -13,6 +13,7 @@ using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving.Acceleration;
 using OrleansMl.Services.Serving.Batching;
 using OrleansMl.Services.Serving.Routing;
+using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Serving;
 
@@ -29,6 +30,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable, 
     private readonly ServingGpus _gpus;
     private readonly ModelRoutes _routes;
     private readonly ServingCounters _counters;
+    private readonly ShardLanes _lanes;
     private readonly PredictorOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -50,6 +52,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable, 
         ModelRoutes routes,
         ServingCounters counters,
         InferenceThreads threads,
+        ShardLanes lanes,
         IOptions<SiloMetadata> metadata,
         IOptions<PredictorOptions> options,
         TimeProvider time,
@@ -60,6 +63,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable, 
         _gpus = gpus;
         _routes = routes;
         _counters = counters;
+        _lanes = lanes;
         _options = options.Value;
         _shared = new(_options.MemoryFactor);
         _time = time;
@@ -97,6 +101,9 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable, 
             var inputs = TensorValidation.Check(version, model.Signature, request);
             var started = _time.GetTimestamp();
             RefreshPolicyIfStale(model, started);
+
+            if (request.Parameters?.Priority != ShardLanes.BulkPriority)
+                _lanes.NotePrediction();
 
             var requested = request.Outputs ?? [];
             var result = await model.Batcher.RunAsync(

@@ -16,6 +16,7 @@ public sealed class WorkContext<TDocument, TResult>
     private readonly IWorkLink _link;
     private readonly TimeProvider _time;
     private readonly CancellationToken _stop;
+    private readonly TimeLeft _timeLeft;
     private long _reportedAt;
 
     internal WorkContext(
@@ -28,6 +29,7 @@ public sealed class WorkContext<TDocument, TResult>
     {
         _link = link;
         _time = time;
+        _timeLeft = new(time);
         _stop = stop;
         Id = start.Id;
         Attempt = start.Attempt;
@@ -91,7 +93,7 @@ public sealed class WorkContext<TDocument, TResult>
             return;
         _reportedAt = _time.GetTimestamp();
         await _link.ReportAsync(
-            progress,
+            _timeLeft.AddTo(progress),
             checkpoint is null ? null : JsonSerializer.Serialize(checkpoint, ContractsJson.Options),
             _stop
         );

@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
@@ -262,29 +263,36 @@ public sealed class DatasetScoringTests : IDisposable
         return Import.Commit(result);
     }
 
-    private Task<JobResult> RunAsync(
+    private async Task<JobResult> RunAsync(
         InferenceJobSnapshot job,
         DatasetManifest manifest,
         Report report,
         ModelSignature? signature = null,
         IReadOnlyList<DatasetColumn>? training = null
-    ) =>
-        new DatasetScoring(
+    )
+    {
+        using var scorer = new ChunkScorer(
             new ScoringCalls(_model.Models, TimeProvider.System),
             new DatasetShards(
                 _import.Artifacts,
                 Microsoft.Extensions.Options.Options.Create(_import.Options)
             ),
-            _import.Artifacts
-        ).RunAsync(
+            _import.Artifacts,
+            job,
+            new RowInputs(signature ?? Signature, RowSource.Of(manifest)),
+            await DatasetImages.OpenAsync(_import.Artifacts, manifest, Cancel),
+            50
+        );
+        return await new DatasetScoring(_import.CreateShardJobs()).RunAsync(
             job,
             manifest,
-            new RowInputs(signature ?? Signature, RowSource.Of(manifest)),
+            null,
+            scorer,
             training ?? [],
-            50,
             report,
             Cancel
         );
+    }
 
     private static InferenceJobSnapshot Job(DatasetManifest manifest, string? split, int chunk) =>
         new()

@@ -1,3 +1,4 @@
+using System.ComponentModel.Design;
 using System.IO.Compression;
 using System.Text;
 using Microsoft.Extensions.Options;
@@ -5,7 +6,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Data.Datasets;
+using OrleansMl.Services.Work.Shards;
 using OrleansMl.TestSupport.Artifacts;
+using OrleansMl.TestSupport.Operations;
 
 namespace OrleansMl.Data.Tests.Datasets;
 
@@ -131,4 +134,17 @@ internal sealed class Import : IDisposable
             _ => values.Vectors.AsSpan(row * width, width).ToArray(),
         };
     }
+
+    /// <summary>Runs shards as a silo without peers does.</summary>
+    public ShardJobs CreateShardJobs() =>
+        new(
+            new ShardCache(Artifacts, new MemoryArtifactReferences(new FaultPlan())),
+            new ShardLanes(TimeProvider.System),
+            Artifacts,
+            Microsoft.Extensions.Options.Options.Create(
+                new ShardOptions { MinSharedRows = long.MaxValue }
+            ),
+            new ServiceContainer(),
+            TimeProvider.System
+        );
 }

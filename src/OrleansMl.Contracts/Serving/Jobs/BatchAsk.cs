@@ -81,4 +81,11 @@ public sealed record BatchAsk
     [Id(12)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool PredictionIds { get; init; }
+
+    /// <summary>
+    /// Whether to score only the rows that <see cref="Output"/> has no scores for yet, and to append them to it.
+    /// </summary>
+    [Id(13)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool NewRows { get; init; }
 }

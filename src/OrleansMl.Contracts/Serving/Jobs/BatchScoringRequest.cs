@@ -66,6 +66,12 @@ public sealed record BatchScoringRequest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool PredictionIds { get; init; }
 
+    /// <summary>
+    /// Whether to score only the rows that <see cref="Output"/> has no scores for yet, and to append them to it.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool NewRows { get; init; }
+
     /// <summary>Converts from the equivalent type that earlier releases used.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator BatchScoringRequest?(BatchAsk? value) =>
@@ -86,6 +92,7 @@ public sealed record BatchScoringRequest
                 WriteTo = value.WriteTo,
                 Accelerator = value.Accelerator,
                 PredictionIds = value.PredictionIds,
+                NewRows = value.NewRows,
             };
 
     /// <summary>Converts to the equivalent type that earlier releases used.</summary>
@@ -108,5 +115,6 @@ public sealed record BatchScoringRequest
                 WriteTo = value.WriteTo,
                 Accelerator = value.Accelerator,
                 PredictionIds = value.PredictionIds,
+                NewRows = value.NewRows,
             };
 }

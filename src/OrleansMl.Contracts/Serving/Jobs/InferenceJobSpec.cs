@@ -90,4 +90,9 @@ public sealed record InferenceJobSpec
     [Id(14)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool PredictionIds { get; init; }
+
+    /// <summary>For a job with <c>rows: new</c>, which rows are new; otherwise null.</summary>
+    [Id(15)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ScoringIncrement? Increment { get; init; }
 }

@@ -73,4 +73,9 @@ public sealed record JobNotes
     /// <summary>The note on the first of those values, or null.</summary>
     [Id(52)]
     public string? FirstImplausible { get; init; }
+
+    /// <summary>For a job with <c>rows: new</c>, a sentence about which rows were new.</summary>
+    [Id(53)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Increment { get; init; }
 }

@@ -275,7 +275,7 @@ internal sealed class DatasetErasure(
         )
             return [];
 
-        if (await GetAsync(scored.Input, cancellationToken) is { } input)
+        if (!scored.IsShifted && await GetAsync(scored.Input, cancellationToken) is { } input)
         {
             var (positions, rows) = await shards.LocateAsync(
                 input,

@@ -10,6 +10,9 @@ public interface IShardWork<TJob, TShard, TResult>
     /// <summary>The name under which <see cref="ShardServiceCollectionExtensions.AddShardWork{TWork}"/> registers the work.</summary>
     string Kind { get; }
 
+    /// <summary>Whether this silo takes shards of other silos.</summary>
+    bool Helps => true;
+
     /// <summary>Prepares what all shards need. Each silo calls it at most once per attempt, and only if a shard is not cached.</summary>
     Task<IShardWorker<TShard, TResult>> OpenAsync(TJob job, CancellationToken cancellationToken);
 }

@@ -20,6 +20,9 @@ internal sealed class ShardHelper<TWork, TJob, TShard, TResult>(
         CancellationToken stop
     )
     {
+        if (!work.Helps)
+            return 0;
+
         using var worker = await work.OpenAsync(FromJson<TJob>(job.Job), stop);
         var counts = await Task.WhenAll(
             Enumerable

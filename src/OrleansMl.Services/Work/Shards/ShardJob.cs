@@ -4,10 +4,10 @@ using OrleansMl.Core.Operations;
 namespace OrleansMl.Services.Work.Shards;
 
 /// <summary>The shards of a task, and the rules for running them.</summary>
-/// <param name="TaskId">The task that waits for the results.</param>
+/// <param name="TaskId">The task that waits for the results. Without one, the job stays in this process.</param>
 /// <param name="Job">What all shards share.</param>
 public sealed record ShardJob<TJob, TShard>(
-    string TaskId,
+    string? TaskId,
     TJob Job,
     IReadOnlyList<ShardInput<TShard>> Shards
 )

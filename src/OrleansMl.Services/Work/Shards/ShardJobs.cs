@@ -66,13 +66,24 @@ public sealed class ShardJobs(
             );
     }
 
+    /// <summary>Runs a job whose worker on this silo is already open. The caller disposes the worker.</summary>
+    /// <param name="kind">The work that opens the job on other silos.</param>
+    public IAsyncEnumerable<TResult> RunAsync<TJob, TShard, TResult>(
+        string kind,
+        IShardWorker<TShard, TResult> worker,
+        ShardJob<TJob, TShard> job,
+        CancellationToken cancellationToken
+    )
+        where TResult : class, IShardResult =>
+        RunAsync(new OpenWork<TJob, TShard, TResult>(kind, worker), job, cancellationToken);
+
     // An erasure on a silo of the previous release would miss the cache, and a task's only shard is never resumed.
     private async Task<string?> ChooseCacheAsync<TJob, TShard>(
         string kind,
         ShardJob<TJob, TShard> job,
         CancellationToken cancellationToken
     ) =>
-        job is { Holder: null, Shards.Count: <= 1 }
+        job is { Holder: null } and ({ Shards.Count: <= 1 } or { TaskId: null })
         || (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
             ? null
             : ShardCache.PrefixOf(job.Holder ?? $"{job.TaskType}/{job.TaskId}", kind);
@@ -87,7 +98,12 @@ public sealed class ShardJobs(
     )
     {
         var rows = missing.Sum(index => job.Shards[index].Size) / job.SizePerRow;
-        if (job.Role is null || missing.Count < 2 || rows < options.Value.MinSharedRows)
+        if (
+            job.Role is null
+            || job.TaskId is null
+            || missing.Count < 2
+            || rows < options.Value.MinSharedRows
+        )
             return;
 
         var queues = services.GetRequiredService<SharedQueues>();
@@ -110,4 +126,23 @@ public sealed class ShardJobs(
 
     private static string ToJson<T>(T value) =>
         JsonSerializer.Serialize(value, ContractsJson.Options);
+
+    private sealed class OpenWork<TJob, TShard, TResult>(
+        string kind,
+        IShardWorker<TShard, TResult> worker
+    ) : IShardWork<TJob, TShard, TResult>, IShardWorker<TShard, TResult>
+        where TResult : class, IShardResult
+    {
+        public string Kind => kind;
+
+        public Task<IShardWorker<TShard, TResult>> OpenAsync(
+            TJob job,
+            CancellationToken cancellationToken
+        ) => Task.FromResult<IShardWorker<TShard, TResult>>(this);
+
+        public Task<TResult> RunAsync(TShard shard, CancellationToken cancellationToken) =>
+            worker.RunAsync(shard, cancellationToken);
+
+        public void Dispose() { }
+    }
 }

@@ -6,6 +6,9 @@ namespace OrleansMl.Services.Work.Shards;
 /// </summary>
 public sealed class ShardLanes(TimeProvider time)
 {
+    /// <summary>The priority of the predictions of jobs. It exceeds any model's number of levels and so maps to the lowest.</summary>
+    public const int BulkPriority = 100;
+
     private static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
