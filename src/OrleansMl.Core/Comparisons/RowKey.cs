@@ -7,6 +7,13 @@ namespace OrleansMl.Core.Comparisons;
 /// <summary>A row's values in its dataset's group and time columns; null where it has none.</summary>
 internal readonly record struct RowKey(string? Group, double? Time)
 {
+    /// <summary>Lists the columns that <see cref="Of"/> may read.</summary>
+    public static string?[] ColumnsOf(DatasetManifest dataset, ModelVersionSnapshot version) =>
+        [
+            dataset.Splits.Group ?? version.Evaluations.ElementAtOrDefault(0)?.GroupColumn,
+            dataset.Splits.Time ?? version.Evaluations.ElementAtOrDefault(0)?.TimeColumn,
+        ];
+
     /// <summary>Reads a row's key from the dataset's columns, or else from those of the version's training. Returns null when there are none.</summary>
     public static RowKey? Of(
         DatasetManifest dataset,

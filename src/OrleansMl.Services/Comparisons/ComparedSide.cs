@@ -1,11 +1,9 @@
-using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tensors;
-using OrleansMl.Services.Serving.Prediction;
+using OrleansMl.Services.Comparisons.Shards;
 
 namespace OrleansMl.Services.Comparisons;
 
@@ -17,14 +15,9 @@ internal sealed record ComparedSide(
 ) : IDisposable
 {
     private readonly Dictionary<string, UnknownLabels> _unknownByOutput = [];
-    private long _rejectedRows;
-    private string? _firstRejection;
 
-    /// <summary>How the rows so far got the version's features; null: it uses no feature view.</summary>
-    public FeatureJoinSummary? Features { get; private set; }
-
-    /// <summary>The columns in which missing values were imputed so far; null: there are none.</summary>
-    public IReadOnlyList<ImputedColumn>? Imputed { get; private set; }
+    /// <summary>What was noticed about the rows so far.</summary>
+    public SidePredictions Notes { get; } = new();
 
     /// <summary>The dataset's columns that hold the version's inputs and ground truth.</summary>
     public IEnumerable<string> ColumnNames =>
@@ -33,33 +26,16 @@ internal sealed record ComparedSide(
             .Concat(Outputs.Select(output => output.Truth.Name));
 
     /// <summary>Whether the version has scored any row so far.</summary>
-    public bool HasScored { get; set; }
+    public bool HasScored { get; private set; }
 
     /// <summary>The predictions that replace the served model's on the rows that it has learned; null if there are none.</summary>
     public JudgedRows? Judged { get; init; }
 
-    /// <summary>Whether any of those predictions was used so far.</summary>
-    public bool HasUsedJudged { get; set; }
-
-    /// <summary>Counts imputed cells.</summary>
-    public void CountImputed(IReadOnlyList<CellNote> cells)
-    {
-        if (cells.Count > 0)
-            Imputed = Imputations.Add(Imputed ?? [], cells);
-    }
-
-    /// <summary>Counts rows that the version cannot score.</summary>
-    public void CountRejected(IReadOnlyList<CellNote> rows)
-    {
-        _rejectedRows += rows.Count;
-        _firstRejection ??= rows is [var first, ..] ? first.Text : null;
-    }
-
     /// <summary>Returns a warning about the rows that the version cannot score; null if there are none.</summary>
     public string? DescribeRejected() =>
-        _rejectedRows == 0
+        Notes.RejectedRows == 0
             ? null
-            : $"{Model} cannot score {Plurals.Count(_rejectedRows, "row")}, which the metrics omit. First error: {_firstRejection?.TrimEnd('.')}.";
+            : $"{Model} cannot score {Plurals.Count(Notes.RejectedRows, "row")}, which the metrics omit. First error: {Notes.FirstRejection?.TrimEnd('.')}.";
 
     /// <summary>Counts a true label that matches no class of an output.</summary>
     public void CountUnknown(ComparedOutput output, string label)
@@ -82,12 +58,11 @@ internal sealed record ComparedSide(
             )
             .OfType<string>();
 
-    /// <summary>Joins a batch with the version's features, and counts the rows that are compared.</summary>
+    /// <summary>Joins a batch with the version's features.</summary>
     public async Task<InputBatch> JoinAsync(
         IReadOnlyDictionary<string, ColumnBatch> columns,
         IImageFiles images,
         int count,
-        int[] compared,
         CancellationToken cancellationToken
     )
     {
@@ -96,29 +71,25 @@ internal sealed record ComparedSide(
             count,
             cancellationToken
         );
-        Features = FeatureJoinSummary.Combine(Features, joined.Summarize(compared));
+
         return joined.WithImages(images);
     }
 
     /// <summary>Returns the scored predictions for each output, keyed by row.</summary>
     public Dictionary<int, ScoredPrediction>[] Score(
         Dictionary<string, ColumnBatch> columns,
-        IReadOnlyList<PredictedBatch> parts
+        SidePredictions predictions
     )
     {
-        foreach (var part in parts)
-        {
-            HasScored |= part.Rows.Length > 0;
-            CountImputed(part.Imputed);
-            CountRejected(part.Refused);
-        }
+        HasScored |= predictions.Parts.Count > 0;
+        Notes.AddNotes(predictions);
         return [.. Outputs.Select(ScoreOutput)];
 
         Dictionary<int, ScoredPrediction> ScoreOutput(ComparedOutput output)
         {
             var scored = new Dictionary<int, ScoredPrediction>();
             foreach (
-                var (value, row) in parts.SelectMany(part =>
+                var (value, row) in predictions.Parts.SelectMany(part =>
                     output.Read(part.Outputs).Zip(part.Rows)
                 )
             )

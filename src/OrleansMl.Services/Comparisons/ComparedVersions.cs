@@ -10,6 +10,7 @@ using OrleansMl.Core.Federated;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Comparisons.Forecasts;
+using OrleansMl.Services.Comparisons.Shards;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Scoring;
 
@@ -99,9 +100,9 @@ public sealed class ComparedVersions(
         Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
     ) => new(grains, comparer.WithModel(model), forecasts, artifacts, evaluator) { File = path };
 
-    /// <inheritdoc cref="ModelComparer.OnSlot"/>
-    internal ComparedVersions OnSlot(ISlotModels? slot) =>
-        new(grains, comparer.OnSlot(slot), forecasts, artifacts, evaluator) { File = File };
+    /// <inheritdoc cref="ModelComparer.InTask"/>
+    internal ComparedVersions InTask(ComparisonTask task, ISlotModels? slot = null) =>
+        new(grains, comparer.InTask(task, slot), forecasts, artifacts, evaluator);
 
     /// <summary>Returns whether comparisons score a version's served predictions, and can therefore choose any rows.</summary>
     internal static bool IsScoredByRow(ModelVersionSnapshot model) =>

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Operations;
+using OrleansMl.Services.Comparisons.Shards;
 using OrleansMl.Services.Work;
+using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Comparisons;
 
@@ -13,6 +15,7 @@ internal static class ComparisonServiceCollectionExtensions
     )
     {
         var slots = roles.Contains(SiloRoles.Serve) ? 4 : 0;
+        services.AddShardWork<ComparisonShards>(ComparisonShards.Name);
         services.AddWork<EvaluateWork>(
             EvaluateWork.Kind,
             options =>

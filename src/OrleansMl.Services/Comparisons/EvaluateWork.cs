@@ -73,7 +73,7 @@ public sealed class EvaluateWork(
             stop
         );
         var comparison = await versions
-            .OnSlot(slot)
+            .InTask(new(work.Id, progress => work.ReportAsync(progress)), slot)
             .CompareAsync(
                 work.MadeOf,
                 work.Document,

@@ -1,4 +1,4 @@
-using System.Runtime.CompilerServices;
+using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
@@ -7,12 +7,15 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Services.Comparisons.Shards;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
-using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
+using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Comparisons;
 
@@ -23,10 +26,10 @@ public sealed class ModelComparer(
     ModelSignatures signatures,
     ILocalArtifacts artifacts,
     IDatasetShards shards,
-    IRowExpressions expressions
+    IRowExpressions expressions,
+    ShardJobs jobs
 )
 {
-    private const int BatchRows = 1_024;
     private const int MinSampleRows = 30;
 
     private readonly ScoringCalls _calls = calls.WithoutMonitoring();
@@ -34,20 +37,26 @@ public sealed class ModelComparer(
     /// <summary>Whether another model stands in for the version, whose stored predictions then do not apply.</summary>
     private bool ReplacesModel { get; init; }
 
+    /// <summary>Whether the predictions come from a compute slot, which only this silo can reach.</summary>
+    private bool IsOnSlot { get; init; }
+
+    private ComparisonTask? Owner { get; init; }
+
     /// <inheritdoc cref="ScoringCalls.WithModel"/>
     internal ModelComparer WithModel(
         Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
     ) =>
-        new(grains, _calls.WithModel(model), signatures, artifacts, shards, expressions)
+        new(grains, _calls.WithModel(model), signatures, artifacts, shards, expressions, jobs)
         {
             ReplacesModel = true,
         };
 
-    /// <inheritdoc cref="ScoringCalls.OnSlot"/>
-    internal ModelComparer OnSlot(ISlotModels? slot) =>
-        new(grains, _calls.OnSlot(slot), signatures, artifacts, shards, expressions)
+    /// <summary>Returns an instance that works for a task, and runs versions on its compute slot if it has one.</summary>
+    internal ModelComparer InTask(ComparisonTask task, ISlotModels? slot) =>
+        new(grains, _calls.OnSlot(slot), signatures, artifacts, shards, expressions, jobs)
         {
-            ReplacesModel = ReplacesModel,
+            IsOnSlot = slot is not null,
+            Owner = task,
         };
 
     /// <summary>Evaluates a version, and optionally a baseline, on a dataset.</summary>
@@ -94,102 +103,125 @@ public sealed class ModelComparer(
             }
             : comparison;
 
-        Task<ModelComparison> ScoreAsync(ComparedRows rows) =>
-            CompareOnAsync(
-                rows,
-                models,
-                dataset,
+        Task<ModelComparison> ScoreAsync(ComparedRows rows)
+        {
+            var job = new ComparisonJob(
+                [.. models.Select(each => each.Id)],
+                dataset.Id,
                 featureSources,
-                document,
-                report,
-                cancellationToken
+                document.Split,
+                document is PromoteDocument,
+                IsFallback: !ReferenceEquals(rows, chosen)
             );
+            return CompareOnAsync(job, rows, models, dataset, document, report, cancellationToken);
+        }
 
         static bool IsEmpty(ModelComparison scores) =>
             scores.Unanswered == 0 && scores.Slices.All(slice => slice.Rows == 0);
     }
 
+    /// <summary>Prepares the predictions for the chosen rows on this silo.</summary>
+    internal async Task<RangePredictor> OpenAsync(
+        ComparisonJob job,
+        ModelVersionSnapshot[] models,
+        DatasetManifest dataset,
+        ComparedRows chosen,
+        CancellationToken cancellationToken
+    )
+    {
+        var sides = await SidesAsync(
+            models,
+            dataset,
+            job.FeatureSources,
+            chosen,
+            cancellationToken
+        );
+        try
+        {
+            var images = await DatasetImages.OpenAsync(artifacts, dataset, cancellationToken);
+            var weakLabels = job.Split == "test" ? FindWeakLabels(dataset, sides[0]) : [];
+            return new(_calls, shards, artifacts, dataset, chosen, sides, images, weakLabels);
+        }
+        catch
+        {
+            sides.ForEach(side => side.Dispose());
+            throw;
+        }
+    }
+
+    private static IReadOnlyList<ProbabilisticLabels> FindWeakLabels(
+        DatasetManifest dataset,
+        ComparedSide side
+    ) => ProbabilisticLabels.FindAll(dataset, side.Outputs.Select(output => output.Truth.Name));
+
     private async Task<ModelComparison> CompareOnAsync(
+        ComparisonJob job,
         ComparedRows chosen,
         ModelVersionSnapshot[] models,
         DatasetManifest dataset,
-        IReadOnlyList<string> featureSources,
         EvaluateDocument document,
         Func<long, Task> report,
         CancellationToken cancellationToken
     )
     {
         var model = models[0];
-        var sides = await SidesAsync(models, dataset, featureSources, chosen, cancellationToken);
-        using var first = sides[0];
-        using var second = sides.ElementAtOrDefault(1);
+        using var predictor = await OpenAsync(job, models, dataset, chosen, cancellationToken);
         using var program = PrepareSlices(document, dataset);
-        var outputs = sides[0].Outputs;
-        OutputComparisonAccumulator[] tallies =
-        [
-            .. outputs.Select(_ => new OutputComparisonAccumulator([.. document.Slices.Keys])),
-        ];
+        var sides = predictor.Sides;
+        var first = sides[0];
+        var second = sides.ElementAtOrDefault(1);
 
-        var weakLabels = ProbabilisticLabels.FindAll(
+        var weakLabels = FindWeakLabels(dataset, first);
+        var tally = new ComparisonTally(
+            shards,
+            model,
             dataset,
-            outputs.Select(output => output.Truth.Name)
+            sides,
+            program,
+            [.. document.Slices.Keys]
         );
-        var done = 0L;
-        var unanswered = 0L;
-        var withoutTruth = 0L;
-        using var images = await DatasetImages.OpenAsync(artifacts, dataset, cancellationToken);
+
+        var ranges = ComparisonRanges.Of(models, dataset, chosen);
+        var key = JsonSerializer.Serialize(job, ContractsJson.Options);
+        var shardJob = new ShardJob<ComparisonJob, FileRange>(
+            Owner?.Id,
+            job,
+            ranges.ConvertAll(range => new ShardInput<FileRange>(
+                range,
+                $"{key} {dataset.ErasedAt:O} {range}",
+                range.Rows
+            ))
+        )
+        {
+            Report = Owner?.Report,
+            Role = IsOnSlot ? null : SiloRoles.Serve,
+            MaxConcurrency = 1,
+        };
+        var next = 0;
         await foreach (
-            var (batch, start, columns, parts) in ReadAsync(
-                dataset,
-                program,
-                chosen,
+            var predicted in jobs.RunAsync(
+                ComparisonShards.Name,
+                predictor,
+                shardJob,
                 cancellationToken
             )
         )
         {
-            var wanted = chosen.Select(batch, start);
-            foreach (var labels in document.Split == "test" ? weakLabels : [])
-                wanted = [.. wanted.Where(row => labels.IsScored(columns[labels.Source], row))];
-            withoutTruth += wanted.Count(row =>
-                !outputs.Any(output => output.HasTruth(columns[output.Truth.Name], row))
-            );
+            var range = ranges[next++];
+            if (predicted.Rows.Length == 0)
+                continue;
 
-            List<InputBatch> joined = [];
-            foreach (var side in sides)
-                joined.Add(
-                    await side.JoinAsync(columns, images, batch.Rows, wanted, cancellationToken)
-                );
-            var scored = _calls.OverlapAsync(
-                SplitForAll(joined, wanted),
-                async rows =>
-                    (rows, await PredictAsync(sides, joined, start, rows, cancellationToken)),
-                () => sides.TrueForAll(side => side.HasScored)
+            using var file = await artifacts.AcquireAsync(range.File, cancellationToken);
+            var done = await ScoringCalls.OffPoolAsync(
+                () => tally.Add(file.Path, range, predicted),
+                cancellationToken
             );
-            await foreach (var (rows, predicted) in scored)
-            {
-                var predictions = sides
-                    .Zip(predicted, (side, each) => side.Score(columns, each))
-                    .ToList();
-                unanswered += rows.Count(row =>
-                    !Add(tallies, predictions, parts, row, RowKey.Of(dataset, model, columns, row))
-                );
-                done += rows.Length;
+            if (Owner?.Report is null)
                 await report(done);
-            }
         }
-        var scores = tallies
-            .SelectMany(
-                (tally, i) =>
-                    tally
-                        .ToScores()
-                        .Select(score =>
-                            score with
-                            {
-                                Output = outputs.Count > 1 ? outputs[i].Name : null,
-                            }
-                        )
-            )
-            .ToList();
+
+        var unanswered = tally.Unanswered;
+        var scores = tally.ToScores();
         foreach (var whole in scores.DistinctBy(score => score.Output))
         {
             RequireFit(sides[0], whole.Metrics, whole.Rows);
@@ -205,20 +237,20 @@ public sealed class ModelComparer(
 
         List<ModelVersionId> judged =
         [
-            .. sides.Where(side => side.HasUsedJudged).Select(side => side.Model),
+            .. sides.Where(side => side.Notes.HasUsedJudged).Select(side => side.Model),
         ];
         return new ModelComparison
         {
             Model = model.Id,
-            Features = first.Features,
-            AgainstFeatures = second?.Features,
-            Imputed = first.Imputed,
-            AgainstImputed = second?.Imputed,
+            Features = first.Notes.Features,
+            AgainstFeatures = second?.Notes.Features,
+            Imputed = first.Notes.Imputed,
+            AgainstImputed = second?.Notes.Imputed,
             Dataset = dataset.Id,
             RowNote = chosen.Describe(judged),
             JudgedFits = judged.Count > 0 ? judged : null,
             Unanswered = unanswered,
-            WithoutTruth = withoutTruth,
+            WithoutTruth = tally.WithoutTruth,
             Warnings = warnings.Count > 0 ? warnings : null,
             Slices = scores,
             HasFunctionLabels = weakLabels.Any(labels =>
@@ -282,7 +314,7 @@ public sealed class ModelComparer(
         document.Slices.Count == 0
             ? null
             : expressions.Prepare(
-                SliceColumns(dataset),
+                ComparisonTally.SliceColumns(dataset),
                 [
                     .. document.Slices.Select(slice => new RowExpression(
                         slice.Key,
@@ -302,22 +334,25 @@ public sealed class ModelComparer(
     {
         using var program = PrepareSlices(document, dataset);
         List<(string?[], RowKey?)> rows = [];
-        await foreach (
-            var (batch, _, columns, parts) in ReadAsync(
-                dataset,
-                program,
-                chosen: null,
-                cancellationToken
-            )
-        )
+        var read = ComparisonTally.SliceColumns(dataset);
+        foreach (var shard in dataset.Shards)
         {
-            foreach (var row in batch.RowsOf(document.Split == "all" ? null : document.Split))
-                rows.Add(
-                    (
-                        [.. (parts ?? []).Select(part => part.Texts![row])],
-                        RowKey.Of(dataset, model, columns, row)
-                    )
-                );
+            using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
+            using var batches = shards.ReadRows(file.Path, read, 0, long.MaxValue).GetEnumerator();
+            while (await ScoringCalls.OffPoolAsync(batches.MoveNext, cancellationToken))
+            {
+                var batch = batches.Current;
+                var columns = read.Zip(batch.Columns)
+                    .ToDictionary(pair => pair.First.Name, pair => pair.Second);
+                var parts = program?.Run(batch.Columns, batch.Rows) ?? [];
+                foreach (var row in batch.RowsOf(document.Split == "all" ? null : document.Split))
+                    rows.Add(
+                        (
+                            [.. parts.Select(part => part.Texts![row])],
+                            RowKey.Of(dataset, model, columns, row)
+                        )
+                    );
+            }
         }
 
         return rows;
@@ -336,54 +371,6 @@ public sealed class ModelComparer(
             );
     }
 
-    private async IAsyncEnumerable<(
-        DatasetBatch Batch,
-        long Start,
-        Dictionary<string, ColumnBatch> Columns,
-        IReadOnlyList<ColumnBatch>? Slices
-    )> ReadAsync(
-        DatasetManifest dataset,
-        IRowProgram? slices,
-        ComparedRows? chosen,
-        [EnumeratorCancellation] CancellationToken cancellationToken
-    )
-    {
-        var single = SliceColumns(dataset);
-        var end = 0L;
-        foreach (var shard in dataset.Shards)
-        {
-            var start = end;
-            end += shard.Rows;
-            if (chosen?.MayInclude(shard, start) == false)
-                continue;
-
-            using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
-            using var batches = shards
-                .ReadRows(file.Path, dataset.Schema, 0, long.MaxValue)
-                .GetEnumerator();
-            while (await ScoringCalls.OffPoolAsync(batches.MoveNext, cancellationToken))
-            {
-                var batch = batches.Current;
-                var columns = dataset
-                    .Schema.Zip(batch.Columns)
-                    .ToDictionary(pair => pair.First.Name, pair => pair.Second);
-                yield return (
-                    batch,
-                    start,
-                    columns,
-                    slices?.Run([.. single.Select(column => columns[column.Name])], batch.Rows)
-                );
-                start += batch.Rows;
-            }
-        }
-    }
-
-    private static IEnumerable<int[]> SplitForAll(List<InputBatch> sides, int[] rows) =>
-        sides[0].Split(rows, BatchRows).SelectMany(part => sides[^1].Split(part, BatchRows));
-
-    private static List<DatasetColumn> SliceColumns(DatasetManifest dataset) =>
-        [.. dataset.Schema.Where(column => FeatureColumns.Holds(column.Kind))];
-
     /// <summary>Rejects a version that is never correct: its labels do not match the data's, so any model would beat it.</summary>
     private static void RequireFit(
         ComparedSide side,
@@ -399,31 +386,6 @@ public sealed class ModelComparer(
             throw new InvalidInputException(
                 $"{side.Model} misclassified all {rows} rows. {side.DescribeUnknownLabels().FirstOrDefault("Check that the model's class labels match those in the data.")} You can set the model's labels with 'oml model import --labels'."
             );
-    }
-
-    /// <summary>Counts a row for each output that all versions predicted. Returns false if only the baseline predicted an output.</summary>
-    private static bool Add(
-        OutputComparisonAccumulator[] tallies,
-        List<Dictionary<int, ScoredPrediction>[]> predictions,
-        IReadOnlyList<ColumnBatch>? parts,
-        int row,
-        RowKey? key
-    )
-    {
-        var isAnswered = true;
-        for (var i = 0; i < tallies.Length; i++)
-        {
-            ScoredPrediction? beside =
-                predictions.Count > 1 && predictions[1][i].TryGetValue(row, out var other)
-                    ? other
-                    : null;
-            if (!predictions[0][i].TryGetValue(row, out var prediction))
-                isAnswered &= beside is null;
-            else if (predictions.Count == 1 || beside is not null)
-                tallies[i]
-                    .Add(prediction with { Key = key }, beside, slice => parts![slice].Texts![row]);
-        }
-        return isAnswered;
     }
 
     /// <summary>Prepares each version with the outputs common to all, in the same order.</summary>
@@ -446,36 +408,5 @@ public sealed class ModelComparer(
             );
         }
         return sides;
-    }
-
-    /// <summary>Returns each version's predictions for the same rows of a batch that begins at a position.</summary>
-    private async Task<List<List<PredictedBatch>>> PredictAsync(
-        List<ComparedSide> sides,
-        List<InputBatch> joined,
-        long start,
-        int[] positions,
-        CancellationToken cancellationToken
-    )
-    {
-        List<List<PredictedBatch>> predicted = [];
-        foreach (var (side, inputs) in sides.Zip(joined))
-        {
-            var byJudged = positions.ToLookup(row => side.Judged?.Contains(start + row) == true);
-            List<PredictedBatch> parts = [];
-            if (byJudged.Contains(true))
-            {
-                side.HasUsedJudged = true;
-                parts.Add(side.Judged!.Take(start, [.. byJudged[true]]));
-            }
-            if (byJudged.Contains(false))
-            {
-                var rows = await inputs.ReadAsync([.. byJudged[false]], cancellationToken);
-                parts.Add(
-                    await _calls.ScoreAsync(side.Model, rows, side.HasScored, cancellationToken)
-                );
-            }
-            predicted.Add(parts);
-        }
-        return predicted;
     }
 }

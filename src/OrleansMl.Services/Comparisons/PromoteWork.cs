@@ -215,7 +215,8 @@ public sealed class PromoteWork(
             };
 
         var (blocks, change) = await CheckCallersAsync(id, request.Alias, stop);
-        var check = await _comparisons.CheckAsync(
+        var comparisons = new PromotionComparisons(grains, versions.InTask(new(work.Id)), upgrade);
+        var check = await comparisons.CheckAsync(
             things,
             request,
             rows => work.ReportAsync(rows, unit: "rows"),

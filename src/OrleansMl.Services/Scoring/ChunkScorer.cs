@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
-using OrleansMl.Core.Datasets.Parts;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Prediction;
@@ -82,7 +82,7 @@ public sealed class ChunkScorer(
     }
 
     private async Task<(List<DatasetBatch> Scored, JobNotes? Notes)> ScoreAsync(
-        ShardRange range,
+        FileRange range,
         CancellationToken cancellationToken
     )
     {

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Parts;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Validation;
@@ -109,8 +110,11 @@ public sealed class DatasetScoring(ShardJobs jobs)
                 Chunks = [],
             },
             [
-                .. ShardRange
-                    .Of(manifest, job.Spec.ChunkRows, job.Spec.Increment?.After ?? 0)
+                .. FileRange
+                    .Divide(
+                        ScoringIncrements.RangesOf(manifest, job.Spec.Increment?.After ?? 0),
+                        job.Spec.ChunkRows
+                    )
                     .Select(
                         (rows, index) =>
                             new ShardInput<ScoringChunk>(

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
-using OrleansMl.Core.Datasets.Parts;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Scoring;
@@ -30,7 +30,11 @@ internal static class ScoringIncrements
     }
 
     public static long CountRows(DatasetManifest rows, int after) =>
-        ShardRange.Of(rows, int.MaxValue, after).Sum(range => range.Rows);
+        RangesOf(rows, after).Sum(range => range.Rows);
+
+    /// <summary>Returns the rows that were added after a version, or with 0 all rows.</summary>
+    public static IReadOnlyList<ShardRange> RangesOf(DatasetManifest rows, int after) =>
+        after == 0 ? rows.Shards.GetRanges() : rows.AddedAfter(after);
 
     /// <param name="schema">The columns of the job's result.</param>
     /// <param name="scores">The output's latest version, if any.</param>

@@ -1,0 +1,117 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Features;
+
+namespace OrleansMl.Services.Comparisons.Shards;
+
+/// <summary>Compares predictions with the ground truth in row order, so that the scores do not depend on who predicted them. Not thread-safe.</summary>
+/// <param name="program">Computes the slices; null if there are none.</param>
+internal sealed class ComparisonTally(
+    IDatasetShards shards,
+    ModelVersionSnapshot model,
+    DatasetManifest dataset,
+    List<ComparedSide> sides,
+    IRowProgram? program,
+    IReadOnlyList<string> slices
+)
+{
+    private readonly OutputComparisonAccumulator[] _tallies =
+    [
+        .. sides[0].Outputs.Select(_ => new OutputComparisonAccumulator(slices)),
+    ];
+
+    private long _rows;
+
+    /// <summary>The rows that only the baseline predicted.</summary>
+    public long Unanswered { get; private set; }
+
+    public long WithoutTruth { get; private set; }
+
+    /// <summary>Returns the columns that slices can refer to.</summary>
+    public static List<DatasetColumn> SliceColumns(DatasetManifest dataset) =>
+        [.. dataset.Schema.Where(column => FeatureColumns.Holds(column.Kind))];
+
+    /// <summary>Adds a range's rows, and returns the number of all rows so far. Blocks.</summary>
+    public long Add(string path, FileRange range, RangePredictions predicted)
+    {
+        var columns = Read(path, range);
+        var parts = program?.Run(
+            [.. SliceColumns(dataset).Select(column => columns[column.Name])],
+            (int)range.Rows
+        );
+        var predictions = sides
+            .Zip(predicted.Sides, (side, each) => side.Score(columns, each))
+            .ToList();
+        var outputs = sides[0].Outputs;
+        foreach (var row in predicted.Rows)
+        {
+            if (!outputs.Any(output => output.HasTruth(columns[output.Truth.Name], row)))
+                WithoutTruth++;
+            if (!Add(_tallies, predictions, parts, row, RowKey.Of(dataset, model, columns, row)))
+                Unanswered++;
+        }
+        return _rows += predicted.Rows.Length;
+    }
+
+    public List<SliceScore> ToScores() =>
+        [
+            .. from output in _tallies.Zip(sides[0].Outputs)
+            from score in output.First.ToScores()
+            select score with
+            {
+                Output = _tallies.Length > 1 ? output.Second.Name : null,
+            },
+        ];
+
+    private Dictionary<string, ColumnBatch> Read(string path, FileRange range)
+    {
+        HashSet<string?> names =
+        [
+            .. RowKey.ColumnsOf(dataset, model),
+            .. sides
+                .SelectMany(side => side.Outputs)
+                .SelectMany(output => new[] { output.Truth.Name, output.QueryColumn }),
+        ];
+        List<DatasetColumn> read =
+        [
+            .. dataset.Schema.Where(column =>
+                names.Contains(column.Name)
+                || (program is not null && FeatureColumns.Holds(column.Kind))
+            ),
+        ];
+        var batches = shards.ReadRows(path, read, range.Skip, range.Rows).ToList();
+        return read.Index()
+            .ToDictionary(
+                column => column.Item.Name,
+                column => ColumnBatch.Join(batches.ConvertAll(batch => batch.Columns[column.Index]))
+            );
+    }
+
+    /// <summary>Counts a row for each output that all versions predicted. Returns false if only the baseline predicted an output.</summary>
+    private static bool Add(
+        OutputComparisonAccumulator[] tallies,
+        List<Dictionary<int, ScoredPrediction>[]> predictions,
+        IReadOnlyList<ColumnBatch>? parts,
+        int row,
+        RowKey? key
+    )
+    {
+        var isAnswered = true;
+        for (var i = 0; i < tallies.Length; i++)
+        {
+            ScoredPrediction? beside =
+                predictions.Count > 1 && predictions[1][i].TryGetValue(row, out var other)
+                    ? other
+                    : null;
+            if (!predictions[0][i].TryGetValue(row, out var prediction))
+                isAnswered &= beside is null;
+            else if (predictions.Count == 1 || beside is not null)
+                tallies[i]
+                    .Add(prediction with { Key = key }, beside, slice => parts![slice].Texts![row]);
+        }
+        return isAnswered;
+    }
+}
