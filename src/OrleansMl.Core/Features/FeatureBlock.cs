@@ -1,5 +1,8 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+using System.Text;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Features.Corrections;
 
@@ -14,8 +17,9 @@ public readonly ref struct FeatureBlock
 {
     internal const int HeaderSize = 4 * sizeof(int);
 
-    /// <summary>The place in the header of the offset of the section with corrections, which is 0 without one.</summary>
-    internal const int CorrectionsOffsetAt = 3 * sizeof(int);
+    // The place in the header of the offset of the section with corrections, which is 0 without one.
+    private const int CorrectionsOffsetAt = 3 * sizeof(int);
+    private const int MaxSize = int.MaxValue / 2;
 
     private readonly ReadOnlySpan<byte> _bytes;
     private readonly FeatureLayout _layout;
@@ -108,8 +112,20 @@ public readonly ref struct FeatureBlock
     /// <summary>Checks whether an event was available at a time and not yet replaced.</summary>
     public bool IsCurrent(int index, long at) => KnownOf(index) <= at && at < ReplacedAt(index);
 
-    /// <summary>The retractions that the block keeps, <see cref="KeyRevisions.RetractionSize"/> bytes each.</summary>
-    internal ReadOnlySpan<byte> Retractions =>
+    /// <summary>The number of retractions that the block keeps.</summary>
+    internal int RetractionCount => Retractions.Length / KeyRevisions.RetractionSize;
+
+    internal (long Time, long Known, UInt128 Id) RetractionAt(int index)
+    {
+        var bytes = Retractions[(index * KeyRevisions.RetractionSize)..];
+        return (
+            BinaryPrimitives.ReadInt64LittleEndian(bytes),
+            BinaryPrimitives.ReadInt64LittleEndian(bytes[sizeof(long)..]),
+            BinaryPrimitives.ReadUInt128LittleEndian(bytes[(2 * sizeof(long))..])
+        );
+    }
+
+    private ReadOnlySpan<byte> Retractions =>
         Ids.IsEmpty ? default : Ids[(Count * EventRevision.IdSize)..];
 
     private ReadOnlySpan<byte> Ids =>
@@ -170,6 +186,85 @@ public readonly ref struct FeatureBlock
         }
         target.Advance(copy.Length);
     }
+
+    /// <summary>Returns the bytes of consecutive events, whose strings remain in this block.</summary>
+    internal ReadOnlySpan<byte> EventsOf(int start, int end) =>
+        _bytes.Slice(_events + (start * _layout.EventSize), (end - start) * _layout.EventSize);
+
+    /// <summary>Passes on the events and retractions as <see cref="FeatureEventWriter"/> wrote them.</summary>
+    /// <param name="layout">The view's layout, because that of a file lacks the correction rule.</param>
+    internal void CopyTo(FeatureLayout layout, SourceRowConverter.EventCallback take)
+    {
+        var content = new ArrayBufferWriter<byte>();
+        for (var i = 0; i < Count; i++)
+        {
+            content.ResetWrittenCount();
+            CopyEvent(i, content);
+            if (layout.RevisionSize > 0)
+            {
+                var revision = new EventRevision(IdOf(i), IsRetraction: false);
+                revision.WriteTo(content.GetSpan(EventRevision.Size));
+                content.Advance(EventRevision.Size);
+            }
+            take(Key, content.WrittenSpan);
+        }
+
+        var writer = new FeatureEventWriter(layout);
+        for (var i = 0; i < RetractionCount; i++)
+        {
+            var (time, known, id) = RetractionAt(i);
+            take(Key, writer.WriteRetraction(time, known, id));
+        }
+    }
+
+    /// <summary>Writes the header and the key of a block whose other bytes the caller fills.</summary>
+    internal static void WriteHeader(
+        Span<byte> block,
+        ReadOnlySpan<byte> key,
+        int count,
+        int correctionsAt
+    )
+    {
+        BinaryPrimitives.WriteInt32LittleEndian(block, block.Length);
+        BinaryPrimitives.WriteInt32LittleEndian(block[sizeof(int)..], count);
+        BinaryPrimitives.WriteInt32LittleEndian(block[(2 * sizeof(int))..], key.Length);
+        BinaryPrimitives.WriteInt32LittleEndian(block[CorrectionsOffsetAt..], correctionsAt);
+        key.CopyTo(block[HeaderSize..]);
+    }
+
+    /// <summary>
+    /// Writes the availability index of a block that has its header and events: the sorted times from which each event is usable, each
+    /// with the latest event usable by then.
+    /// </summary>
+    internal static void WriteAvailability(Span<byte> bytes, FeatureLayout layout)
+    {
+        if (!layout.HasKnown)
+            return;
+
+        var block = new FeatureBlock(bytes, layout);
+        var index = bytes[block._since..block._events];
+        var since = MemoryMarshal.Cast<byte, long>(index)[..block.Count];
+        var best = MemoryMarshal.Cast<byte, int>(index[(block.Count * sizeof(long))..])[
+            ..block.Count
+        ];
+        for (var i = 0; i < block.Count; i++)
+        {
+            since[i] = Math.Max(block.TimeOf(i), block.KnownOf(i));
+            best[i] = i;
+        }
+        since.Sort(best);
+        for (var i = 1; i < block.Count; i++)
+            best[i] = Math.Max(best[i], best[i - 1]);
+    }
+
+    /// <summary>Returns a block's size in bytes, aligned.</summary>
+    /// <exception cref="InvalidInputException">The key has too many events.</exception>
+    internal static int RequireSize(long size, ReadOnlySpan<byte> key, long events) =>
+        size <= MaxSize
+            ? Align((int)size)
+            : throw new InvalidInputException(
+                $"Entity key '{Encoding.UTF8.GetString(key[..Math.Min(key.Length, 40)])}' has {events:N0} events ({size >> 20:N0} MiB), which exceeds the limit for one key. Check whether the key is a placeholder, such as 'unknown', that many entities share."
+            );
 
     private bool IsText(int index, int value) =>
         _layout.Kinds[value] is ColumnKind.Text && !IsMissing(index, value);

@@ -41,9 +41,9 @@ public sealed class FeatureEventWriter(FeatureLayout layout)
     {
         ArgumentNullException.ThrowIfNull(values);
         var texts = 0;
-        for (var i = 0; i < layout.Kinds.Count; i++)
+        foreach (var i in layout.TextValues)
         {
-            if (layout.Kinds[i] is ColumnKind.Text && values[i].Texts![row] is { } text)
+            if (values[i].Texts![row] is { } text)
                 texts += Encoding.UTF8.GetMaxByteCount(text.Length);
         }
         var target = Begin(time, known, texts);

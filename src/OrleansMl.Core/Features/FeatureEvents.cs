@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Hashing;
+using System.Numerics;
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Features.Corrections;
@@ -10,7 +11,7 @@ namespace OrleansMl.Core.Features;
 /// <summary>Collects events in any order and builds one <see cref="FeatureBlock"/> per key. Not thread-safe.</summary>
 /// <param name="byContent">
 /// The tie-break for equal event and availability times. If true, the event with the greater bytes wins; otherwise the last one added. True is
-/// for topic events, which have no inherent order and whose blocks keep what later corrections need.
+/// for topic events, which have no inherent order.
 /// </param>
 public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
 {
@@ -18,10 +19,9 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
 
     private readonly List<ReadOnlyMemory<byte>> _chunks = [];
     private readonly List<Entry> _entries = [];
-    private readonly KeyRevisions _revisions = new(layout.Corrections, keepsIds: byContent);
-
-    /// <summary>The number of events that were written, without retractions.</summary>
-    public int Count { get; private set; }
+    private readonly KeyRevisions _revisions = new(layout.Corrections);
+    private Entry[] _sorted = [];
+    private int[] _bucketEnds = [];
 
     /// <summary>The number of written events that a correction replaces.</summary>
     public long Corrected => _revisions.Corrected;
@@ -84,34 +84,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
     {
         var hash = HashOf(block.Key);
         var records = new ArrayBufferWriter<byte>();
-        var content = new ArrayBufferWriter<byte>();
-        for (var i = 0; i < block.Count; i++)
-        {
-            content.ResetWrittenCount();
-            block.CopyEvent(i, content);
-            if (layout.RevisionSize > 0)
-            {
-                var revision = new EventRevision(block.IdOf(i), IsRetraction: false);
-                revision.WriteTo(content.GetSpan(EventRevision.Size));
-                content.Advance(EventRevision.Size);
-            }
-            Append(block.Key, content.WrittenSpan);
-        }
-
-        var writer = new FeatureEventWriter(layout);
-        for (
-            var rest = block.Retractions;
-            !rest.IsEmpty;
-            rest = rest[KeyRevisions.RetractionSize..]
-        )
-            Append(
-                block.Key,
-                writer.WriteRetraction(
-                    BinaryPrimitives.ReadInt64LittleEndian(rest),
-                    BinaryPrimitives.ReadInt64LittleEndian(rest[sizeof(long)..]),
-                    BinaryPrimitives.ReadUInt128LittleEndian(rest[(2 * sizeof(long))..])
-                )
-            );
+        block.CopyTo(layout, Append);
         AddRecords(records.WrittenMemory);
 
         void Append(ReadOnlySpan<byte> key, ReadOnlySpan<byte> bytes)
@@ -122,7 +95,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         }
     }
 
-    /// <summary>Writes a block for each key, in the order of their hashes.</summary>
+    /// <summary>Writes a block for each key, in the order of their hashes, and forgets the events.</summary>
     /// <param name="target">Receives the blocks, aligned to 8 bytes.</param>
     /// <param name="index">Receives each key's hash and its block's offset in the target.</param>
     /// <exception cref="InvalidInputException">A key has too many events.</exception>
@@ -130,8 +103,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
     {
         ArgumentNullException.ThrowIfNull(target);
         ArgumentNullException.ThrowIfNull(index);
-        var entries = CollectionsMarshal.AsSpan(_entries);
-        entries.Sort(new Order(this));
+        var entries = Sort();
         for (var start = 0; start < entries.Length; )
         {
             var end = start + 1;
@@ -155,10 +127,78 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
                     index(hash, target.WrittenCount);
                     WriteBlock(key, events, target);
                 }
-                Count += events.Length;
+
                 group = group[same..];
             }
         }
+        _entries.Clear();
+        _chunks.Clear();
+    }
+
+    /// <summary>Distributes the entries by hash first, so that most buckets hold one key, often already in order.</summary>
+    private Span<Entry> Sort()
+    {
+        var entries = CollectionsMarshal.AsSpan(_entries);
+        if (_sorted.Length < entries.Length)
+        {
+            _sorted = new Entry[_entries.Capacity];
+            _bucketEnds = new int[_entries.Capacity];
+        }
+        if (entries.IsEmpty)
+            return entries;
+
+        // The entries of one partition share the leading bits of their hashes.
+        var differing = 0UL;
+        foreach (var entry in entries)
+            differing |= entry.Hash ^ entries[0].Hash;
+        var bits = BitOperations.Log2((uint)entries.Length);
+        var shift = Math.Max(0, BitOperations.Log2(differing) + 1 - bits);
+        var ends = _bucketEnds.AsSpan(0, 1 << bits);
+        var mask = (ulong)ends.Length - 1;
+
+        ends.Clear();
+        foreach (var entry in entries)
+            ends[(int)((entry.Hash >> shift) & mask)]++;
+        var start = 0;
+        foreach (ref var end in ends)
+            (end, start) = (start, start + end);
+        foreach (var entry in entries)
+            _sorted[ends[(int)((entry.Hash >> shift) & mask)]++] = entry;
+
+        Comparison<Entry> compare = Compare;
+        start = 0;
+        foreach (var end in ends)
+        {
+            var bucket = _sorted.AsSpan(start..end);
+            if (!IsSorted(bucket))
+                bucket.Sort(compare);
+            start = end;
+        }
+        return _sorted.AsSpan(0, entries.Length);
+    }
+
+    private bool IsSorted(ReadOnlySpan<Entry> entries)
+    {
+        for (var i = 1; i < entries.Length; i++)
+        {
+            if (Compare(entries[i - 1], entries[i]) > 0)
+                return false;
+        }
+        return true;
+    }
+
+    private int Compare(Entry x, Entry y)
+    {
+        var order = x.Hash.CompareTo(y.Hash);
+        if (order == 0)
+            order = x.Time.CompareTo(y.Time);
+        if (order == 0)
+            order = x.Known.CompareTo(y.Known);
+        if (order == 0 && byContent)
+            order = ContentOf(x).SequenceCompareTo(ContentOf(y));
+        if (order == 0)
+            order = x.Chunk.CompareTo(y.Chunk);
+        return order == 0 ? x.At.CompareTo(y.At) : order;
     }
 
     /// <summary>Resolves the corrections among a key's entries and returns those that are not retractions.</summary>
@@ -203,19 +243,15 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         foreach (var entry in entries)
             size += ContentOf(entry).Length - layout.RevisionSize;
         var section = _revisions.SectionSize;
-        size += section;
-        if (size > int.MaxValue / 2)
-            throw new InvalidInputException(
-                $"Entity key '{System.Text.Encoding.UTF8.GetString(key[..Math.Min(key.Length, 40)])}' has {entries.Length:N0} events ({size >> 20:N0} MiB), which exceeds the limit for one key. Check whether the key is a placeholder, such as 'unknown', that many entities share."
-            );
-        var block = target.GetSpan(FeatureBlock.Align((int)size))[..FeatureBlock.Align((int)size)];
+        var length = FeatureBlock.RequireSize(size + section, key, entries.Length);
+        var block = target.GetSpan(length)[..length];
         block.Clear();
-        BinaryPrimitives.WriteInt32LittleEndian(block, block.Length);
-        BinaryPrimitives.WriteInt32LittleEndian(block[sizeof(int)..], entries.Length);
-        BinaryPrimitives.WriteInt32LittleEndian(block[(2 * sizeof(int))..], key.Length);
-        key.CopyTo(block[FeatureBlock.HeaderSize..]);
-        if (layout.HasKnown)
-            WriteKnown(block[FeatureBlock.Align(FeatureBlock.HeaderSize + key.Length)..], entries);
+        FeatureBlock.WriteHeader(
+            block,
+            key,
+            entries.Length,
+            section > 0 ? length - (int)section : 0
+        );
         var texts = events + (entries.Length * layout.EventSize);
         for (var i = 0; i < entries.Length; i++)
         {
@@ -226,51 +262,19 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
             Move(place, texts - layout.EventSize);
             texts += content.Length - layout.EventSize;
         }
+        FeatureBlock.WriteAvailability(block, layout);
         if (section > 0)
-        {
-            var offset = block.Length - (int)section;
-            BinaryPrimitives.WriteInt32LittleEndian(
-                block[FeatureBlock.CorrectionsOffsetAt..],
-                offset
-            );
-            _revisions.WriteSection(block[offset..]);
-        }
+            _revisions.WriteSection(block[^(int)section..]);
         target.Advance(block.Length);
-    }
-
-    /// <summary>Writes the availability index: the sorted times from which each event is usable, each with the latest event usable by then.</summary>
-    private static void WriteKnown(Span<byte> target, ReadOnlySpan<Entry> entries)
-    {
-        var since = new long[entries.Length];
-        var best = new int[entries.Length];
-        for (var i = 0; i < entries.Length; i++)
-        {
-            since[i] = Math.Max(entries[i].Time, entries[i].Known);
-            best[i] = i;
-        }
-        Array.Sort(since, best);
-        for (var i = 0; i < entries.Length; i++)
-        {
-            if (i > 0)
-                best[i] = Math.Max(best[i], best[i - 1]);
-            BinaryPrimitives.WriteInt64LittleEndian(target[(i * sizeof(long))..], since[i]);
-            BinaryPrimitives.WriteInt32LittleEndian(
-                target[((entries.Length * sizeof(long)) + (i * sizeof(int)))..],
-                best[i]
-            );
-        }
     }
 
     /// <summary>Rebases string offsets to the start of the block.</summary>
     private void Move(Span<byte> place, int by)
     {
-        for (var i = 0; i < layout.Kinds.Count; i++)
+        foreach (var i in layout.TextValues)
         {
             var value = place[(layout.ValuesAt + (i * sizeof(long)))..];
-            if (
-                layout.Kinds[i] is Contracts.Datasets.ColumnKind.Text
-                && (place[layout.MissingAt + (i / 8)] >> (i % 8) & 1) == 0
-            )
+            if ((place[layout.MissingAt + (i / 8)] >> (i % 8) & 1) == 0)
                 BinaryPrimitives.WriteInt32LittleEndian(
                     value,
                     BinaryPrimitives.ReadInt32LittleEndian(value) + by
@@ -301,23 +305,4 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
 
     [StructLayout(LayoutKind.Auto)]
     private readonly record struct Entry(ulong Hash, long Time, long Known, int Chunk, int At);
-
-    private readonly struct Order(FeatureEvents events) : IComparer<Entry>
-    {
-        public int Compare(Entry x, Entry y)
-        {
-            var order = x.Hash.CompareTo(y.Hash);
-            if (order == 0)
-                order = x.Time.CompareTo(y.Time);
-            if (order == 0)
-                order = x.Known.CompareTo(y.Known);
-            if (order == 0 && events.IsByContent)
-                order = events.ContentOf(x).SequenceCompareTo(events.ContentOf(y));
-            if (order == 0)
-                order = x.Chunk.CompareTo(y.Chunk);
-            return order == 0 ? x.At.CompareTo(y.At) : order;
-        }
-    }
-
-    private bool IsByContent => byContent;
 }

@@ -18,6 +18,7 @@ public sealed class FeatureLayout
         MissingAt = hasKnown ? 2 * sizeof(long) : sizeof(long);
         ValuesAt = MissingAt + ((kinds.Count + 63) / 64 * sizeof(long));
         EventSize = ValuesAt + (kinds.Count * sizeof(long));
+        TextValues = [.. Enumerable.Range(0, kinds.Count).Where(i => kinds[i] is ColumnKind.Text)];
     }
 
     /// <summary>The kind of each event value.</summary>
@@ -38,4 +39,7 @@ public sealed class FeatureLayout
     internal int MissingAt { get; }
 
     internal int ValuesAt { get; }
+
+    /// <summary>The places of the values that are strings.</summary>
+    internal int[] TextValues { get; }
 }

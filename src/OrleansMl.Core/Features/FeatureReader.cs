@@ -12,11 +12,21 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
 
     private readonly PlannedFeature[] _features = [.. features];
     private readonly long _minGap = features.Min(feature => feature.Gap);
+    private readonly long _maxGap = features.Max(feature => feature.Gap);
+    private readonly long? _aggregatedAge = FindMaxAge(
+        features.Where(feature => feature.Take is not FeatureAggregation.Last)
+    );
 
     public IReadOnlyList<PlannedFeature> Features => _features;
 
     /// <summary>Whether the view is a static lookup table: its events have the time 0, and every read sees all of them.</summary>
     public bool IsStatic { get; init; }
+
+    /// <summary>The least age of an event that any feature uses, in microseconds.</summary>
+    internal long MinAge => _minGap;
+
+    /// <summary>The age from which an event no longer affects a join's values and notes; null: it always may.</summary>
+    internal long? MaxAge { get; } = validFor is null ? FindMaxAge(features) : null;
 
     /// <param name="events">The key's events.</param>
     /// <param name="moment">The point in time.</param>
@@ -74,6 +84,31 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
     {
         for (var i = 0; i < requested.Length; i++)
             sink.Missing(i);
+    }
+
+    /// <summary>
+    /// Returns an event time before which a read needs no event of this key, in any segment: each feature has a later event in this block,
+    /// and no aggregation reaches further back.
+    /// </summary>
+    /// <param name="end">The number of the block's events that had occurred by the time of the read.</param>
+    internal long FindFirstNeeded(in FeatureBlock events, FeatureReadTime moment, int end)
+    {
+        if (_aggregatedAge is not { } aggregatedAge)
+            return long.MinValue;
+
+        var last = moment.At - Math.Max(_maxGap, moment.IsExclusive ? 1 : 0);
+        if (end > 0 && events.TimeOf(end - 1) > last)
+            end = events.CountOccurredBy(last);
+        var index = WindowScan.FindLast(events, moment.At, Math.Max(0, end - ShortScan), end);
+        return index < 0
+            ? long.MinValue
+            : Math.Min(events.TimeOf(index), moment.At - aggregatedAge + 1);
+    }
+
+    private static long? FindMaxAge(IEnumerable<PlannedFeature> features)
+    {
+        List<long?> ages = [0, .. features.Select(feature => feature.Gap + feature.Over)];
+        return ages.Contains(null) ? null : ages.Max();
     }
 
     private (FeatureStatus Status, int Index, long Time) FindNewest(

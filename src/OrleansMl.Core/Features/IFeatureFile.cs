@@ -5,10 +5,18 @@ public interface IFeatureFile
 {
     FeatureLayout Layout { get; }
 
-    /// <summary>Finds a key's events. The block stays valid as long as the file is referenced.</summary>
-    bool TryFind(ulong hash, ReadOnlySpan<byte> key, out FeatureBlock block);
+    FeatureFileMetadata Metadata { get; }
 
-    /// <summary>Prefetches the memory that <see cref="TryFind"/> will need, so that the waits for several keys overlap.</summary>
+    /// <summary>Returns the position of a key's events, or 0 if the file lacks the key.</summary>
+    long Find(ulong hash, ReadOnlySpan<byte> key);
+
+    /// <summary>Returns the events at a position. The block stays valid as long as the file is referenced.</summary>
+    FeatureBlock BlockAt(long position);
+
+    /// <summary>Lists the hash and the position of every key.</summary>
+    IEnumerable<(ulong Hash, long Position)> ListKeys();
+
+    /// <summary>Prefetches the memory that <see cref="Find"/> will need, so that the waits for several keys overlap.</summary>
     void Prefetch(ReadOnlySpan<ulong> hashes);
 
     /// <summary>Loads the whole file into memory if it fits, so that readers do not wait for the disk.</summary>

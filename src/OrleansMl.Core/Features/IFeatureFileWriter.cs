@@ -9,9 +9,7 @@ public interface IFeatureFileWriter : IDisposable
     /// <summary>The output file's path.</summary>
     string FilePath { get; }
 
-    /// <summary>The file's metadata, or null until it is written.</summary>
-    FeatureFileMetadata? Facts { get; }
-
     /// <summary>Writes the file, once.</summary>
-    FeatureFileMetadata Write(CancellationToken stop);
+    /// <param name="isComplete">See <see cref="FeatureFileMetadata.IsComplete"/>.</param>
+    FeatureFileMetadata Write(bool isComplete, CancellationToken stop);
 }

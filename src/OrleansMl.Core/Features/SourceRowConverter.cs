@@ -56,7 +56,7 @@ public sealed class SourceRowConverter : IDisposable
     public delegate void EventCallback(ReadOnlySpan<byte> key, ReadOnlySpan<byte> content);
 
     /// <summary>The rows so far that could not become events.</summary>
-    public SkippedRows Skipped { get; } = new();
+    public SkippedRows Skipped { get; private set; } = new();
 
     /// <inheritdoc/>
     public void Dispose() => _program?.Dispose();
@@ -77,7 +77,7 @@ public sealed class SourceRowConverter : IDisposable
         {
             if (rows == 1)
             {
-                Skipped.AddFailed(error.Message);
+                Skipped = Skipped.Add(new(Failed: 1, FirstError: error.Message));
                 return;
             }
             var half = rows / 2;
@@ -120,7 +120,7 @@ public sealed class SourceRowConverter : IDisposable
             var key = _keys.Of(keys, row);
             if (key.IsEmpty || (_time >= 0 && IsMissing(_time, row)))
             {
-                Skipped.AddIncomplete(lacksKey: key.IsEmpty);
+                Skipped = Skipped.Add(key.IsEmpty ? new(WithoutKey: 1) : new(WithoutTime: 1));
                 continue;
             }
 

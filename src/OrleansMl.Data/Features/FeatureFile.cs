@@ -51,32 +51,40 @@ internal sealed unsafe class FeatureFile : IFeatureFile
                 BinaryPrimitives.ReadUInt64LittleEndian(entry[sizeof(long)..]) - 1
             );
         }
-        var metadata = JsonSerializer.Deserialize<FeatureFileMetadata>(
+        Metadata = JsonSerializer.Deserialize<FeatureFileMetadata>(
             Span(places + (parts * FeatureFiles.EntrySize), metadataLength),
             ContractsJson.Options
         )!;
-        Layout = new FeatureLayout(metadata.Kinds, metadata.HasKnown);
+        Layout = new FeatureLayout(Metadata.Kinds, Metadata.HasKnown);
     }
 
     public FeatureLayout Layout { get; }
 
-    public bool TryFind(ulong hash, ReadOnlySpan<byte> key, out FeatureBlock block)
+    public FeatureFileMetadata Metadata { get; }
+
+    public long Find(ulong hash, ReadOnlySpan<byte> key)
     {
         var (table, mask) = _tables[FeatureFiles.PartOf(hash, _bits)];
         for (var slot = hash & mask; ; slot = (slot + 1) & mask)
         {
-            var entry = (ulong*)(_bytes + table) + (2 * slot);
-            if (entry[1] == 0)
+            var (found, position) = EntryAt(table, slot);
+            if (position == 0 || (found == hash && BlockAt(position).Key.SequenceEqual(key)))
+                return position;
+        }
+    }
+
+    public FeatureBlock BlockAt(long position) =>
+        new(Span(position, *(int*)(_bytes + position)), Layout);
+
+    public IEnumerable<(ulong Hash, long Position)> ListKeys()
+    {
+        foreach (var (table, mask) in _tables)
+        {
+            for (var slot = 0UL; slot <= mask; slot++)
             {
-                block = default;
-                return false;
+                if (EntryAt(table, slot) is { Position: > 0 } entry)
+                    yield return entry;
             }
-            if (entry[0] != hash)
-                continue;
-            var start = _bytes + entry[1];
-            block = new FeatureBlock(new ReadOnlySpan<byte>(start, *(int*)start), Layout);
-            if (block.Key.SequenceEqual(key))
-                return true;
         }
     }
 
@@ -106,6 +114,12 @@ internal sealed unsafe class FeatureFile : IFeatureFile
         for (var at = 0L; at < _length; at += Environment.SystemPageSize)
             sum += Volatile.Read(ref _bytes[at]);
         GC.KeepAlive(sum);
+    }
+
+    private (ulong Hash, long Position) EntryAt(long table, ulong slot)
+    {
+        var entry = (ulong*)(_bytes + table) + (2 * slot);
+        return (entry[0], (long)entry[1]);
     }
 
     private ReadOnlySpan<byte> Span(long at, int length) => new(_bytes + at, length);

@@ -9,13 +9,13 @@ using OrleansMl.Data.Datasets;
 
 namespace OrleansMl.Data.Features;
 
-/// <summary>Buffers events by partition, then sorts the partitions, several in parallel. The same events in the same order produce the same file.</summary>
+/// <summary>Buffers events by partition, then sorts one partition at a time. The same events in the same order produce the same file.</summary>
 internal sealed class FeatureFileWriter : IFeatureFileWriter
 {
     // Small enough for a partition's events and sort order to fit in the CPU cache.
     private const int PartEvents = 32_768;
     private const int MaxBits = 12;
-    private const int ChunkSize = 64 << 10;
+    private const int ChunkSize = 32 << 10;
 
     // Linux caches writes of this size in huge pages, so readers of the mapped file take far fewer page faults.
     private const int LargePage = 2 << 20;
@@ -29,6 +29,7 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
     private long _spilled;
     private readonly long _memory;
     private long _held;
+    private byte[] _read = [];
 
     /// <param name="events">The approximate number of events.</param>
     /// <param name="byContent">See <see cref="FeatureEvents"/>.</param>
@@ -39,7 +40,7 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
         long events,
         bool byContent,
         string scratch,
-        long memory = 512L << 20
+        long memory = 16L << 20
     )
     {
         _layout = layout;
@@ -56,8 +57,6 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
 
     public string FilePath => Path.Combine(_folder.Path, "features");
 
-    public FeatureFileMetadata? Facts { get; private set; }
-
     public void Dispose()
     {
         _spill?.Dispose();
@@ -70,74 +69,75 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
         var part = _parts[FeatureFiles.PartOf(hash, _bits)];
         var size = FeatureEvents.RecordSize(key.Length, content.Length);
         if (part.Open.Length - part.Filled < size)
-        {
-            Close(part);
-            part.Open = new byte[
-                Math.Max(size, part.Chunks.Count == 0 ? ChunkSize / 16 : ChunkSize)
-            ];
-            _held += part.Open.Length;
-        }
+            Close(part, size);
         FeatureEvents.WriteRecord(hash, key, content, part.Open.AsSpan(part.Filled, size));
         part.Filled += size;
     }
 
-    public FeatureFileMetadata Write(CancellationToken stop)
+    public FeatureFileMetadata Write(bool isComplete, CancellationToken stop)
     {
         using var file = new FileStream(
             FilePath,
             FileMode.CreateNew,
             FileAccess.Write,
             FileShare.None,
-            LargePage
+            _parts.Length > 2 ? LargePage : ChunkSize
         );
         file.Write(FeatureFiles.Mark);
         var places = new byte[_parts.Length * FeatureFiles.EntrySize];
         var keys = 0L;
-        var events = 0L;
-        long? newest = null;
-        var corrected = 0L;
-        var sameTime = 0L;
-        var ordered = _parts
-            .AsParallel()
-            .AsOrdered()
-            .WithDegreeOfParallelism(Math.Min(Environment.ProcessorCount, 16))
-            .WithMergeOptions(ParallelMergeOptions.NotBuffered)
-            .WithCancellation(stop)
-            .Select(Order);
-        var i = 0;
-        foreach (var part in ordered)
+        var count = 0L;
+        var (oldest, newest) = (long.MaxValue, long.MinValue);
+        var events = new FeatureEvents(_layout, _byContent);
+        var blocks = new ArrayBufferWriter<byte>();
+        List<(ulong Hash, int At)> index = [];
+        foreach (var (i, part) in _parts.Index())
         {
+            stop.ThrowIfCancellationRequested();
+            blocks.ResetWrittenCount();
+            index.Clear();
+            AddRecords(part, events);
+            events.Write(blocks, (hash, at) => index.Add((hash, at)));
+            foreach (var (_, place) in index)
+            {
+                // A key may have nothing but retractions.
+                var block = new FeatureBlock(blocks.WrittenSpan[place..], _layout);
+                if (block.Count == 0)
+                    continue;
+
+                keys++;
+                count += block.Count;
+                oldest = Math.Min(oldest, block.TimeOf(0));
+                newest = Math.Max(newest, block.TimeOf(block.Count - 1));
+            }
+
             var at = file.Position;
-            foreach (var (_, place) in part.Index)
-                newest = Later(newest, part.Blocks.WrittenSpan[place..]);
-            Write(file, part.Blocks.WrittenSpan);
-            var entry = places.AsSpan(i++ * FeatureFiles.EntrySize);
+            Write(file, blocks.WrittenSpan);
+            var entry = places.AsSpan(i * FeatureFiles.EntrySize);
             BinaryPrimitives.WriteInt64LittleEndian(entry, file.Position);
             BinaryPrimitives.WriteInt64LittleEndian(
                 entry[sizeof(long)..],
-                WriteTable(file, part.Index, at)
+                WriteTable(file, index, at)
             );
-            keys += part.Index.Count;
-            events += part.Events;
-            corrected += part.Corrected;
-            sameTime += part.SameTime;
         }
+
         var metadata = new FeatureFileMetadata
         {
             Kinds = _layout.Kinds,
             HasKnown = _layout.HasKnown,
             Keys = keys,
-            Events = events,
-            Newest = newest,
-            Corrected = corrected > 0 ? corrected : null,
-            SameTime = sameTime > 0 ? sameTime : null,
+            Events = count,
+            Oldest = count > 0 ? oldest : null,
+            Newest = count > 0 ? newest : null,
+            Corrected = events.Corrected > 0 ? events.Corrected : null,
+            SameTime = events.SameTime > 0 ? events.SameTime : null,
+            IsComplete = isComplete,
         };
         WriteEnd(
             file,
             places,
             JsonSerializer.SerializeToUtf8Bytes(metadata, ContractsJson.Options)
         );
-        Facts = metadata;
         return metadata;
     }
 
@@ -155,17 +155,6 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
         );
         FeatureFiles.Mark.CopyTo(end.AsSpan(sizeof(long) + (2 * sizeof(int))));
         file.Write(end);
-        file.Flush(flushToDisk: true);
-    }
-
-    private long? Later(long? newest, ReadOnlySpan<byte> bytes)
-    {
-        var block = new FeatureBlock(bytes, _layout);
-        // A key may have nothing but retractions.
-        if (block.Count == 0)
-            return newest;
-        var last = block.TimeOf(block.Count - 1);
-        return newest > last ? newest : last;
     }
 
     /// <summary>Writes a hash table and returns its capacity, a power of 2 above the key count.</summary>
@@ -192,71 +181,80 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
             file.Write(bytes.Slice(at, Math.Min(ChunkSize, bytes.Length - at)));
     }
 
-    private Ordered Order(Part part)
+    /// <summary>Adds a partition's records, which stay valid until the next call.</summary>
+    private void AddRecords(Part part, FeatureEvents events)
     {
-        var events = new FeatureEvents(_layout, _byContent);
+        var free = _read.AsMemory();
         foreach (var (bytes, at, length) in part.Chunks)
-            events.AddRecords(bytes ?? Read(at, length));
-        if (part.Filled > 0)
-            events.AddRecords(part.Open.AsMemory(0, part.Filled));
-        var blocks = new ArrayBufferWriter<byte>(1024);
-        List<(ulong, int)> index = [];
-        events.Write(blocks, (hash, at) => index.Add((hash, at)));
-        return new Ordered(blocks, index, events.Count, events.Corrected, events.SameTime);
-    }
-
-    private void Close(Part part)
-    {
-        if (part.Filled == 0)
-            return;
-        if (_held < _memory)
-            part.Chunks.Add((part.Open.AsMemory(0, part.Filled), 0, part.Filled));
-        else
         {
-            _spill ??= File.OpenHandle(
-                Path.Combine(_folder.Path, $"{Guid.NewGuid():N}.events"),
-                FileMode.CreateNew,
-                FileAccess.ReadWrite,
-                FileShare.None,
-                FileOptions.DeleteOnClose
-            );
-            RandomAccess.Write(_spill, part.Open.AsSpan(0, part.Filled), _spilled);
-            part.Chunks.Add((null, _spilled, part.Filled));
-            _spilled += part.Filled;
-            _held -= part.Open.Length;
+            if (bytes is not null)
+            {
+                events.AddRecords(bytes.AsMemory(0, length));
+                continue;
+            }
+
+            if (free.Length < length)
+                free = _read = new byte[Math.Max(length, Math.Min(2L * _read.Length, _memory))];
+            Read(at, free.Span[..length]);
+            events.AddRecords(free[..length]);
+            free = free[length..];
         }
-        part.Filled = 0;
+        events.AddRecords(part.Open.AsMemory(0, part.Filled));
     }
 
-    private byte[] Read(long at, int length)
+    /// <summary>Keeps or spills a partition's open chunk, and makes room for a record.</summary>
+    private void Close(Part part, int size)
     {
-        var bytes = new byte[length];
-        for (var read = 0; read < length; )
+        var isKept = _held < _memory;
+        if (part.Filled > 0)
+            part.Chunks.Add(
+                isKept ? (part.Open, 0, part.Filled) : (null, Spill(part), part.Filled)
+            );
+        part.Filled = 0;
+
+        size = Math.Max(size, part.Chunks.Count == 0 ? ChunkSize / 16 : ChunkSize);
+        if (!isKept && part.Open.Length >= size)
+            return;
+
+        part.Open = GC.AllocateUninitializedArray<byte>(size);
+        _held += size;
+    }
+
+    /// <summary>Writes a partition's open chunk to the temporary file, and returns its position.</summary>
+    private long Spill(Part part)
+    {
+        _spill ??= File.OpenHandle(
+            Path.Combine(_folder.Path, $"{Guid.NewGuid():N}.events"),
+            FileMode.CreateNew,
+            FileAccess.ReadWrite,
+            FileShare.None,
+            FileOptions.DeleteOnClose
+        );
+        RandomAccess.Write(_spill, part.Open.AsSpan(0, part.Filled), _spilled);
+        _spilled += part.Filled;
+        return _spilled - part.Filled;
+    }
+
+    private void Read(long at, Span<byte> target)
+    {
+        for (var read = 0; read < target.Length; )
         {
-            var more = RandomAccess.Read(_spill!, bytes.AsSpan(read), at + read);
+            var more = RandomAccess.Read(_spill!, target[read..], at + read);
             if (more == 0)
                 throw new EndOfStreamException(
                     "The feature data could not be written, because a temporary file is shorter than expected."
                 );
             read += more;
         }
-        return bytes;
     }
 
     private sealed class Part
     {
-        public List<(ReadOnlyMemory<byte>? Bytes, long At, int Length)> Chunks { get; } = [];
+        /// <summary>The closed chunks; one without bytes is in the temporary file.</summary>
+        public List<(byte[]? Bytes, long At, int Length)> Chunks { get; } = [];
 
         public byte[] Open { get; set; } = [];
 
         public int Filled { get; set; }
     }
-
-    private sealed record Ordered(
-        ArrayBufferWriter<byte> Blocks,
-        List<(ulong Hash, int At)> Index,
-        int Events,
-        long Corrected,
-        long SameTime
-    );
 }

@@ -9,7 +9,9 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Features;
+using OrleansMl.Services.Features.Segments;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Work.Shards;
 using static System.FormattableString;
 
 namespace OrleansMl.Grains.Features;
@@ -106,6 +108,13 @@ internal sealed partial class FeatureSnapshotGrain(
             return;
 
         var needed = Snapshot.Views.FirstOrDefault(now => now.Id == view.Id);
+        if (needed is null)
+            await ShardCache.ClearAsync(
+                references,
+                ViewBuilder.CacheHolderOf(view.Id),
+                CancellationToken.None
+            );
+
         var dataset = GrainFactory.GetGrain<IDatasetGrain>(view.Dataset);
         var existing = await dataset.GetAsync(CancellationToken.None);
         foreach (var hold in existing?.Holds ?? [])

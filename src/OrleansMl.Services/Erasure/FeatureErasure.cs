@@ -79,12 +79,12 @@ internal sealed class FeatureErasure(
                 $"The view could not be published again, so fix or delete it. {published.Facts?.Error ?? task.Error}"
             );
 
-        // The table's version number is unchanged, so its holder still references the earlier file.
+        // The table's version number is unchanged, so its holder still references the earlier files.
         var holder = PublishWork.HolderOf(view.Id, published.Table);
         var files = await references.ListAsync(holder, cancellationToken);
         await references.RemoveAsync(
             holder,
-            [.. files.Select(file => file.Artifact).Where(file => file != published.File)],
+            [.. files.Select(file => file.Artifact).Except(published.GetFiles())],
             cancellationToken
         );
         if (view.Table != published.Table)

@@ -17,14 +17,13 @@ internal sealed class DerivedView(
 {
     private readonly ConcurrentBag<IRowProgram> _programs = [prepare()];
 
-    public override string? Note => of.Note;
-
     public override async ValueTask<IReadOnlyList<ColumnBatch>> ReadAsync(
         FeatureRequestRows rows,
+        JoinCounts counts,
         CancellationToken stop
     )
     {
-        var values = await of.ReadAsync(rows, stop);
+        var values = await of.ReadAsync(rows, counts, stop);
         var program = _programs.TryTake(out var free) ? free : prepare();
         try
         {

@@ -2,8 +2,11 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Services.Features.Inputs;
+using OrleansMl.Services.Features.Joins;
+using OrleansMl.Services.Features.Segments;
 using OrleansMl.Services.Features.Topics;
 using OrleansMl.Services.Work;
+using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Features;
 
@@ -17,6 +20,11 @@ public static class FeatureServiceCollectionExtensions
     ) =>
         services
             .AddSingleton<FeatureViews>()
+            .AddSingleton<ViewFiles>()
+            .AddSingleton<ViewBuilder>()
+            .AddShardWork<DigestWork>(DigestWork.Name)
+            .AddShardWork<SegmentWork>(SegmentWork.Name)
+            .AddShardWork<JoinWork>(JoinWork.Name)
             .AddSingleton<FeatureStore>()
             .AddSingleton(provider => new EventFeatures(
                 provider.GetRequiredService<FeatureStore>()

@@ -5,12 +5,12 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
+using OrleansMl.Services.Features.Segments;
 
 namespace OrleansMl.Services.Features;
 
@@ -21,8 +21,7 @@ namespace OrleansMl.Services.Features;
 public sealed partial class FeatureStore(
     IGrainFactory grains,
     FeatureViews views,
-    ILocalArtifacts artifacts,
-    IFeatureFiles files,
+    ViewFiles files,
     IRowExpressions sql,
     IEventLog events,
     EventSignals signals,
@@ -208,14 +207,14 @@ public sealed partial class FeatureStore(
         {
             var known = before?.Views.FirstOrDefault(old =>
                 old.Published.Id == view.Id
-                && old.Published.File == view.File
+                && old.Published.GetFiles().SequenceEqual(view.GetFiles())
                 && old.Published.Table == view.Table
                 && old.Published.ErasedAt == view.ErasedAt
                 && (old.Of is null || served.Contains(old.Of))
             );
             try
             {
-                served.Add(known ?? await LoadAsync(view, served, stop));
+                served.Add(known ?? await LoadAsync(view, served, before, stop));
             }
             catch (Exception error) when (error is NotFoundException or InvalidInputException)
             {
@@ -229,25 +228,20 @@ public sealed partial class FeatureStore(
     private async Task<ServedView> LoadAsync(
         PublishedView published,
         List<ServedView> served,
+        ServedFeatures? before,
         CancellationToken stop
     )
     {
         if (published.Dataset is not null && published.File is null)
             return new ServedView(published, null);
-        var view = await views.FindAsync(
-            new FeatureSelection { View = published.Id },
-            published.Table is { } table
-                ? new FeaturePins([
-                    Lineage.LineageNodeIds.OfView(published.Id),
-                    Lineage.LineageNodeIds.Of(table),
-                ])
-                {
-                    IsForServing = true,
-                }
-                : new FeaturePins { IsForServing = true },
-            stop
-        );
-        if (published.File is not { } artifact)
+        var view = published.Table is { } table
+            ? await views.FindAsync(new ViewJob(published.Id, table), isForServing: true, stop)
+            : await views.FindAsync(
+                new FeatureSelection { View = published.Id },
+                new FeaturePins { IsForServing = true },
+                stop
+            );
+        if (published.File is null)
         {
             var of = view.Of is null
                 ? null
@@ -270,17 +264,26 @@ public sealed partial class FeatureStore(
                         ),
             };
         }
-        var lease = await artifacts.AcquireAsync(artifact, stop);
+
+        // Most segments outlive a publication, and mapping them again would touch every page.
+        var earlier = before?.Views.FirstOrDefault(old => old.Published.Id == published.Id);
+        var opened = await files.OpenAsync(
+            view.Plan!,
+            published.GetFiles(),
+            earlier is null ? null : earlier.FindFile,
+            stop
+        );
         try
         {
-            var file = files.Open(lease.Path);
-            if (!file.Layout.Kinds.SequenceEqual(view.Plan!.Layout.Kinds))
+            var mapped = opened.Segments.Files;
+            if (!mapped[0].Layout.Kinds.SequenceEqual(view.Plan!.Layout.Kinds))
             {
                 // An earlier release wrote the file with other types, and it is about to be published again.
-                lease.Dispose();
+                opened.Dispose();
                 return new ServedView(published, null);
             }
-            await Task.Run(file.Warm, stop);
+            foreach (var file in mapped.Except(earlier?.Files?.Segments.Files ?? []))
+                await Task.Run(file.Warm, stop);
             TopicTail? tail = null;
             if (
                 view.Document.Topic is not null
@@ -289,7 +292,7 @@ public sealed partial class FeatureStore(
             {
                 tail = new TopicTail(
                     view,
-                    file,
+                    opened.Segments,
                     next,
                     events,
                     signals,
@@ -300,16 +303,11 @@ public sealed partial class FeatureStore(
                 );
                 await tail.BeginAsync(stop);
             }
-            return new ServedView(published, view)
-            {
-                File = file,
-                Lease = lease,
-                Tail = tail,
-            };
+            return new ServedView(published, view) { Files = opened, Tail = tail };
         }
         catch
         {
-            lease.Dispose();
+            opened.Dispose();
             throw;
         }
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Models;
@@ -12,6 +13,7 @@ using OrleansMl.Core.Features;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
+using OrleansMl.Services.Features.Segments;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
@@ -24,9 +26,8 @@ public sealed class FeatureViews(
     IModelSource models,
     ModelSignatures signatures,
     ScoringCalls calls,
-    IDatasetReader reader,
     ILocalArtifacts artifacts,
-    IFeatureFiles files,
+    ViewFiles files,
     IRowExpressions sql,
     TopicTables topics,
     IProjects projects
@@ -75,6 +76,23 @@ public sealed class FeatureViews(
         FeaturePins pins,
         CancellationToken cancellationToken
     ) => await FindAsync(selection.View, pins, 0, cancellationToken);
+
+    /// <summary>Resolves a view against an exact version of its table.</summary>
+    /// <param name="isForServing">See <see cref="FeaturePins.IsForServing"/>.</param>
+    internal Task<ResolvedFeatureView> FindAsync(
+        ViewJob job,
+        bool isForServing,
+        CancellationToken cancellationToken
+    ) =>
+        FindAsync(
+            job.View,
+            new FeaturePins([LineageNodeIds.OfView(job.View), LineageNodeIds.Of(job.Table)])
+            {
+                IsForServing = isForServing,
+            },
+            0,
+            cancellationToken
+        );
 
     /// <summary>The columns that a view adds to rows, under their new names.</summary>
     /// <exception cref="InvalidInputException">A feature or key is missing.</exception>
@@ -131,11 +149,13 @@ public sealed class FeatureViews(
     /// <param name="columns">The columns to add.</param>
     /// <param name="schema">The rows' own columns.</param>
     /// <param name="dataset">The rows' dataset, which holds their image files; null if only keys are joined.</param>
+    /// <param name="stored">The files of the view's root; null: the published ones, or else a temporary one.</param>
     internal async Task<JoinedView> JoinAsync(
         ResolvedFeatureView view,
         IReadOnlyList<DatasetColumn> columns,
         IReadOnlyList<DatasetColumn> schema,
         DatasetManifest? dataset,
+        IReadOnlyList<ArtifactId>? stored,
         CancellationToken stop
     )
     {
@@ -172,6 +192,7 @@ public sealed class FeatureViews(
                 ],
                 schema,
                 dataset,
+                stored,
                 stop
             );
             return new DerivedView(
@@ -184,90 +205,10 @@ public sealed class FeatureViews(
                     )
             );
         }
-        var (file, owner, notes) = await OpenAsync(view, stop);
-        return new LookedUpView(
-            $"View {view.Id} (dataset {view.Table!.Id})",
-            columns,
-            [.. view.Plan!.Keys.Select(key => key.Kind)],
-            schema,
-            view.Plan!.Reader,
-            requested,
-            notes,
-            file,
-            owner
-        );
-    }
-
-    /// <summary>Opens a view's events, indexed by key. Reuses the published file if it covers the same rows; otherwise writes a new one.</summary>
-    private async Task<(
-        IFeatureFile File,
-        IDisposable Owner,
-        IReadOnlyList<FeatureViewNote> Notes
-    )> OpenAsync(ResolvedFeatureView view, CancellationToken stop)
-    {
-        var snapshot = await grains
-            .GetGrain<IFeatureSnapshotGrain>(IFeatureSnapshotGrain.Key)
-            .GetAsync();
-        var published = snapshot.Views.FirstOrDefault(other =>
-            other.Id == view.Id && other.Table == view.Table!.Id && other.HasCurrentFile()
-        );
-        if (published?.File is { } artifact)
-        {
-            try
-            {
-                var lease = await artifacts.AcquireAsync(artifact, stop);
-                return (files.Open(lease.Path), lease, published.Facts?.Notes ?? []);
-            }
-            catch (ArtifactNotFoundException)
-            {
-                // A newer file has just replaced it.
-            }
-        }
-        var (writer, notes) = await WriteAsync(view, stop);
-        return (files.Open(writer.FilePath), writer, notes);
-    }
-
-    /// <summary>Writes a view's events to a new file. The caller disposes the writer.</summary>
-    internal async Task<(
-        IFeatureFileWriter Writer,
-        IReadOnlyList<FeatureViewNote> Notes
-    )> WriteAsync(ResolvedFeatureView view, CancellationToken stop)
-    {
-        var plan = view.Plan!;
-        var table = view.Table!;
-        var writer = files.Create(
-            plan.Layout,
-            table.Rows,
-            byContent: view.Document.Topic is not null
-        );
-        try
-        {
-            using var rows = new SourceRowConverter(plan, sql);
-            string[] names = [.. plan.Columns.Select(column => column.Name)];
-            foreach (var shard in table.Shards)
-            {
-                using var file = await artifacts.AcquireAsync(shard.Artifact, stop);
-                await ScoringCalls.OffPoolAsync(
-                    () =>
-                    {
-                        foreach (var batch in reader.ReadShard(file.Path, table.Schema, names))
-                        {
-                            stop.ThrowIfCancellationRequested();
-                            rows.Read(batch.Columns, batch.Rows, writer.Add);
-                        }
-                        return true;
-                    },
-                    stop
-                );
-            }
-            var metadata = await ScoringCalls.OffPoolAsync(() => writer.Write(stop), stop);
-            return (writer, FeatureViewNotes.Of(plan, table, rows.Skipped, metadata));
-        }
-        catch
-        {
-            writer.Dispose();
-            throw;
-        }
+        var opened = stored is null
+            ? await files.OpenAsync(view, stop)
+            : await files.OpenAsync(view.Plan!, stored, mapped: null, stop);
+        return new LookedUpView(columns, view.Plan!, schema, requested, opened);
     }
 
     private async Task<ResolvedFeatureView> FindAsync(
@@ -415,6 +356,7 @@ public sealed class FeatureViews(
             Shapes = [.. given.Select(f => f.Column.Shape)],
             Outputs = [.. given.Select(f => f.Column.Name)],
             Model = version,
+            LooksUpFeatures = signature.Inputs.Any(input => input.Feature is not null),
         };
     }
 

@@ -9,12 +9,11 @@ internal abstract class JoinedView(IReadOnlyList<DatasetColumn> columns) : IDisp
 {
     public IReadOnlyList<DatasetColumn> Columns => columns;
 
-    /// <summary>A human-readable summary of the join, or null.</summary>
-    public virtual string? Note => null;
-
     /// <summary>Reads the rows' features, one column per feature.</summary>
+    /// <param name="counts">Counts the rows for the join's note.</param>
     public abstract ValueTask<IReadOnlyList<ColumnBatch>> ReadAsync(
         FeatureRequestRows rows,
+        JoinCounts counts,
         CancellationToken stop
     );
 

@@ -59,6 +59,7 @@ internal sealed class ModelFeatureView(
 
     public override async ValueTask<IReadOnlyList<ColumnBatch>> ReadAsync(
         FeatureRequestRows rows,
+        JoinCounts counts,
         CancellationToken stop
     )
     {

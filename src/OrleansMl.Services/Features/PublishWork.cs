@@ -10,6 +10,7 @@ using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Features.Segments;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
 
@@ -19,7 +20,7 @@ namespace OrleansMl.Services.Features;
 public sealed class PublishWork(
     IGrainFactory grains,
     FeatureViews views,
-    IArtifactStore store,
+    ViewBuilder builder,
     IArtifactReferences references,
     IEventLog events,
     IProjects projects,
@@ -67,13 +68,12 @@ public sealed class PublishWork(
         List<string> notes = [];
         foreach (var view in wanted)
         {
-            var next = await PublishAsync(view, stop);
+            var next = await PublishAsync(work, view, stop);
             if (next != view)
                 made.Add(next);
             if (next.Facts?.Error is { } error)
                 errors.Add($"{view.Id}: {error}");
             notes.AddRange((next.Facts?.Notes ?? []).Select(note => $"{view.Id}: {note.Text}"));
-            await work.ReportAsync(wanted.IndexOf(view) + 1, wanted.Count, "views");
         }
         if (made.Count > 0)
             snapshot = await GrainRetry.CallAsync(() => snapshots.PublishAsync(made), time, stop);
@@ -86,7 +86,11 @@ public sealed class PublishWork(
         );
     }
 
-    private async Task<PublishedView> PublishAsync(PublishedView view, CancellationToken stop)
+    private async Task<PublishedView> PublishAsync(
+        WorkContext<PublishDocument, PublishResult> work,
+        PublishedView view,
+        CancellationToken stop
+    )
     {
         try
         {
@@ -108,19 +112,21 @@ public sealed class PublishWork(
                     new DatasetHold { Holder = holder, Version = met.Table.Id.Version },
                     stop
                 );
-            var (written, notes) = await views.WriteAsync(met, stop);
-            using var writer = written;
-            var metadata = writer.Facts!;
-            await using var file = File.OpenRead(writer.FilePath);
-            var stored = await store.PutAsync(file, stop);
-            await references.AddAsync(holder, [stored.Id], stop);
+            var (files, bytes, metadata, notes, _) = await builder.BuildAsync(
+                work.Id,
+                met,
+                progress => work.ReportAsync(progress),
+                stop
+            );
+            await references.AddAsync(holder, [.. files.Distinct()], stop);
             FeatureTelemetry.CountUnusable(view.Name, view.Facts?.Notes ?? [], notes);
 
             // The file of an earlier release had the right values.
-            var isUnchanged = view.File == stored.Id && view.Table == met.Table.Id;
+            var isUnchanged = view.GetFiles().SequenceEqual(files) && view.Table == met.Table.Id;
             return view with
             {
-                File = stored.Id,
+                File = files[0],
+                LaterFiles = files.Count > 1 ? [.. files.Skip(1)] : null,
                 Format = PublishedView.CurrentFormat,
                 Table = met.Table!.Id,
                 Next =
@@ -140,7 +146,7 @@ public sealed class PublishWork(
                     Notes = notes.Count > 0 ? notes : null,
                     Keys = metadata.Keys,
                     Rows = metadata.Events,
-                    Bytes = stored.Bytes,
+                    Bytes = bytes,
                     Newest =
                         met.IsTimed && metadata.Newest is { } newest
                             ? DateTimeOffset.UnixEpoch.AddTicks(
@@ -198,7 +204,7 @@ public sealed class PublishWork(
             KeepFor = TimeSpan.FromHours(1),
         };
 
-    /// <summary>Returns the holder ID for a table and the file materialized from it.</summary>
+    /// <summary>Returns the holder ID for a table and the files materialized from it.</summary>
     internal static string HolderOf(string view, DatasetVersionId? table) =>
         $"feature/{view} of {table}";
 }

@@ -30,7 +30,7 @@ internal sealed record PublishedView
     [Id(4)]
     public TimeSpan? StaleAfter { get; init; }
 
-    /// <summary>The file of events indexed by key, or null if unpublished.</summary>
+    /// <summary>The first file of events indexed by key, or null if unpublished.</summary>
     [Id(5)]
     public ArtifactId? File { get; init; }
 
@@ -66,8 +66,16 @@ internal sealed record PublishedView
     [Id(13)]
     public DateTimeOffset? ErasedAt { get; init; }
 
+    /// <summary>The files that follow <see cref="File"/>, which release 0.7.0 would ignore; null if there are none.</summary>
+    [Id(14)]
+    public IReadOnlyList<ArtifactId>? LaterFiles { get; init; }
+
     /// <summary><c>name@version</c>.</summary>
     public string Id => $"{Name}@{Version}";
+
+    /// <summary>Returns all files in order; none if the view is unpublished.</summary>
+    public IReadOnlyList<ArtifactId> GetFiles() =>
+        File is { } first ? [first, .. LaterFiles ?? []] : [];
 
     /// <summary>Checks whether the view has a file that this release would write the same way.</summary>
     public bool HasCurrentFile() => File is not null && Format >= CurrentFormat;

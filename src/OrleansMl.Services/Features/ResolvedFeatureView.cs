@@ -22,8 +22,8 @@ internal sealed record ResolvedFeatureView(string Id, FeatureViewDocument Docume
     /// <summary>The plan for reading the table.</summary>
     public FeatureViewPlan? Plan { get; init; }
 
-    /// <summary>The table at the bottom; null: the features are a model's predictions.</summary>
-    public DatasetVersionId? Root => Table?.Id ?? Of?.Root;
+    /// <summary>The view at the bottom, which reads a table; null: the features are a model's predictions.</summary>
+    internal ResolvedFeatureView? Root => Table is null ? Of?.Root : this;
 
     /// <summary>Whether the features change with time, so that a point-in-time join needs each row's time.</summary>
     public bool IsTimed => Of?.IsTimed ?? Plan?.Time is not null;
@@ -35,6 +35,9 @@ internal sealed record ResolvedFeatureView(string Id, FeatureViewDocument Docume
     public IReadOnlyList<RowExpression> Expressions { get; init; } = [];
 
     public ModelVersionId? Model { get; init; }
+
+    /// <summary>Whether the model looks up features itself, so that its predictions for the same row may change.</summary>
+    public bool LooksUpFeatures { get; init; }
 
     /// <summary>The model's outputs, one per feature.</summary>
     public IReadOnlyList<string> Outputs { get; init; } = [];
@@ -50,6 +53,18 @@ internal sealed record ResolvedFeatureView(string Id, FeatureViewDocument Docume
         Table is not null ? LineageNodeIds.Of(Table.Id)
         : Model is { } model ? LineageNodeIds.Of(model)
         : LineageNodeIds.OfView(Of!.Id);
+
+    /// <summary>Hashes everything but the table's rows that the features depend on. The plan of a version changes with the table's columns.</summary>
+    public string HashDefinition() =>
+        Derivations.HashOf([
+            $"{PublishedView.CurrentFormat} {Id} {Model} {Of?.HashDefinition()}",
+            .. (Plan?.Columns ?? []).Select(DescribeType),
+            .. (Plan?.Values ?? Expressions).Select(value => $"{value.Kind} {value.Sql}"),
+        ]);
+
+    /// <summary>Describes a column for a cache key, without what an append can change.</summary>
+    public static string DescribeType(DatasetColumn column) =>
+        $"{column.Kind} {string.Join('x', column.Shape)} {column.Name}";
 
     /// <summary>Finds the <see cref="FeatureOrigin.OwnEventTime"/> for a join to a dataset with this time column.</summary>
     /// <exception cref="InvalidInputException">The view is a static table of the same dataset.</exception>

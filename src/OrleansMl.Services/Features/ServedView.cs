@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Security;
+using OrleansMl.Services.Features.Segments;
 
 namespace OrleansMl.Services.Features;
 
@@ -18,10 +19,7 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
     public PublishedView Published => published;
 
     /// <summary>The view's events, indexed by key.</summary>
-    public IFeatureFile? File { get; init; }
-
-    /// <summary>Keeps the file in the silo's cache.</summary>
-    public IArtifactLease? Lease { get; init; }
+    public OpenedView? Files { get; init; }
 
     /// <summary>Topic events received since the file was written.</summary>
     public TopicTail? Tail { get; init; }
@@ -76,37 +74,36 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
     {
         if (Of is not null)
             return Compute(parts, at, requested, ref sink);
-        if (File is null)
+        if (Files is null)
             throw new InvalidInputException(
                 $"The features of {View.Id} are predictions of {View.Model} and cannot be looked up by key. Request a prediction from that model instead."
             );
         var plan = View.Plan!;
         var key = new FeatureKeys(plan.Keys, published.HasExactKeys()).Of(parts);
-        var hash = FeatureEvents.HashOf(key);
-        if (
-            key.IsEmpty
-            || !(
-                Tail?.TryFind(hash, key, out var events) == true
-                || File.TryFind(hash, key, out events)
-            )
-        )
+        if (key.IsEmpty)
         {
-            if (key.IsEmpty)
-                FeatureReader.WriteAllMissing(requested, ref sink);
-            else
-                plan.Reader.ReadUnseen(requested, ref sink);
+            FeatureReader.WriteAllMissing(requested, ref sink);
             return (FeatureStatus.Unseen, 0);
         }
-        var found = plan.Reader.Read(events, at, requested, ref sink);
-        // The file is unmapped once unreferenced, and a span does not keep it alive.
-        GC.KeepAlive(File);
-        return found;
+
+        var hash = FeatureEvents.HashOf(key);
+        return Tail is not null && Tail.TryFind(hash, key, out var events)
+            ? plan.Reader.Read(events, at, requested, ref sink)
+            : Files.Segments.Read(hash, key, at, requested, ref sink);
     }
+
+    /// <summary>Returns one of the view's mapped files, or null if it has no such file.</summary>
+    public IFeatureFile? FindFile(ArtifactId id) =>
+        published
+            .GetFiles()
+            .Zip(Files?.Segments.Files ?? [])
+            .FirstOrDefault(file => file.First == id)
+            .Second;
 
     public void Dispose()
     {
         Tail?.Dispose();
-        Lease?.Dispose();
+        Files?.Dispose();
         foreach (var program in _programs)
             program.Dispose();
     }

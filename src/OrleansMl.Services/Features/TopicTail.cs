@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Features.Segments;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Features.Topics;
@@ -11,7 +12,7 @@ using OrleansMl.Services.Features.Topics;
 namespace OrleansMl.Services.Features;
 
 /// <summary>
-/// Buffers topic events received since a view's file was written, merged with the file's events for each affected key. Recreated for each file.
+/// Buffers topic events received since a view was published, merged with the files' events for each affected key. Recreated for each publication.
 /// Thread-safe.
 /// </summary>
 internal sealed partial class TopicTail : IDisposable
@@ -23,7 +24,7 @@ internal sealed partial class TopicTail : IDisposable
     private readonly ConcurrentDictionary<byte[], Entry> _keys = new(Utf8Names.Comparer);
     private readonly CancellationTokenSource _stop = new();
     private readonly ResolvedFeatureView _view;
-    private readonly IFeatureFile _file;
+    private readonly FeatureSegments _files;
     private readonly IEventLog _events;
     private readonly EventSignals _signals;
     private readonly TimeProvider _time;
@@ -38,7 +39,7 @@ internal sealed partial class TopicTail : IDisposable
 
     public TopicTail(
         ResolvedFeatureView view,
-        IFeatureFile file,
+        FeatureSegments files,
         TopicPosition from,
         IEventLog events,
         EventSignals signals,
@@ -49,7 +50,7 @@ internal sealed partial class TopicTail : IDisposable
     )
     {
         _view = view;
-        _file = file;
+        _files = files;
         _next = from;
         _events = events;
         _signals = signals;
@@ -99,12 +100,11 @@ internal sealed partial class TopicTail : IDisposable
             if (entry.Block is { } made)
                 return made;
             var events = new FeatureEvents(_layout, byContent: true);
-            if (_file.TryFind(hash, key, out var earlier))
-                events.AddBlock(earlier);
+            _files.CopyTo(events, hash, key);
             events.AddRecords(entry.Records.WrittenMemory.ToArray());
             var blocks = new ArrayBufferWriter<byte>();
             events.Write(blocks, static (_, _) => { });
-            GC.KeepAlive(_file);
+
             var written = blocks.WrittenSpan.ToArray();
             entry.Block = written;
             return written;

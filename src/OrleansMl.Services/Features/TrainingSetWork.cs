@@ -1,12 +1,16 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Shards;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Features.Joins;
+using OrleansMl.Services.Features.Segments;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Work;
+using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Features;
 
@@ -14,6 +18,9 @@ namespace OrleansMl.Services.Features;
 public sealed class TrainingSetWork(
     IGrainFactory grains,
     FeatureViews views,
+    ViewBuilder builder,
+    ShardJobs jobs,
+    IArtifactReferences references,
     IDatasetReader reader,
     IDatasetShards shards,
     ILocalArtifacts artifacts,
@@ -24,9 +31,6 @@ public sealed class TrainingSetWork(
 
     /// <summary>Is raised when the same inputs would give other values, so that cached training sets are computed again.</summary>
     public const int Version = 3;
-
-    // The bytes of a shard's rows joined at a time.
-    private const int TogetherBytes = 64 << 20;
 
     public static WorkTraits Traits =>
         new() { Title = "Join features to", SubjectPage = "datasets/{subject}" };
@@ -62,77 +66,80 @@ public sealed class TrainingSetWork(
     {
         ArgumentNullException.ThrowIfNull(work);
         var document = work.Document;
-        var (rows, met) = await ResolveAsync(document, new FeaturePins(work.MadeOf), stop);
-        List<JoinedView> joined = [];
+        var (rows, selected) = await ResolveAsync(document, new FeaturePins(work.MadeOf), stop);
+        var output = grains.GetGrain<IDatasetGrain>(document.Output);
         try
         {
-            foreach (var (view, columns) in met)
-                joined.Add(await views.JoinAsync(view, columns, rows.Schema, rows, stop));
-            IReadOnlyList<DatasetColumn> schema =
-            [
-                .. rows.Schema,
-                .. joined.SelectMany(view => view.Columns),
-            ];
-            var parts = await JoinAsync(work, rows, document.Time, joined, schema, stop);
-            List<string> notes = [.. joined.Select(view => view.Note).OfType<string>()];
+            var commit = await JoinAsync(work, rows, selected, stop);
             var manifest = await GrainRetry.CallAsync(
-                () =>
-                    grains
-                        .GetGrain<IDatasetGrain>(document.Output)
-                        .CommitAsync(
-                            CommitOf(work.Id, rows, document, met, schema, parts, notes),
-                            stop
-                        ),
+                () => output.CommitAsync(commit, stop),
                 time,
                 stop
             );
-            return new TrainingSet(manifest.Id, notes);
+            return new TrainingSet(manifest.Id, commit.Reading);
         }
-        finally
+        catch (Exception error)
+            when (error
+                    is InvalidInputException
+                        or NotFoundException
+                        or ConflictException
+                        or AccessRefusedException
+            )
         {
-            joined.ForEach(view => view.Dispose());
+            // Without a dataset, no deletion would ever drop the finished shards.
+            if (await output.GetVersionAsync(null, stop) is null)
+                await ShardCache.ClearAsync(references, JoinPlanner.HolderOf(document), stop);
+            throw;
         }
     }
+
+    /// <summary>Gives a joined shard the versions and times of its source, from which training selects new rows.</summary>
+    private static DatasetShard Inherit(DatasetShard joined, DatasetShard source) =>
+        joined with
+        {
+            SourceVersion = source.SinceVersion,
+            Times = source.Times,
+            Runs = source.Runs is null
+                ? null
+                :
+                [
+                    .. source.Runs.Select(run => new RowRun
+                    {
+                        Rows = run.Rows,
+                        SinceVersion = 0,
+                        SourceVersion = run.SinceVersion,
+                    }),
+                ],
+        };
 
     private static DatasetCommit CommitOf(
         string id,
         DatasetManifest rows,
         TrainingSetDocument document,
-        IReadOnlyList<(ResolvedFeatureView View, IReadOnlyList<DatasetColumn> Columns)> met,
-        IReadOnlyList<DatasetColumn> schema,
-        IReadOnlyList<JoinedShard> parts,
-        IReadOnlyList<string> notes
+        IReadOnlyList<SelectedView> selected,
+        IReadOnlyList<DatasetShard> shards,
+        IReadOnlyList<SplitStatistics> features
     )
     {
-        var statistics = parts[0].Statistics;
-        foreach (var part in parts.Skip(1))
-            statistics = DatasetStatistics.Combine(
-                statistics,
-                part.Statistics,
-                new StatisticsLimits()
+        var added = selected
+            .SelectMany(view => view.Columns)
+            .Select(
+                (column, i) =>
+                    column with
+                    {
+                        Nullable = features.Any(split => split.Columns[i].Missing > 0),
+                    }
             );
         return new DatasetCommit
         {
             CommandId = $"work/{id}",
-            Schema =
-            [
-                .. schema.Select(
-                    (column, i) => column with { Nullable = parts.Any(part => part.HasMissing[i]) }
-                ),
-            ],
-            NewShards =
-            [
-                .. parts.Zip(
-                    rows.Shards,
-                    (part, source) => part.Shard with { SourceVersion = source.SinceVersion }
-                ),
-            ],
+            Schema = [.. rows.Schema, .. added],
+            NewShards = [.. shards.Zip(rows.Shards, Inherit)],
             Splits = rows.Splits,
-            Statistics = statistics,
+            Statistics = JoinedStatistics.Of(rows.Statistics, features, new StatisticsLimits()),
             Source = document.Time is null
                 ? $"{rows.Id} with features"
                 : $"{rows.Id} joined point-in-time on '{document.Time}'",
-            Reading = notes,
             ImagePacks = rows.ImagePacks,
             Form = rows.Form,
             Origin = new DatasetOrigin
@@ -142,16 +149,76 @@ public sealed class TrainingSetWork(
                 Datasets =
                 [
                     rows.Id,
-                    .. met.Select(view => view.View.Root).OfType<DatasetVersionId>(),
+                    .. selected
+                        .Select(each => each.View.Root?.Table!.Id)
+                        .OfType<DatasetVersionId>(),
                 ],
             },
         };
     }
 
-    private async Task<(
-        DatasetManifest Rows,
-        IReadOnlyList<(ResolvedFeatureView View, IReadOnlyList<DatasetColumn> Columns)> Views
-    )> ResolveAsync(
+    private async Task<DatasetCommit> JoinAsync(
+        WorkContext<TrainingSetDocument, TrainingSet> work,
+        DatasetManifest rows,
+        IReadOnlyList<SelectedView> selected,
+        CancellationToken stop
+    )
+    {
+        List<StoredView?> stored = [];
+        foreach (var (view, _, _) in selected)
+            stored.Add(
+                view.Root is { } root
+                    ? await builder.BuildAsync(work.Id, root, report: null, stop)
+                    : null
+            );
+        var job = await new JoinPlanner(jobs, reader, artifacts).PlanAsync(
+            work.Id,
+            work.Document,
+            rows,
+            selected,
+            stored,
+            stop
+        );
+
+        List<DatasetShard> joined = [];
+        IReadOnlyList<SplitStatistics> statistics = [];
+        JoinCounts[] counts = [.. selected.Select(_ => new JoinCounts())];
+        var parts = jobs.RunAsync(
+            new JoinWork(grains, views, reader, shards, artifacts),
+            job with
+            {
+                Report = progress => work.ReportAsync(progress),
+            },
+            stop
+        );
+        await foreach (var part in parts)
+        {
+            joined.Add(part.Shard);
+            statistics = DatasetStatistics.Combine(
+                statistics,
+                part.Statistics,
+                new StatisticsLimits()
+            );
+            foreach (var (sum, added) in counts.Zip(part.Counts))
+                sum.Add(added);
+        }
+
+        List<string> notes = [];
+        foreach (var ((view, _, columns), files, found) in selected.Zip(stored, counts))
+        {
+            if (files is not null)
+                notes.Add(
+                    found.Describe(view.Root!, columns, rows.Schema)
+                        + string.Concat(files.Notes.Select(note => $" {note.Text}"))
+                );
+        }
+        return CommitOf(work.Id, rows, work.Document, selected, joined, statistics) with
+        {
+            Reading = notes,
+        };
+    }
+
+    private async Task<(DatasetManifest Rows, IReadOnlyList<SelectedView> Views)> ResolveAsync(
         TrainingSetDocument document,
         FeaturePins pins,
         CancellationToken cancellationToken
@@ -167,10 +234,11 @@ public sealed class TrainingSetWork(
         pins.Add(LineageNodeIds.Of(rows.Id));
         if (document.Time is { } moment)
             FeatureColumns.Date($"{rows.Id}", rows.Schema, moment);
-        List<(ResolvedFeatureView, IReadOnlyList<DatasetColumn>)> met = [];
+        List<SelectedView> met = [];
         HashSet<string> names = [.. rows.Schema.Select(column => column.Name)];
         foreach (var selection in document.Features)
         {
+            var pinned = pins.Things.Count;
             var view = await views.FindAsync(selection, pins, cancellationToken);
             if (document.Time is null && view.IsTimed)
                 throw new InvalidInputException(
@@ -181,127 +249,8 @@ public sealed class TrainingSetWork(
                 throw new InvalidInputException(
                     $"Column '{twice.Name}' would occur twice in the training set. Set 'prefix' on one of the feature views to make the column names unique."
                 );
-            met.Add((view, columns));
+            met.Add(new(view, [.. pins.Things.Skip(pinned)], columns));
         }
         return (rows, met);
     }
-
-    /// <summary>Joins shards in parallel, one per CPU.</summary>
-    private async Task<IReadOnlyList<JoinedShard>> JoinAsync(
-        WorkContext<TrainingSetDocument, TrainingSet> work,
-        DatasetManifest rows,
-        string? moment,
-        IReadOnlyList<JoinedView> views,
-        IReadOnlyList<DatasetColumn> schema,
-        CancellationToken stop
-    )
-    {
-        var parts = new JoinedShard[rows.Shards.Count];
-        var done = 0L;
-        using var reportLock = new SemaphoreSlim(1);
-        await Parallel.ForEachAsync(
-            Enumerable.Range(0, parts.Length),
-            new ParallelOptions
-            {
-                CancellationToken = stop,
-                MaxDegreeOfParallelism = Environment.ProcessorCount,
-            },
-            async (i, token) =>
-            {
-                using var file = await artifacts.AcquireAsync(rows.Shards[i].Artifact, token);
-                var (batches, statistics) = await ScoringCalls.OffPoolAsync(
-                    () => Join(rows, file.Path, moment, views, schema, token),
-                    token
-                );
-                parts[i] = new JoinedShard(
-                    await shards.StoreAsync(schema, batches, token),
-                    statistics.ToStatistics(),
-                    [.. schema.Select((_, column) => statistics.HasMissing(column))]
-                );
-                await reportLock.WaitAsync(token);
-                try
-                {
-                    done += parts[i].Shard.Rows;
-                    await work.ReportAsync(done, rows.Rows, "rows");
-                }
-                finally
-                {
-                    reportLock.Release();
-                }
-            }
-        );
-        return parts;
-    }
-
-    private (List<DatasetBatch>, DatasetStatistics) Join(
-        DatasetManifest rows,
-        string path,
-        string? moment,
-        IReadOnlyList<JoinedView> views,
-        IReadOnlyList<DatasetColumn> schema,
-        CancellationToken stop
-    )
-    {
-        string[] names = [.. rows.Schema.Select(column => column.Name)];
-        var moments = Array.IndexOf(names, moment);
-        var statistics = new DatasetStatistics(schema, new StatisticsLimits());
-        List<DatasetBatch> read = [];
-        foreach (var batch in reader.ReadShard(path, rows.Schema, names))
-        {
-            stop.ThrowIfCancellationRequested();
-            read.Add(batch);
-        }
-        List<DatasetBatch> batches = [];
-        // Large chunks improve key locality, but are bounded in bytes because images are large.
-        foreach (var some in read.Chunk(Math.Max(1, TogetherBytes / BytesOf(rows, read))))
-        {
-            var count = some.Sum(batch => batch.Rows);
-            List<ColumnBatch> columns =
-            [
-                .. names.Select(
-                    (_, i) => ColumnBatch.Join([.. some.Select(batch => batch.Columns[i])])
-                ),
-            ];
-            var requested = new FeatureRequestRows(
-                rows.Schema,
-                [.. columns],
-                count,
-                moments < 0 ? null : columns[moments]
-            );
-            // Blocking is safe on this dedicated thread. Only model predictions are asynchronous.
-            foreach (var view in views)
-                columns.AddRange(
-                    view.ReadAsync(requested, stop)
-                        .AsTask()
-                        .GetAwaiter()
-                        .GetResult()
-                        .Select(column =>
-                            column.Vectors is null ? column : column with { Missing = null }
-                        )
-                );
-            stop.ThrowIfCancellationRequested();
-            var joined = new DatasetBatch(
-                count,
-                [.. some.SelectMany(batch => batch.Splits[..batch.Rows])],
-                columns
-            );
-            statistics.Add(joined);
-            batches.Add(joined);
-        }
-        return (batches, statistics);
-    }
-
-    private static int BytesOf(DatasetManifest rows, List<DatasetBatch> read) =>
-        (int)
-            Math.Clamp(
-                rows.Bytes / Math.Max(1, rows.Rows) * (read.Count == 0 ? 1 : read[0].Rows),
-                1,
-                TogetherBytes
-            );
-
-    private sealed record JoinedShard(
-        DatasetShard Shard,
-        IReadOnlyList<SplitStatistics> Statistics,
-        bool[] HasMissing
-    );
 }

@@ -52,8 +52,8 @@ public sealed class FeatureFileTests
             {
                 var (key, at) = (random.Next(keys + 1), (long)random.Next(-5, span + 25));
                 var utf8 = Encoding.UTF8.GetBytes($"{key}");
-                if (file.TryFind(FeatureEvents.HashOf(utf8), utf8, out var events))
-                    reader.Read(events, new FeatureReadTime(at), all, ref sink);
+                if (file.Find(FeatureEvents.HashOf(utf8), utf8) is > 0 and var position)
+                    reader.Read(file.BlockAt(position), new FeatureReadTime(at), all, ref sink);
                 else
                     reader.ReadUnseen(all, ref sink);
                 var expected = Look(rows, key, at, hasKnown, valid);
@@ -156,7 +156,7 @@ public sealed class FeatureFileTests
                 Encoding.UTF8.GetBytes($"{rows[i].Key}"),
                 events.Write(rows[i].Time, rows[i].Known, values, i)
             );
-        writer.Write(CancellationToken.None);
+        writer.Write(isComplete: false, CancellationToken.None);
         return writer;
     }
 

@@ -5,10 +5,10 @@ namespace OrleansMl.Core.Features.Corrections;
 
 /// <summary>
 /// Resolves the corrections among the rows of one key, and writes the result as the last section of the key's block: for each event,
-/// the time at which it was replaced. A block that a topic's events will be merged into also keeps each event's id and the retractions.
+/// the time at which it was replaced, then each event's id and the retractions, which a merge with later events needs.
 /// Not thread-safe.
 /// </summary>
-internal sealed class KeyRevisions(CorrectionRule rule, bool keepsIds)
+internal sealed class KeyRevisions(CorrectionRule rule)
 {
     /// <summary>The replacement time of an event that was not corrected.</summary>
     public const long Never = long.MaxValue;
@@ -18,8 +18,8 @@ internal sealed class KeyRevisions(CorrectionRule rule, bool keepsIds)
 
     private readonly List<Row> _rows = [];
     private readonly List<(UInt128 Id, long Known, int Index)> _byId = [];
+    private int _events;
     private int _retractions;
-    private bool _isAnyReplaced;
 
     /// <summary>Events of all keys so far that a correction replaces.</summary>
     public long Corrected { get; private set; }
@@ -28,24 +28,16 @@ internal sealed class KeyRevisions(CorrectionRule rule, bool keepsIds)
     public long SameTime { get; private set; }
 
     /// <summary>Bytes of the current key's section; 0: its block needs none.</summary>
-    public long SectionSize
-    {
-        get
-        {
-            long events = _rows.Count - _retractions;
-            if (!keepsIds)
-                return _isAnyReplaced ? events * sizeof(long) : 0;
-            return (events * (sizeof(long) + EventRevision.IdSize))
-                + ((long)_retractions * RetractionSize);
-        }
-    }
+    public long SectionSize =>
+        ((long)_events * (sizeof(long) + EventRevision.IdSize))
+        + ((long)_retractions * RetractionSize);
 
     /// <summary>Begins the next key.</summary>
     public void Clear()
     {
         _rows.Clear();
         _retractions = 0;
-        _isAnyReplaced = false;
+        _events = 0;
     }
 
     /// <summary>Adds a row. Rows must be added in order of event time, then availability time.</summary>
@@ -54,6 +46,8 @@ internal sealed class KeyRevisions(CorrectionRule rule, bool keepsIds)
         _rows.Add(new Row(time, known, revision, Never));
         if (revision.IsRetraction)
             _retractions++;
+        else
+            _events++;
     }
 
     /// <summary>Finds the time at which each row of the key was replaced.</summary>
@@ -81,9 +75,8 @@ internal sealed class KeyRevisions(CorrectionRule rule, bool keepsIds)
     /// <summary>Writes the section into <see cref="SectionSize"/> bytes.</summary>
     public void WriteSection(Span<byte> target)
     {
-        var events = _rows.Count - _retractions;
-        var ids = target[(events * sizeof(long))..];
-        var retractions = keepsIds ? ids[(events * EventRevision.IdSize)..] : default;
+        var ids = target[(_events * sizeof(long))..];
+        var retractions = ids[(_events * EventRevision.IdSize)..];
         var index = 0;
         foreach (var row in _rows)
         {
@@ -93,14 +86,14 @@ internal sealed class KeyRevisions(CorrectionRule rule, bool keepsIds)
                     target[(index * sizeof(long))..],
                     row.ReplacedAt
                 );
-                if (keepsIds)
-                    BinaryPrimitives.WriteUInt128LittleEndian(
-                        ids[(index * EventRevision.IdSize)..],
-                        row.Revision.Id
-                    );
+
+                BinaryPrimitives.WriteUInt128LittleEndian(
+                    ids[(index * EventRevision.IdSize)..],
+                    row.Revision.Id
+                );
                 index++;
             }
-            else if (keepsIds)
+            else if (!IsRedundant(row))
             {
                 BinaryPrimitives.WriteInt64LittleEndian(retractions, row.Time);
                 BinaryPrimitives.WriteInt64LittleEndian(retractions[sizeof(long)..], row.Known);
@@ -135,17 +128,18 @@ internal sealed class KeyRevisions(CorrectionRule rule, bool keepsIds)
             var isFirstRevision = i == 0 || _byId[i - 1].Id != id;
             if (rule is CorrectionRule.Inferred && isFirstRevision && known > rows[0].Known)
                 SameTime++;
-            if (rows[index].Revision.IsRetraction)
-                continue;
 
             rows[index] = rows[index] with { ReplacedAt = replacedAt };
-            if (replacedAt != Never)
-            {
-                Corrected = Corrected + 1;
-                _isAnyReplaced = true;
-            }
+            if (IsRedundant(rows[index]))
+                _retractions--;
+            else if (replacedAt != Never && !rows[index].Revision.IsRetraction)
+                Corrected++;
         }
     }
+
+    // A block does not keep the order between events and retractions, so it drops a retraction that lost a tie.
+    private static bool IsRedundant(Row row) =>
+        row.Revision.IsRetraction && row.ReplacedAt == row.Known;
 
     [StructLayout(LayoutKind.Auto)]
     private readonly record struct Row(

@@ -32,10 +32,14 @@ internal sealed class OfflineViewReader(
             features,
             _keys,
             dataset: null,
+            stored: null,
             cancellationToken
         );
         var reading = await ScoringCalls.OffPoolAsync(
-            () => joined.ReadAsync(CreateRequestRows(rows), cancellationToken).AsTask(),
+            () =>
+                joined
+                    .ReadAsync(CreateRequestRows(rows), new JoinCounts(), cancellationToken)
+                    .AsTask(),
             cancellationToken
         );
         return await reading;

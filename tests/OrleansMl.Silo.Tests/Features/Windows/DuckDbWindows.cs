@@ -81,7 +81,7 @@ internal static class DuckDbWindows
             )
             SELECT {string.Join(
                 ", ",
-                WindowFeature.All.Select(feature => Aggregate(feature, scenario))
+                scenario.Features.Select(feature => Aggregate(feature, scenario))
             )}
             FROM reads LEFT JOIN events USING (request)
             GROUP BY request, read_at ORDER BY request

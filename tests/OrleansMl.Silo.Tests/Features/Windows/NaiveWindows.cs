@@ -17,7 +17,7 @@ internal sealed class NaiveWindows(WindowScenario scenario)
             .Where(sale => !read.IsExclusive || sale.Sold != read.At)
             .OrderBy(sale => (sale.Sold, AvailableAt(sale), sale.Position))
             .ToList();
-        return [.. WindowFeature.All.Select(feature => Compute(feature, events, read.At))];
+        return [.. scenario.Features.Select(feature => Compute(feature, events, read.At))];
     }
 
     private DateTime AvailableAt(Sale sale) =>

@@ -3,13 +3,14 @@ using System.Text;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Features.Segments;
 using OrleansMl.Core.Features.Windows;
 
 namespace OrleansMl.Silo.Tests.Features.Windows;
 
 /// <summary>
-/// Runs a scenario through the product: document, plan, SQL, feature file and reader. With a topic, the second half of the rows is
-/// merged into the file's blocks, as a silo does with the events that arrived after the file was published.
+/// Runs a scenario through the product: document, plan, SQL, segments and reader. With a topic, the second half of the rows is
+/// merged with the segments' blocks, as a silo does with the events that arrived after the view was published.
 /// </summary>
 internal sealed class StoredWindows : IDisposable
 {
@@ -28,63 +29,104 @@ internal sealed class StoredWindows : IDisposable
     ];
 
     private readonly FeatureViewPlan _plan;
-    private readonly IFeatureFileWriter _writer;
-    private readonly IFeatureFile _file;
+    private readonly IFeatureFiles _files;
+    private readonly List<IFeatureFileWriter> _writers = [];
+    private readonly FeatureSegments _segments;
+    private readonly Dictionary<string, List<byte[]>> _tail = [];
     private readonly Dictionary<string, byte[]> _merged = [];
 
-    public StoredWindows(WindowScenario scenario, IFeatureFiles files, IRowExpressions sql)
+    public StoredWindows(
+        WindowScenario scenario,
+        int segments,
+        IFeatureFiles files,
+        IRowExpressions sql
+    )
     {
+        _files = files;
         _plan = FeatureViewPlan.Of(
             FeatureViewDocument.Parse(scenario.Document),
             "sales",
             [.. Table.Select(c => new DatasetColumn { Name = c.Name, Kind = c.Kind })]
         );
-        var inFile = scenario.HasTopic ? scenario.Sales.Count / 2 : scenario.Sales.Count;
+        var inFiles =
+            scenario.HasTopic && scenario.HasTail ? scenario.Sales.Count / 2 : scenario.Sales.Count;
         using var rows = new SourceRowConverter(_plan, sql);
 
-        _writer = files.Create(_plan.Layout, inFile, byContent: scenario.HasTopic);
-        Feed(rows, [.. scenario.Sales.Take(inFile)], _writer.Add);
-        _writer.Write(CancellationToken.None);
-        _file = files.Open(_writer.FilePath);
+        List<IFeatureFile> written = [];
+        List<IFeatureFile> all = [];
+        foreach (var sales in scenario.Sales.Take(inFiles).Chunk((inFiles / segments) + 1))
+        {
+            var writer = Create();
+            Feed(rows, [.. sales], writer.Add);
+            var own = writer.Write(isComplete: false, CancellationToken.None);
+            written.Add(files.Open(writer.FilePath));
+            all.Add(written[^1]);
 
-        Feed(rows, [.. scenario.Sales.Skip(inFile)], Merge);
+            writer = Create();
+            var overlap = new SegmentLinker(written, _plan).Link(
+                writer.Add,
+                CancellationToken.None
+            );
+            Counts = (
+                Counts.Keys + own.Keys - overlap.Keys,
+                Counts.Corrected + (own.Corrected ?? 0) + overlap.Corrected,
+                Counts.SameTime + (own.SameTime ?? 0) + overlap.SameTime
+            );
+            if (!overlap.HasCorrections)
+                continue;
+
+            writer.Write(isComplete: true, CancellationToken.None);
+            all.Add(files.Open(writer.FilePath));
+        }
+        _segments = new FeatureSegments(all, _plan);
+
+        Feed(rows, [.. scenario.Sales.Skip(inFiles)], AddToTail);
+        foreach (var (key, records) in _tail)
+            _merged[key] = Merge(Encoding.UTF8.GetBytes(key), records);
     }
 
-    public object?[] Read(WindowRead read, TimelineCache? timelines)
+    public (long Keys, long Corrected, long SameTime) Counts { get; }
+
+    public (object?[] Values, (FeatureStatus, long) Newest) Read(
+        WindowRead read,
+        TimelineCursor? timelines
+    )
     {
-        int[] all = [.. Enumerable.Range(0, WindowFeature.All.Count)];
+        int[] all = [.. Enumerable.Range(0, _plan.Reader.Features.Count)];
         var sink = new Sink(new object?[all.Length]);
         var moment = new FeatureReadTime(DatasetDates.Of(read.At), read.IsExclusive);
-        if (TryFind(Encoding.UTF8.GetBytes($"{read.Shop}"), out var events))
-            _plan.Reader.Read(events, moment, all, ref sink, timelines?.Find(events));
-        else
-            _plan.Reader.ReadUnseen(all, ref sink);
-        GC.KeepAlive(_file);
-        return sink.Values;
+        var key = Encoding.UTF8.GetBytes($"{read.Shop}");
+        var newest = _merged.TryGetValue($"{read.Shop}", out var block)
+            ? _plan.Reader.Read(new FeatureBlock(block, _plan.Layout), moment, all, ref sink)
+            : _segments.Read(FeatureEvents.HashOf(key), key, moment, all, ref sink, timelines);
+        return (sink.Values, newest);
     }
 
-    public void Dispose() => _writer.Dispose();
+    public void Dispose() => _writers.ForEach(writer => writer.Dispose());
 
-    private bool TryFind(ReadOnlySpan<byte> key, out FeatureBlock events)
+    private IFeatureFileWriter Create()
     {
-        if (!_merged.TryGetValue(Encoding.UTF8.GetString(key), out var block))
-            return _file.TryFind(FeatureEvents.HashOf(key), key, out events);
-        events = new FeatureBlock(block, _file.Layout);
-        return true;
+        _writers.Add(_files.Create(_plan.Layout, events: 1, byContent: _plan.HasTopic));
+        return _writers[^1];
     }
 
-    private void Merge(ReadOnlySpan<byte> key, ReadOnlySpan<byte> content)
+    private void AddToTail(ReadOnlySpan<byte> key, ReadOnlySpan<byte> content)
     {
-        var events = new FeatureEvents(_plan.Layout, byContent: true);
-        if (TryFind(key, out var earlier))
-            events.AddBlock(earlier);
         var record = new byte[FeatureEvents.RecordSize(key.Length, content.Length)];
         FeatureEvents.WriteRecord(FeatureEvents.HashOf(key), key, content, record);
-        events.AddRecords(record);
+        _tail.TryAdd(Encoding.UTF8.GetString(key), []);
+        _tail[Encoding.UTF8.GetString(key)].Add(record);
+    }
+
+    private byte[] Merge(byte[] key, List<byte[]> records)
+    {
+        var events = new FeatureEvents(_plan.Layout, byContent: true);
+        _segments.CopyTo(events, FeatureEvents.HashOf(key), key);
+        records.ForEach(record => events.AddRecords(record));
 
         var block = new ArrayBufferWriter<byte>();
         events.Write(block, (_, _) => { });
-        _merged[Encoding.UTF8.GetString(key)] = block.WrittenSpan.ToArray();
+        return block.WrittenSpan.ToArray();
     }
 
     private void Feed(

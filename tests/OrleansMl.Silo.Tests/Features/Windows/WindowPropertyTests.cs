@@ -7,7 +7,7 @@ using OrleansMl.Storage;
 
 namespace OrleansMl.Silo.Tests.Features.Windows;
 
-/// <summary>Windows with corrections, late events, gaps, filters, expiry and typed expressions. OML_TEST_SEED selects other scenarios.</summary>
+/// <summary>Windows in one to five segments, with corrections, late events, gaps, filters, expiry and typed expressions. OML_TEST_SEED selects other scenarios.</summary>
 public sealed class WindowPropertyTests : IDisposable
 {
     private static readonly int Seed = int.Parse(
@@ -25,37 +25,49 @@ public sealed class WindowPropertyTests : IDisposable
     public void Dispose() => _services.Dispose();
 
     [Fact]
-    public void A_naive_oracle_agrees_on_32_000_reads()
+    public void A_naive_oracle_agrees_on_64_000_reads()
     {
-        for (var number = 0; number < 32; number++)
+        for (var number = 0; number < 64; number++)
         {
             var scenario = new WindowScenario(number, Seed, reads: 1_000);
-            Compare(scenario, [.. scenario.Reads.Select(new NaiveWindows(scenario).Read)]);
+            Compare(
+                scenario,
+                segments: 1 + (number % 5),
+                [.. scenario.Reads.Select(new NaiveWindows(scenario).Read)]
+            );
         }
     }
 
     [Fact]
     public void DuckDB_agrees_on_10_000_reads()
     {
-        for (var number = 32; number < 48; number++)
+        for (var number = 64; number < 80; number++)
         {
             var scenario = new WindowScenario(number, Seed, reads: 625);
-            Compare(scenario, DuckDbWindows.Read(scenario));
+            Compare(scenario, segments: 1 + (number % 5), DuckDbWindows.Read(scenario));
         }
     }
 
-    private void Compare(WindowScenario scenario, List<object?[]> expected)
-    {
-        using var stored = new StoredWindows(
+    private StoredWindows Store(WindowScenario scenario, int segments) =>
+        new(
             scenario,
+            segments,
             _services.GetRequiredService<IFeatureFiles>(),
             _services.GetRequiredService<IRowExpressions>()
         );
-        var timelines = new TimelineCache();
+
+    private void Compare(WindowScenario scenario, int segments, List<object?[]> expected)
+    {
+        using var stored = Store(scenario, segments);
+        using var whole = Store(scenario, segments: 1);
+        Assert.Equal(whole.Counts, stored.Counts);
+
+        var timelines = new TimelineCursor(new TimelineCache());
         foreach (var (i, read) in scenario.Reads.Index())
         {
-            var online = stored.Read(read, timelines: null);
-            var joined = stored.Read(read, timelines);
+            var (online, newest) = stored.Read(read, timelines: null);
+            var (joined, _) = stored.Read(read, timelines);
+            Assert.Equal(whole.Read(read, timelines: null).Newest, newest);
             for (var feature = 0; feature < online.Length; feature++)
             {
                 if (

@@ -19,10 +19,20 @@ internal sealed class WindowScenario
         Ttl = _random.Next(3) == 0 ? _random.Next(1, 20) : null;
         Gap = _random.Next(4) == 0 ? _random.Next(1, 8) : null;
 
+        HasTail = _random.Next(2) == 0;
+
+        // A read of segments skips the more events, the less far back its features reach.
+        Features = (number % 3) switch
+        {
+            0 => WindowFeature.All,
+            1 => [.. WindowFeature.All.Where(f => f.Window is not null || f.Aggregation is "last")],
+            _ => [.. WindowFeature.All.Where(f => f.Window <= 2 || f.Aggregation is "last")],
+        };
+
         List<Sale> sales = [];
         while (sales.Count < 500)
             sales.Add(DrawSale(sales));
-        Sales = sales;
+        Sales = _random.Next(2) == 0 ? sales : SortByTime(sales);
         Reads =
         [
             .. Enumerable
@@ -42,6 +52,11 @@ internal sealed class WindowScenario
     public bool HasFilter { get; }
 
     public bool HasTopic { get; }
+
+    /// <summary>Whether half of a topic's events arrive after the view is published.</summary>
+    public bool HasTail { get; }
+
+    public IReadOnlyList<WindowFeature> Features { get; }
 
     public int? Ttl { get; }
 
@@ -65,7 +80,7 @@ internal sealed class WindowScenario
                 Ttl is null ? null : $"ttl: {Ttl}h",
                 Gap is null ? null : $"gap: {Gap}h",
                 "features:",
-                .. WindowFeature.All.Select(Describe),
+                .. Features.Select(Describe),
             ];
             return string.Join('\n', lines.OfType<string>());
         }
@@ -80,6 +95,9 @@ internal sealed class WindowScenario
         + (feature.Gap is null ? "" : $", gap: {feature.Gap}h")
         + (feature.Type is null ? "" : $", type: {feature.Type}")
         + " }";
+
+    private static List<Sale> SortByTime(List<Sale> sales) =>
+        [.. sales.OrderBy(sale => sale.Sold).Select((sale, i) => sale with { Position = i })];
 
     // Shop 0 has enough events and reads for timelines; the others have few.
     private long DrawShop(int shops) => _random.Next(10) < 7 ? 0 : _random.Next(1, shops);
