@@ -27,6 +27,7 @@ using OrleansMl.Services.Reports;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Caching;
+using OrleansMl.Services.Work.Shards;
 using OrleansMl.Storage;
 
 namespace OrleansMl.Hosting.Operations;
@@ -77,6 +78,7 @@ internal static class ConfigurationSections
         (RebalancingOptions.Section, () => new RebalancingOptions()),
         (WatchOptions.Section, () => new WatchOptions()),
         (HistoryOptions.Section, () => new HistoryOptions()),
+        (ShardOptions.Section, () => new ShardOptions()),
         (ExplanationOptions.Section, () => new ExplanationOptions()),
         (KafkaOptions.Section, () => new KafkaOptions()),
         (NatsOptions.Section, () => new NatsOptions()),
