@@ -31,7 +31,7 @@ internal static class DatasetImportCommand
         );
         var files = command.Argument<string[]>(
             "FILES",
-            "The files, all in the same format: CSV, Excel (.xlsx), JSON, CoNLL, SVMlight, Parquet or IDX (optionally gzipped). IDX files named train-… form the train split, and those named t10k-… form the test split. For images, pass a folder or ZIP file with one subfolder per class, alone or together with a table of image paths.",
+            "The files, all in the same format: CSV, Excel (.xlsx), JSON, CoNLL, SVMlight, Parquet or IDX (optionally gzipped). IDX files named train-… form the train split, and those named t10k-… form the test split. A folder can hold a Delta Lake table, or files in Hive-style partitions. For images, pass a folder or ZIP file with one subfolder per class, alone or together with a table of image paths.",
             ArgumentArity.ZeroOrMore
         );
         var source = new SourceFlags(command, hasCursor: !append);

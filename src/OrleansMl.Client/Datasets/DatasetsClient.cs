@@ -25,7 +25,7 @@ public sealed class DatasetsClient : IDatasetsClient
     /// <param name="name">The name of a new or existing dataset.</param>
     /// <param name="paths">
     /// The paths of the local files to import. The name of an IDX (MNIST) file must indicate both its content (images or labels) and its
-    /// split (training or test). A folder or ZIP file holds images, with one subfolder per class. If a column of a CSV or JSON table has the
+    /// split (training or test). A folder or ZIP file holds a Delta Lake table, table files with Hive-style partitions, or images with one subfolder per class. If a column of a CSV or JSON table has the
     /// type <see cref="ColumnKind.ImageFile"/>, the files that it names are uploaded too.
     /// </param>
     /// <param name="options">
@@ -35,6 +35,7 @@ public sealed class DatasetsClient : IDatasetsClient
     /// <param name="progress">Receives the number of bytes sent and rows read.</param>
     /// <param name="cancellationToken">Cancels the import unless it was already committed.</param>
     /// <exception cref="FileNotFoundException">A file does not exist.</exception>
+    /// <exception cref="Contracts.InvalidInputException">A path is inside a Delta Lake table, or belongs to an Iceberg or Hudi table.</exception>
     /// <exception cref="OrleansMlException">A file is invalid (<c>invalid_input</c>) or too large (<c>body_too_large</c>), storage is full (<c>storage_full</c>), or the call failed for another reason.</exception>
     public async Task<DatasetManifest> ImportAsync(
         string name,

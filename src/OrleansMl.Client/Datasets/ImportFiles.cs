@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Sources;
 
 namespace OrleansMl.Client.Datasets;
 
@@ -32,12 +33,18 @@ internal sealed class ImportFiles : IDisposable
     {
         foreach (var path in paths)
         {
-            if (Directory.Exists(path))
-                await PackAsync(new DirectoryInfo(path).Name, List(path, "", 0), cancellationToken);
-            else if (File.Exists(path))
-                Files.Add((Path.GetFileName(path), path));
-            else
+            if (!Path.Exists(path))
                 throw new FileNotFoundException($"'{path}' is not a file or folder.", path);
+
+            // The cluster cannot see the folders around an upload.
+            LakePaths.RequireOutsideTables(path);
+            var name = LakePaths.KeepPartitionFolders(
+                Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))
+            );
+            if (Directory.Exists(path))
+                await PackAsync(name, List(path, "", 0), cancellationToken);
+            else
+                Files.Add((name, path));
         }
         if (!hasImagePaths || !paths.All(ImagePaths.IsTextTable))
             return;

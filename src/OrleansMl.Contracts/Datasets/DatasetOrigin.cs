@@ -50,4 +50,9 @@ public sealed record DatasetOrigin
     [Id(100)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DatasetSource? Source { get; init; }
+
+    /// <summary>The version of the Delta Lake table that was read; null for other sources.</summary>
+    [Id(101)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? TableVersion { get; init; }
 }

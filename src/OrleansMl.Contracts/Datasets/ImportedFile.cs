@@ -7,7 +7,7 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.ImportedFile")]
 public sealed record ImportedFile
 {
-    /// <summary>The file's name, without its folder.</summary>
+    /// <summary>The file's name, without folders other than partition folders.</summary>
     [Id(0)]
     public required string Name { get; init; }
 

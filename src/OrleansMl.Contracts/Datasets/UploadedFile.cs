@@ -7,7 +7,7 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.UploadedFile")]
 public sealed record UploadedFile
 {
-    /// <summary>The file's name without a folder, 1 to 255 characters long. The file name appears in messages and in the dataset's lineage.</summary>
+    /// <summary>The file's name, 1 to 255 characters long, after the <c>name=value</c> folders directly above it, if any. The file name appears in messages and in the dataset's lineage.</summary>
     [Id(0)]
     public required string Name { get; init; }
 

@@ -29,6 +29,9 @@ public sealed record DatasetImportResult(
     /// <summary>The parent's shards after an append moved rows to other splits; null if they are unchanged.</summary>
     public IReadOnlyList<DatasetShard>? ParentShards { get; init; }
 
+    /// <inheritdoc cref="DatasetOrigin.TableVersion"/>
+    public long? TableVersion { get; init; }
+
     /// <summary>The flagged and treated columns of the whole version.</summary>
     public IReadOnlyList<PersonalColumn> PersonalData { get; init; } = [];
 

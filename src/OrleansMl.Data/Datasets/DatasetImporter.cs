@@ -8,6 +8,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Data.Datasets.Images;
+using OrleansMl.Data.Datasets.Lakes;
 using OrleansMl.Data.Datasets.Splitting;
 using static System.FormattableString;
 
@@ -25,6 +26,20 @@ internal sealed class DatasetImporter(
 ) : IDatasetImporter
 {
     public async Task<DatasetImportResult> ImportAsync(
+        DatasetImportRequest request,
+        IProgress<DatasetImportProgress>? progress,
+        CancellationToken cancellationToken
+    )
+    {
+        using var folders = new TableFolders(options.Value);
+        var files = await folders.ExpandAsync(request, cancellationToken);
+        return folders.Describe(
+            await ImportFilesAsync(files, progress, cancellationToken),
+            request
+        );
+    }
+
+    private async Task<DatasetImportResult> ImportFilesAsync(
         DatasetImportRequest request,
         IProgress<DatasetImportProgress>? progress,
         CancellationToken cancellationToken
@@ -146,7 +161,7 @@ internal sealed class DatasetImporter(
         List<ImagePack> packs = [.. parent?.ImagePacks ?? []];
         await foreach (var output in run.Outputs.ReadAllAsync(cancellationToken))
         {
-            if (output is ImportOutput.Shard(var path, var rows))
+            if (output is ImportOutput.Shard(var path, var rows) closed)
             {
                 var (id, bytes) = await StoreAsync(path, cancellationToken);
                 shards.Add(
@@ -156,6 +171,7 @@ internal sealed class DatasetImporter(
                         Rows = rows,
                         Bytes = bytes,
                         SinceVersion = (parent?.Id.Version ?? 0) + 1,
+                        Runs = closed.Runs,
                     }
                 );
             }

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Core.Datasets.Images;
 
 namespace OrleansMl.Data.Datasets;
@@ -6,7 +7,11 @@ namespace OrleansMl.Data.Datasets;
 internal abstract record ImportOutput
 {
     /// <summary>A finished shard file.</summary>
-    public sealed record Shard(string Path, long Rows) : ImportOutput;
+    public sealed record Shard(string Path, long Rows) : ImportOutput
+    {
+        /// <summary>Null unless the rows are synced.</summary>
+        public IReadOnlyList<RowRun>? Runs { get; init; }
+    }
 
     /// <summary>A finished pack of images.</summary>
     public sealed record Pack(LocalImagePack Files) : ImportOutput;

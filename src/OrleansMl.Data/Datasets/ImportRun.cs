@@ -6,6 +6,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Data.Datasets.Images;
+using OrleansMl.Data.Datasets.Lakes;
 using OrleansMl.Data.Datasets.Splitting;
 using OrleansMl.Data.Datasets.Tables;
 using static System.FormattableString;
@@ -25,6 +26,7 @@ internal sealed class ImportRun : IDisposable
     private readonly Channel<ImportOutput> _outputs = Channel.CreateUnbounded<ImportOutput>();
     private readonly KnownImages _known;
     private readonly SemaphoreSlim _inFlight;
+    private readonly SourceRuns _runs;
     private ShardWriter? _writer;
     private IReadOnlyList<DatasetColumn> _schema = [];
     private int _count;
@@ -42,6 +44,7 @@ internal sealed class ImportRun : IDisposable
         _options = options;
         _directory = directory;
         _known = known;
+        _runs = new SourceRuns((request.AppendTo?.Id.Version ?? 0) + 1);
         _progress = progress;
         _inFlight = new SemaphoreSlim(options.MaxShardsInFlight);
     }
@@ -118,6 +121,7 @@ internal sealed class ImportRun : IDisposable
         _writer?.Dispose();
         _writer = null;
         _rows = 0;
+        _runs.Take();
         Send(new ImportOutput.Restart(), cancellationToken);
     }
 
@@ -172,7 +176,11 @@ internal sealed class ImportRun : IDisposable
         var masks = new MaskInventory(schema);
         images.Masks = masks;
 
-        foreach (var batch in source.ReadBatches(cancellationToken))
+        foreach (
+            var batch in source
+                .ReadBatches(cancellationToken)
+                .Without(f => f.KnownRows, source.Schema)
+        )
         {
             var columns = ordinals.Select(o => batch.Columns[o]).ToArray();
             var rows = new DatasetBatch(batch.Rows, splitter.Split(batch, columns), columns)
@@ -183,7 +191,7 @@ internal sealed class ImportRun : IDisposable
             duplicates.Apply(rows, areSplitsGiven: batch.GivenSplit is not null);
             statistics.Add(rows);
             masks.AddRows(rows);
-            Write(rows, schema, cancellationToken);
+            Write(rows, batch.Origin?.Source, schema, cancellationToken);
             _rows += batch.Rows;
             _progress?.Report(
                 new DatasetImportProgress(_rows, source.BytesRead, source.BytesTotal)
@@ -299,9 +307,8 @@ internal sealed class ImportRun : IDisposable
         catch (InvalidInputException error)
             when (_request is { Rows: not null } or { Files: [{ IsObjectKey: true }, ..] })
         {
-            var condition = _request.Rows is null ? ", once all objects have the same columns" : "";
             throw new InvalidInputException(
-                $"{error.Message} To change the dataset's columns, run a full sync (--full){condition}.",
+                $"{error.Message} To change the dataset's columns, run a full sync (--full).",
                 error
             );
         }
@@ -328,6 +335,7 @@ internal sealed class ImportRun : IDisposable
 
     private void Write(
         DatasetBatch rows,
+        string? source,
         IReadOnlyList<DatasetColumn> schema,
         CancellationToken cancellationToken
     )
@@ -340,6 +348,7 @@ internal sealed class ImportRun : IDisposable
             withLines: rows.Lines is not null
         );
         _writer.Write(rows);
+        _runs.Add(source, rows.Rows);
         if (_writer.ValueBytes >= _options.MaxBytesPerShard)
             HandOver(cancellationToken);
     }
@@ -349,7 +358,10 @@ internal sealed class ImportRun : IDisposable
         if (_writer is null)
             return;
         _writer.Close();
-        Send(new ImportOutput.Shard(_writer.Path, _writer.Rows), cancellationToken);
+        Send(
+            new ImportOutput.Shard(_writer.Path, _writer.Rows) { Runs = _runs.Take() },
+            cancellationToken
+        );
         _writer.Dispose();
         _writer = null;
     }

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Data.Datasets.Export;
 using OrleansMl.Data.Datasets.Images;
+using OrleansMl.Data.Datasets.Lakes;
 using OrleansMl.Data.Datasets.Parquet;
 using OrleansMl.Data.Datasets.Partitions;
 using OrleansMl.Data.Datasets.Tables;
@@ -25,7 +26,8 @@ internal static class RowSources
                 PartitionedSource.Open(
                     wide,
                     options,
-                    files => OpenFiles(files, options, isWhole, images)
+                    files =>
+                        FolderSource.Wrap(OpenFiles(files, options, isWhole, images), files.Files)
                 )
         );
 

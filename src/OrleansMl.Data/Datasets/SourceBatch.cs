@@ -16,4 +16,7 @@ internal sealed record SourceBatch(
 
     /// <summary>The source file's name.</summary>
     public string? File { get; init; }
+
+    /// <summary>The source file, if it is synced or belongs to a Delta Lake table.</summary>
+    public DatasetSourceFile? Origin { get; init; }
 }

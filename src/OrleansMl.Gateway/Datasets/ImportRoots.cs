@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Security;
@@ -65,6 +66,7 @@ internal static class ImportRoots
                     )
             );
         }
+        files.ForEach(LakePaths.RequireOutsideTables);
         return [.. files.Order(StringComparer.Ordinal)];
     }
 
@@ -79,14 +81,22 @@ internal static class ImportRoots
         if (
             !Path.IsPathFullyQualified(path)
             || Follow(path) is not { } real
-            || OwnerOf(real, roots, projects) != project
-            || !File.Exists(real)
+            || OwnerOfFiles(real, roots, projects) != project
         )
             throw new NotFoundException(
                 $"File '{path}' was not found in the directories listed in {GatewayOptions.Section}:{nameof(GatewayOptions.ImportRoots)}.{(project is ProjectSnapshot.DefaultName ? "" : $" Project '{project}' can import only from a subdirectory named '{project}' inside a listed directory.")}"
             );
-        return new ImportFile(Path.GetFileName(path), null, real);
+
+        LakePaths.RequireOutsideTables(path);
+        var name = LakePaths.KeepPartitionFolders(Path.TrimEndingDirectorySeparator(path));
+        return new ImportFile(name, null, real);
     }
+
+    // A folder that is or holds a root also holds the folders of other projects.
+    private static string? OwnerOfFiles(string path, List<string> roots, IProjects projects) =>
+        File.Exists(path) ? OwnerOf(path, roots, projects)
+        : roots.Exists(root => root == path || IsUnder(root, path)) ? null
+        : OwnerOf(Path.Combine(path, "*"), roots, projects);
 
     /// <summary>Returns the project that may import a file; null if the file is outside the roots.</summary>
     private static string? OwnerOf(string file, List<string> roots, IProjects projects)

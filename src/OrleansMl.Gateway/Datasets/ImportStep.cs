@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
@@ -115,6 +116,13 @@ internal sealed class ImportStep(
         notes.AddRange(skipped);
         if (found.Count == 0)
             return null;
+
+        if (
+            found.Exists(file =>
+                LakePaths.KeepPartitionFolders(file.Path).Contains('/', StringComparison.Ordinal)
+            )
+        )
+            notes.Add("the names of partition folders were not read as columns; a sync reads them");
 
         var appends = document.Append && dataset?.Latest is not null;
         List<ImportFile> files = [];

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Net.Http.Headers;
+using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Datasets;
@@ -70,11 +71,7 @@ internal static class MultipartParts
     /// <summary>Returns the file name without folders, for messages and format detection.</summary>
     public static string FileName(ContentDispositionHeaderValue disposition)
     {
-        var name = Unquote(
-            disposition.FileNameStar.HasValue
-                ? disposition.FileNameStar.Value!
-                : disposition.FileName.Value!
-        );
+        var name = PathOf(disposition);
         var last = name.AsSpan(name.AsSpan().LastIndexOfAny('/', '\\') + 1);
         return last.Length is > 0 and <= 255
             ? last.ToString()
@@ -83,8 +80,27 @@ internal static class MultipartParts
             );
     }
 
+    /// <summary>Returns the file name after the <c>name=value</c> folders directly above it.</summary>
+    public static string PartitionedName(ContentDispositionHeaderValue disposition)
+    {
+        var name = FileName(disposition);
+        var path = LakePaths.KeepPartitionFolders(PathOf(disposition));
+        return path.Length <= LakePaths.MaxPathLength
+            ? path
+            : throw RequestException.Invalid(
+                $"{name}: expected at most {LakePaths.MaxPathLength} characters with its partition folders, got {path.Length}."
+            );
+    }
+
     /// <summary>A header's text without its quotes.</summary>
     public static string Unquote(string text) => HeaderUtilities.RemoveQuotes(text).Value ?? "";
+
+    private static string PathOf(ContentDispositionHeaderValue disposition) =>
+        Unquote(
+            disposition.FileNameStar.HasValue
+                ? disposition.FileNameStar.Value!
+                : disposition.FileName.Value!
+        );
 
     private static string Boundary(HttpRequest request)
     {

@@ -110,7 +110,7 @@ internal static class MultipartUpload
                     limits.MaxUploadBytes - total,
                     () => TooLarge(limits)
                 );
-                files.Add(await save(MultipartParts.FileName(disposition), upload));
+                files.Add(await save(MultipartParts.PartitionedName(disposition), upload));
                 total += upload.Position;
             }
             else if (

@@ -140,7 +140,12 @@ internal sealed class ImportStages(
         {
             CommandId = work.Document.Options.CommandId ?? work.Id,
             IsImport = true,
-            Origin = origin,
+            Origin = result.TableVersion is { } table
+                ? (origin ?? new() { Hash = Derivations.HashOf("table", work.Id) }) with
+                {
+                    TableVersion = table,
+                }
+                : origin,
             AppendTo = parent?.Id.Version,
             ParentErasedAt = parent?.ErasedAt,
             Schema = result.Schema,

@@ -262,6 +262,7 @@ public sealed class ImportWork(
                     {
                         Reading = there.Reading,
                         Form = there.Form,
+                        TableVersion = there.Origin?.TableVersion,
                         ImagePacks = there.ImagePacks,
                         PersonalData = there.PersonalData ?? [],
                     },

@@ -3,6 +3,7 @@ using System.Text;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Services.Work;
@@ -36,8 +37,9 @@ public sealed class UploadedChunks(
         foreach (var file in files)
         {
             if (
-                file?.Name is not { Length: > 0 and <= MaxFileNameLength }
-                || file.Name.AsSpan().ContainsAny('/', '\\')
+                file?.Name is not { Length: <= LakePaths.MaxPathLength }
+                || file.Name != LakePaths.KeepPartitionFolders(file.Name)
+                || file.Name.Split('/')[^1].Length is 0 or > MaxFileNameLength
             )
                 throw new InvalidInputException(
                     $"files: expected a name of 1 to {MaxFileNameLength} characters without a folder, got '{file?.Name}'."

@@ -108,7 +108,7 @@ internal sealed class FolderLayout
 
         if (images.Count == 0)
             throw new InvalidInputException(
-                $"{_archive.Name}: expected JPEG, PNG or WebP images in the folder or ZIP archive, got {(others.Count == 0 ? "no visible files" : $"only {ImageNames.List(others)}. To import tables, pass the unpacked files themselves")}."
+                $"{_archive.Name}: expected tables, or JPEG, PNG or WebP images in the folder or ZIP archive, got {(others.Count == 0 ? "no visible files" : $"only {ImageNames.List(others)}")}."
             );
         if (clutter.Count > 0)
             Notes.Add(

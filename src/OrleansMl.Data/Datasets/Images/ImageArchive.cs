@@ -72,7 +72,7 @@ internal sealed class ImageArchive : IDisposable
 
     public void Dispose() => _zip.Dispose();
 
-    private static bool HasSignature(string path)
+    public static bool HasSignature(string path)
     {
         using var file = File.OpenRead(path);
         Span<byte> first = stackalloc byte[4];

@@ -89,7 +89,9 @@ internal sealed class ParquetBatchReader : IDisposable
                 _readers =
                 [
                     .. _columns.Select(c =>
-                        c is { Range: null, Composed: null } ? _group.Column(c.Ordinal) : null
+                        c is { Range: null, Composed: null, Constant: null }
+                            ? _group.Column(c.Ordinal)
+                            : null
                     ),
                 ];
                 _pathReaders =
@@ -105,7 +107,9 @@ internal sealed class ParquetBatchReader : IDisposable
                 );
             for (var c = 0; c < _columns.Count; c++)
             {
-                if (_columns[c].Column.Kind is ColumnKind.ImageFile)
+                if (_columns[c].Constant is { } store)
+                    Repeat(store, c, rows);
+                else if (_columns[c].Column.Kind is ColumnKind.ImageFile)
                     ReadImages(c, rows);
                 else if (_composed[c] is { } texts)
                     ReadComposed(texts, c, rows);
@@ -147,7 +151,7 @@ internal sealed class ParquetBatchReader : IDisposable
         _rowBytes = 1;
         foreach (var (i, column) in _columns.Index())
         {
-            if (column.Column.Kind is not ColumnKind.Tensor)
+            if (column is not { Column.Kind: ColumnKind.Tensor, Constant: null })
                 continue;
 
             var size = column.Type.Kind is ColumnKind.Number ? sizeof(float) : sizeof(long);
@@ -159,6 +163,12 @@ internal sealed class ParquetBatchReader : IDisposable
             using var chunk = group.MetaData.GetColumnChunkMetaData(column.Ordinal);
             _rowBytes += Math.Clamp(chunk.NumValues / Math.Max(1, _left), 0, int.MaxValue) * size;
         }
+    }
+
+    private void Repeat(Action<ParquetCells, int> store, int index, int rows)
+    {
+        for (var row = 0; row < rows; row++)
+            store(_cells[index], row);
     }
 
     private void ReadTensors(ParquetLists lists, int index, int rows)

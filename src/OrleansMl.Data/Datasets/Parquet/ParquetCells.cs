@@ -34,6 +34,8 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
             missing[row] = true;
         else if (values.Numbers is { } numbers)
             numbers[row] = double.NaN;
+        else if (values.Tensors is { } tensors)
+            tensors[row] = null;
         else
             values.Texts![row] = null;
     }

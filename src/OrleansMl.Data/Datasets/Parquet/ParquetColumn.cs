@@ -22,6 +22,9 @@ internal sealed record ParquetColumn(
     /// <summary>The values of a text column that is composed from nested ones.</summary>
     public IEnumerable<string?>? Composed { get; init; }
 
+    /// <summary>Stores the one value of a column that the file does not store, in a row of the batch.</summary>
+    public Action<ParquetCells, int>? Constant { get; init; }
+
     /// <summary>The number of the column with the file names of embedded images, if there is one.</summary>
     public int? PathOrdinal { get; init; }
 
@@ -36,6 +39,18 @@ internal sealed record ParquetColumn(
 
     /// <summary>Whether a decimal's text keeps its trailing zeros. Stored categories and pseudonyms have them only if they came from a bucket.</summary>
     public bool KeepsScale { get; init; }
+
+    /// <summary>Creates a column that the file lacks, so that its values are missing.</summary>
+    public static ParquetColumn Absent(DatasetColumn column, ParquetType type) =>
+        new(
+            column.Kind is ColumnKind.Tensor ? TensorColumns.Unmeasured(column) : column,
+            Ordinal: -1,
+            type,
+            MaxDefinitionLevel: 0
+        )
+        {
+            Constant = (cells, row) => cells.StoreMissing(row),
+        };
 
     /// <summary>Reinterprets the column as another kind; null if its values are incompatible.</summary>
     public ParquetColumn? As(ColumnKind kind)

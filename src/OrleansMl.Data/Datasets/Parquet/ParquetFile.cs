@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
+using OrleansMl.Data.Datasets.Lakes.Delta;
 using ParquetSharp;
 using static System.FormattableString;
 
@@ -31,7 +32,15 @@ internal sealed class ParquetFile : IDisposable
             properties.EnableBufferedStream();
             reader = new ParquetFileReader(file.Path, properties);
             Reader = reader;
-            Columns = WithMetadata(file.Path, Find(file));
+            Columns = file.Delta is { } layout
+                ? DeltaColumns.Map(
+                    file,
+                    layout,
+                    reader.FileMetaData.Schema.GroupNode,
+                    Find(file),
+                    _leftOut
+                )
+                : WithMetadata(file.Path, Find(file));
         }
         catch (Exception e) when (IsFromFile(e))
         {

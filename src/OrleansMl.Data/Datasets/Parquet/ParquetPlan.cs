@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Data.Datasets.Lakes;
 
 namespace OrleansMl.Data.Datasets.Parquet;
 
@@ -16,18 +17,19 @@ internal sealed class ParquetPlan
     private readonly Dictionary<string, ParquetColumn> _columns = [];
     private readonly Dictionary<string, string> _becameText = [];
     private readonly List<string> _notes = [];
+    private readonly HashSet<string> _optional = [];
+    private readonly string _first;
 
     /// <param name="isWhole">Whether to scan all values and skip columns whose values contradict their type.</param>
     public ParquetPlan(DatasetImportRequest request, DataOptions options, bool isWhole)
     {
         _request = request;
         _options = options;
-        var order = new List<string>();
+        List<List<string>> names = [];
         foreach (var source in request.Files)
         {
             using var file = new ParquetFile(source, options);
-            if (order.Count == 0)
-                order = [.. file.Columns.Select(c => c.Column.Name)];
+            names.Add([.. file.Columns.Select(c => c.Column.Name)]);
             _notes.AddRange(file.Notes);
             foreach (var (name, reason) in file.LeftOut)
                 LeaveOut(file, name, reason);
@@ -39,7 +41,12 @@ internal sealed class ParquetPlan
                 if (_columns.ContainsKey(column.Column.Name))
                     Try(file, column);
         }
-        Schema = [.. order.Where(_columns.ContainsKey).Select(name => _columns[name].Column)];
+        names.ForEach(ofFile => ofFile.RemoveAll(name => !_columns.ContainsKey(name)));
+        var widest = ColumnUnion.FindWidest(request.Files, names.Select(ofFile => ofFile.Count));
+        _first = request.Files[widest].Name;
+        if (ColumnUnion.Applies(request.Files))
+            AllowAbsent(names[widest], names);
+        Schema = [.. names[widest].Select(name => _columns[name].Column)];
         CheckRequested();
     }
 
@@ -62,17 +69,18 @@ internal sealed class ParquetPlan
         );
         if (extra is not null)
             throw new InvalidInputException(
-                $"{file.Name}: this file has a column '{extra.Column.Name}', but {_request.Files[0].Name} does not. All files must have the same columns."
+                $"{file.Name}: this file has a column '{extra.Column.Name}', but {_first} does not. All files must have the same columns."
             );
         return
         [
             .. Schema.Select(s =>
             {
-                var column =
-                    file.Columns.FirstOrDefault(c => c.Column.Name == s.Name)
-                    ?? throw new InvalidInputException(
-                        $"{file.Name}: column '{s.Name}' is missing, but is present in {_request.Files[0].Name}. All files must have the same columns."
-                    );
+                if (file.Columns.FirstOrDefault(c => c.Column.Name == s.Name) is not { } column)
+                    return _optional.Contains(s.Name)
+                        ? ParquetColumn.Absent(s, new ParquetType(s.Kind))
+                        : throw new InvalidInputException(
+                            $"{file.Name}: column '{s.Name}' is missing, but is present in {_first}. All files must have the same columns."
+                        );
                 return
                     Fit(column, s.Kind) is { } fits
                     && fits.Column.Kind == s.Kind
@@ -83,6 +91,23 @@ internal sealed class ParquetPlan
                     );
             }),
         ];
+    }
+
+    private void AllowAbsent(List<string> all, List<List<string>> byFile)
+    {
+        var sets = byFile.ConvertAll(names => names.ToHashSet());
+        foreach (var name in all.Where(name => _columns[name].Column.Kind is not ColumnKind.Image))
+        {
+            var lacking = _request.Files.Where((_, i) => !sets[i].Contains(name)).ToList();
+            if (lacking.Count == 0)
+                continue;
+
+            _optional.Add(name);
+            _notes.Add(ColumnUnion.Describe(name, lacking));
+            // A vector cannot be missing.
+            if (_columns[name].Column.Kind is ColumnKind.Vector)
+                _columns[name] = _columns[name].As(ColumnKind.Tensor)!;
+        }
     }
 
     private void Add(ParquetFile file, ParquetColumn column)

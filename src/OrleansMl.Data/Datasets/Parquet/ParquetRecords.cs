@@ -48,6 +48,7 @@ internal static class ParquetRecords
             _ when array.IsNull(row) => null,
             StringArray strings => strings.GetString(row),
             LargeStringArray strings => strings.GetString(row),
+            StringViewArray strings => strings.GetString(row),
             Int64Array integers => integers.GetValue(row),
             Int32Array integers => integers.GetValue(row),
             Int16Array integers => integers.GetValue(row),

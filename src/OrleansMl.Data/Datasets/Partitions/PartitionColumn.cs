@@ -24,7 +24,10 @@ internal sealed class PartitionColumn(
     )
     {
         var paths = files
-            .Where(file => file.IsObjectKey)
+            .Where(file =>
+                file is { Delta: null } and ({ IsObjectKey: true } or { IsInFolder: true })
+            )
+            .DistinctBy(file => file.Name)
             .Select(file => (File: file.Name, Values: Parse(file.Name)))
             .ToList();
         if (paths is not [var first, ..])
@@ -34,7 +37,7 @@ internal sealed class PartitionColumn(
         {
             if (!values.Keys.ToHashSet().SetEquals(first.Values.Keys))
                 throw new InvalidInputException(
-                    $"{file}: expected the partition columns [{string.Join(", ", first.Values.Keys)}], as in {first.File}, got [{string.Join(", ", values.Keys)}]. A prefix must hold a single table."
+                    $"{file}: expected the partition columns [{string.Join(", ", first.Values.Keys)}], as in {first.File}, got [{string.Join(", ", values.Keys)}]. A folder must hold a single table."
                 );
         }
         return
@@ -150,7 +153,7 @@ internal sealed class PartitionColumn(
             _ => null,
         };
 
-    private static OrderedDictionary<string, string?> Parse(string key)
+    public static OrderedDictionary<string, string?> Parse(string key)
     {
         OrderedDictionary<string, string?> values = [];
         foreach (var folder in key.Split('/')[..^1])

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Data.Datasets.Lakes;
 using OrleansMl.Data.Datasets.Tables.Cells;
 using static System.FormattableString;
 
@@ -15,6 +16,7 @@ internal sealed class TextTable
     private readonly ColumnTypeEvidence[] _evidence;
     private readonly DataOptions _limits;
     private readonly SortedDictionary<string, List<string>> _skipped = new(StringComparer.Ordinal);
+    private readonly int _widest;
     private bool _hasUnquoted;
 
     /// <param name="before">The options of the version being appended to.</param>
@@ -38,6 +40,10 @@ internal sealed class TextTable
         _layouts = [.. files.Select(f => LayoutFinder.Find(f, options, expected, isWhole, limits))];
         if (adjust is not null)
             _layouts = [.. _layouts.Select(adjust)];
+        _widest = ColumnUnion.FindWidest(
+            files,
+            _layouts.Select(l => l.Names.Count(n => n is not null))
+        );
         Names = Union();
         _places = [.. _layouts.Select(Places)];
         _evidence = [.. Names.Select(_ => new ColumnTypeEvidence())];
@@ -76,13 +82,13 @@ internal sealed class TextTable
         _evidence.Where((_, c) => Names[c] == name).Any(evidence => evidence.HasSpans)
         || Array.Exists(_layouts, layout => layout.Foreign?.HoldsSpans(name) is true);
 
-    /// <summary>Opens a file and returns the index of each of <see cref="Names"/> in it; -1 for an unnamed column that it lacks.</summary>
+    /// <summary>Opens a file and returns the index of each of <see cref="Names"/> in it; -1 for a column that it lacks.</summary>
     public (TableFile File, int[] Places) Open(int file) =>
         (new TableFile(_files[file], _layouts[file], _limits), _places[file]);
 
     /// <summary>Whether a column has no name in the files.</summary>
     public bool IsUnnamed(int column) =>
-        _layouts[0].Names.Count <= column || _layouts[0].Names[column] is null;
+        _layouts[_widest].Names.Count <= column || _layouts[_widest].Names[column] is null;
 
     /// <summary>Records what was skipped once a file is fully read.</summary>
     public void RecordSkipped(TableFile file) => _skipped[file.Name] = [.. DescribeSkipped(file)];
@@ -97,7 +103,8 @@ internal sealed class TextTable
                 _skipped.SelectMany(file =>
                     file.Value.Select(note => _files.Count == 1 ? note : $"{file.Key}: {note}")
                 )
-            );
+            )
+            .Concat(DescribeAbsent());
 
     private static IEnumerable<string> DescribeSkipped(TableFile file)
     {
@@ -125,11 +132,20 @@ internal sealed class TextTable
     private static string NameOf(TableLayout layout, int column) =>
         layout.Names[column] ?? Invariant($"column_{column + 1}");
 
+    private IEnumerable<string> DescribeAbsent()
+    {
+        foreach (var (column, name) in Names.Index().Where(name => !IsUnnamed(name.Index)))
+        {
+            if (_files.Where((_, f) => _places[f][column] < 0).ToList() is [_, ..] lacking)
+                yield return ColumnUnion.Describe(name, lacking);
+        }
+    }
+
     private List<string> Union()
     {
-        var first = _layouts[0];
+        var first = _layouts[_widest];
         List<string> names = [.. first.Names.Select((_, i) => NameOf(first, i))];
-        for (var f = 1; f < _layouts.Length; f++)
+        for (var f = 0; f < _layouts.Length; f++)
         for (var c = 0; c < _layouts[f].Names.Count; c++)
         {
             var name = NameOf(_layouts[f], c);
@@ -137,7 +153,7 @@ internal sealed class TextTable
                 continue;
             if (_layouts[f].Names[c] is not null)
                 throw new InvalidInputException(
-                    $"{_files[f].Name}: this file has a column '{name}', but {_files[0].Name} does not. All files must have the same columns."
+                    $"{_files[f].Name}: this file has a column '{name}', but {_files[_widest].Name} does not. All files must have the same columns."
                 );
             names.Add(name);
         }
@@ -160,7 +176,7 @@ internal sealed class TextTable
             .. Names.Select(
                 (name, c) =>
                     places.TryGetValue(name, out var place) ? place
-                    : IsUnnamed(c) ? -1
+                    : IsUnnamed(c) || ColumnUnion.Applies(_files) ? -1
                     : throw new InvalidInputException(
                         $"{_files[file].Name}: column '{name}' is missing, but is present in {_files[0].Name}. All files must have the same columns."
                     )

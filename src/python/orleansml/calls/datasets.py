@@ -6,7 +6,7 @@ from typing import Literal
 
 import pandas as pd
 
-from .. import _frames, _image_files, _references
+from .. import _frames, _image_files, _lakes, _references
 from .._bodies import given, json_body, listed, multipart
 from .._transport import Json, api, new_id
 from .._warnings import warn, warn_of_effects
@@ -51,6 +51,8 @@ class DatasetCalls(TaskCalls):
         `kinds` overrides the kinds of columns.
 
         `unpivot` lists columns that hold one series each. The columns `series` and `value` replace them.
+
+        A folder can hold a Delta Lake table, or table files in Hive-style partitions.
 
         `data` can also be a folder or ZIP file of images, with one subfolder per class. A table's column of kind
         `image` holds paths, relative to the table's file, or to the folder or ZIP file `images`. `skip_bad_images`
@@ -210,13 +212,10 @@ def _prepare_files(
     columns = [name for name, kind in kinds.items() if kind in {"image", "imageFile"}]
 
     def add(path: Path) -> None:
-        if not path.is_dir():
-            files[path.name] = path
-            return
+        _lakes.require_outside_tables(path)
         archive = temporary / f"{len(files)}.zip"
-        files[path.resolve().name if path.name in {"", ".."} else path.name] = _image_files.pack(
-            _image_files.list_folder(path), archive
-        )
+        content = _image_files.pack(_image_files.list_folder(path), archive) if path.is_dir() else path
+        files[_lakes.name_with_partitions(path)] = content
 
     table: pd.DataFrame | Path
     if isinstance(data, pd.DataFrame):
