@@ -5,6 +5,7 @@ using OrleansMl.Core.Connections;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.DryRuns;
 using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Erasure;
@@ -44,6 +45,7 @@ public static class DataServiceCollectionExtensions
         services.TryAddSingleton<IDatasetImporter, DatasetImporter>();
         services.TryAddSingleton<IScratchImporters, ScratchImporters>();
         services.TryAddSingleton<IDatasetResplitter, DatasetResplitter>();
+        services.TryAddSingleton<IShardMerger, ShardMerger>();
         services.TryAddSingleton<IDatasetReader, ShardReader>();
         services.TryAddSingleton<IDatasetShardWriter, DatasetShards>();
         services.TryAddSingleton<IDatasetShards, DatasetShards>();

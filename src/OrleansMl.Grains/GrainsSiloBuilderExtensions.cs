@@ -8,6 +8,7 @@ using Orleans.Placement;
 using Orleans.Runtime.Placement;
 using Orleans.Serialization;
 using OrleansMl.Core.Connections;
+using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Explanations.Perturbation;
@@ -121,6 +122,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddStorageMaintenance();
         services.TryAddSingleton<DataValidation>();
         services.TryAddSingleton<DatasetRevisions>();
+        services.TryAddSingleton<IStatisticsCache, StatisticsCache>();
         services.TryAddSingleton<ImportProtection>();
         services.TryAddSingleton<VersionBlocking>();
         services.TryAddSingleton<ImportTasks>();

@@ -18,6 +18,9 @@ public sealed class CasesSilo : IAsyncLifetime
 
     public HttpClient Http { get; } = new() { Timeout = TimeSpan.FromMinutes(5) };
 
+    /// <summary>More arguments for a silo that a test starts for itself.</summary>
+    public IReadOnlyList<string> Settings { get; init; } = [];
+
     public Uri Address => Http.BaseAddress!;
 
     public int ProcessId { get; private set; }
@@ -70,20 +73,23 @@ public sealed class CasesSilo : IAsyncLifetime
 
         var up = await OmlAt(
             "http://127.0.0.1:0",
-            "up",
-            "--detach",
-            "--data",
-            Path.Combine(_folder, "data"),
-            "--grpc-url",
-            "http://127.0.0.1:0",
-            "--json",
-            "--",
-            "--OrleansMl:Reports:Automatic=false",
-            $"--Gateway:ImportRoots:0={Scratch("")}",
-            "--OrleansMl:Sources:Connections:cases:Type=PostgreSql",
-            $"--OrleansMl:Sources:Connections:cases:Secret=file:{Scratch("connection-string")}",
-            "--Silo:GatewayPort",
-            "0"
+            [
+                "up",
+                "--detach",
+                "--data",
+                Path.Combine(_folder, "data"),
+                "--grpc-url",
+                "http://127.0.0.1:0",
+                "--json",
+                "--",
+                "--OrleansMl:Reports:Automatic=false",
+                $"--Gateway:ImportRoots:0={Scratch("")}",
+                "--OrleansMl:Sources:Connections:cases:Type=PostgreSql",
+                $"--OrleansMl:Sources:Connections:cases:Secret=file:{Scratch("connection-string")}",
+                "--Silo:GatewayPort",
+                "0",
+                .. Settings,
+            ]
         );
         var ready = up.Done().Json;
         Http.BaseAddress = new Uri(ready.GetProperty("url").GetString()!);

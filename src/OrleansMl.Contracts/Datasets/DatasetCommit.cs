@@ -73,7 +73,7 @@ public sealed record DatasetCommit
     public DatasetVerdict? Verdict { get; init; }
 
     /// <summary>
-    /// Replacements for the parent version's shards (data files). Replacements are needed when existing rows move to another split. If the value is
+    /// Replacements for the parent version's shards (data files). Replacements are needed when existing rows move to another split, or small shards are merged. If the value is
     /// null, the parent's shards are kept.
     /// </summary>
     [Id(14)]

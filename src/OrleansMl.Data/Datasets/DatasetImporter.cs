@@ -50,7 +50,22 @@ internal sealed class DatasetImporter(
         Check(request, limits);
         using var directory = new ImportDirectory(limits.TemporaryDirectory ?? Path.GetTempPath());
         var known = await KnownImages.ReadAsync(request.AppendTo, artifacts, cancellationToken);
-        using var run = new ImportRun(request, limits, directory.Path, known, progress);
+        var forecast = await Task.Factory.StartNew(
+            () => BoundaryForecast.Apply(request, limits, cancellationToken),
+            cancellationToken,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
+        using var run = new ImportRun(
+            request with
+            {
+                Splits = forecast,
+            },
+            limits,
+            directory.Path,
+            known,
+            progress
+        );
         var result = await ImportAsync(run, request, cancellationToken);
         if (SplitColumns.DescribeChange(request.Splits, request.AppendTo) is { } warning)
             result = result with { Reading = [.. result.Reading, warning] };
@@ -75,10 +90,10 @@ internal sealed class DatasetImporter(
             return result;
 
         var split = await resplitter.ResplitAsync(
-            result.Schema,
-            result.Splits,
-            request.AppendTo,
-            result.Shards,
+            new(request.Name, result.Schema, request.Splits, request.AppendTo, result.Shards)
+            {
+                Statistics = request.AppendTo is null ? result.Statistics : null,
+            },
             cancellationToken
         );
         return result with

@@ -13,6 +13,7 @@ internal sealed class RowSplitter
     private readonly SplitAssigner _assigner;
     private readonly int _column = -1;
     private readonly ColumnKind _kind;
+    private readonly (SplitPolicy Policy, int Column)? _byTime;
     private byte[] _splits = [];
     private long _rows;
 
@@ -24,7 +25,8 @@ internal sealed class RowSplitter
     )
     {
         SplitColumns.Check(request.Splits, schema);
-        // Splits by time or group need all rows, so they are assigned afterwards; until then every row is a training row.
+        // Splits by time or group need all rows, so they are assigned afterwards; until then every row is a training row,
+        // unless the time boundaries are known or forecast.
         _policy = SplitColumns.DecideSplits(request.Splits)
             ? new SplitPolicy
             {
@@ -33,6 +35,11 @@ internal sealed class RowSplitter
                 Test = 0,
             }
             : request.Splits;
+        if (SplitColumns.IsByTimeAlone(request.Splits))
+            _byTime = (
+                request.Splits,
+                schema.TakeWhile(c => c.Name != request.Splits.Time).Count()
+            );
         _assigner = new SplitAssigner(
             _policy,
             testGiven,
@@ -71,6 +78,11 @@ internal sealed class RowSplitter
             if (batch.GivenSplit is { } given)
             {
                 _splits[row] = given;
+                continue;
+            }
+            if (_byTime is var (policy, time))
+            {
+                _splits[row] = SplitKeys.OfTime(columns[time], row).SplitIn(policy);
                 continue;
             }
             var value =

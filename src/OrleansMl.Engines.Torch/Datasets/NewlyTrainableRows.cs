@@ -24,17 +24,15 @@ internal static class NewlyTrainableRows
 
         // Only the start's own rows count: later rows can move the first time of a group.
         var known = dataset.Shards.GetRanges(run => run.SinceVersion <= start.Dataset?.Version);
-        var keys = new SplitKeys(
-            dataset.Splits,
-            columns =>
-                known.SelectMany(range => range.Read(reader, shards, dataset.Schema, columns))
-        );
+        var keys = new SplitKeys(dataset.Splits);
+        foreach (var batch in keys.NeedsGroups ? known.SelectMany(Read) : [])
+            keys.AddGroups(batch);
 
         var heldOut = new BitArray(checked((int)dataset.Rows));
-        foreach (var range in known)
+        foreach (var range in known.Where(MayBeHeldOut))
         {
             var place = (int)range.Position;
-            foreach (var batch in range.Read(reader, shards, dataset.Schema, keys.Columns))
+            foreach (var batch in Read(range))
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 for (var row = 0; row < batch.Rows; row++)
@@ -42,5 +40,14 @@ internal static class NewlyTrainableRows
             }
         }
         return heldOut;
+
+        IEnumerable<DatasetBatch> Read(ShardRange range) =>
+            range.Read(reader, shards, dataset.Schema, keys.Columns);
+
+        // A row's key is never later than its time.
+        bool MayBeHeldOut(ShardRange range) =>
+            range.Shard.Times is not { } times
+            || times.Column != dataset.Splits.Time
+            || times.Last >= trainedUntil.Time;
     }
 }

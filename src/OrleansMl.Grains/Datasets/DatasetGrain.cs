@@ -8,6 +8,7 @@ using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Grains.Operations;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Work.Shards;
@@ -103,6 +104,10 @@ internal sealed partial class DatasetGrain(
                 ? quota.AdmitVersionAsync(Name, artifacts, ReferenceAsync, cancellationToken)
                 : ReferenceAsync()
         );
+
+        // No later append would drop the statistics of the replaced rows.
+        if (commit is { AppendTo: null, Splits.Time: null } && state.LastVersion > 0)
+            await StatisticsCache.ClearAsync(references, Name, cancellationToken);
 
         var pending = DatasetCommits.Begin(commit, manifest, packed);
         await _state.CommitAsync(state with { Pending = pending, IsCompact = isCompact });

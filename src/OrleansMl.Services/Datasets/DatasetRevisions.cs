@@ -213,37 +213,35 @@ public sealed class DatasetRevisions(
         );
         if (byIsKept[true].Sum(shard => shard.Rows) == template.Rows)
             return await resplitter.ResplitAsync(
-                schema,
-                policy,
-                template with
-                {
-                    Shards = [.. byIsKept[true]],
-                },
-                [.. byIsKept[false]],
+                new(
+                    template.Id.Name,
+                    schema,
+                    policy,
+                    template with
+                    {
+                        Shards = [.. byIsKept[true]],
+                    },
+                    [.. byIsKept[false]]
+                ),
                 cancellationToken
             );
 
-        List<DatasetShard> all = [.. parts.Select(part => part.Shard)];
-
         // The boundaries stay, so that training rows remain training rows, unless the removed rows were a whole split.
-        var split = await resplitter.ResplitAsync(
+        var all = new ResplitRequest(
+            template.Id.Name,
             schema,
             policy,
-            parent: null,
-            all,
-            cancellationToken
+            Parent: null,
+            [.. parts.Select(part => part.Shard)]
         );
+        var split = await resplitter.ResplitAsync(all, cancellationToken);
         return split.Statistics.Count >= template.Statistics.Count
             ? split
             : await resplitter.ResplitAsync(
-                schema,
-                policy with
+                all with
                 {
-                    TrainUntil = null,
-                    ValidationUntil = null,
+                    Policy = policy with { TrainUntil = null, ValidationUntil = null },
                 },
-                parent: null,
-                all,
                 cancellationToken
             );
     }

@@ -5,7 +5,9 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Datasets.Splitting.Repeats;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
@@ -26,6 +28,7 @@ internal sealed class ImportStages(
     ImportSuppression? suppression,
     PrivateDatasets privateDatasets,
     IClusterUpgrade? upgrade,
+    IShardMerger? merger,
     TimeProvider time
 )
 {
@@ -151,7 +154,7 @@ internal sealed class ImportStages(
             Schema = result.Schema,
             NewShards = result.Shards,
             ImagePacks = result.ImagePacks,
-            ParentShards = result.ParentShards,
+            ParentShards = await MergeAsync(parent, result, verdict, stop) ?? result.ParentShards,
             Splits = result.Splits,
             Statistics = result.Statistics,
             Source = result.Source,
@@ -187,6 +190,33 @@ internal sealed class ImportStages(
             stop
         );
         return new ImportedDataset(manifest.Id);
+    }
+
+    /// <summary>Merges the small shards that an append inherits. Its own rows keep their own shards, until a later append.</summary>
+    private async Task<IReadOnlyList<DatasetShard>?> MergeAsync(
+        DatasetManifest? parent,
+        DatasetImportResult result,
+        DatasetVerdict? verdict,
+        CancellationToken stop
+    )
+    {
+        if (merger is null || parent is null || verdict is { IsBlocked: true })
+            return null;
+        // Continuous training moves whole shards between its datasets.
+        if (parent.Schema.Any(column => column.Name == OutcomeSource.RowColumn))
+            return null;
+        // The previous release would take all rows of a merged shard for those of one version.
+        if (upgrade is not null && await upgrade.IsOpenAsync(stop))
+            return null;
+
+        var inherited = parent with
+        {
+            Schema = result.Schema,
+            Shards = result.ParentShards ?? parent.Shards,
+            Splits = result.Splits,
+            Statistics = result.Statistics,
+        };
+        return await merger.MergeAsync(inherited, stop);
     }
 
     private sealed class Newest : IProgress<DatasetImportProgress>

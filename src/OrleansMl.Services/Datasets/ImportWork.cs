@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Datasets.Splitting.Repeats;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
@@ -33,7 +34,8 @@ public sealed class ImportWork(
     TimeProvider time,
     ImportSuppression? suppression = null,
     SourceImport? sources = null,
-    IClusterUpgrade? upgrade = null
+    IClusterUpgrade? upgrade = null,
+    IShardMerger? merger = null
 ) : IWork<ImportSpec, ImportedDataset>
 {
     public const string Kind = "import";
@@ -48,6 +50,7 @@ public sealed class ImportWork(
         suppression,
         privateDatasets,
         upgrade,
+        merger,
         time
     );
 

@@ -11,6 +11,10 @@ public static class SplitColumns
     public static bool DecideSplits(SplitPolicy policy) =>
         policy is { Kind: not SplitKind.Given } && (policy.Time ?? policy.Group) is not null;
 
+    /// <summary>Returns whether a row's own time decides its split.</summary>
+    public static bool IsByTimeAlone(SplitPolicy policy) =>
+        DecideSplits(policy) && policy.Group is null;
+
     /// <summary>Returns why a column cannot be a time column, or null if it can.</summary>
     public static string? FindTimeProblem(IReadOnlyList<DatasetColumn> schema, string name) =>
         schema.FirstOrDefault(column => column.Name == name)?.Kind switch

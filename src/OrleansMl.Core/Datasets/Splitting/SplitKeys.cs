@@ -10,40 +10,41 @@ public sealed class SplitKeys
     private readonly SplitPolicy _policy;
     private readonly Dictionary<ulong, double> _firstTimes = [];
 
-    /// <summary>Prepares the keys of a set of rows.</summary>
     /// <param name="policy">A policy with a time column, a group column or both.</param>
-    /// <param name="read">Reads the named columns of all rows. It is called only if the policy has both columns.</param>
-    public SplitKeys(
-        SplitPolicy policy,
-        Func<IReadOnlyList<string>, IEnumerable<DatasetBatch>> read
-    )
+    public SplitKeys(SplitPolicy policy)
     {
         ArgumentNullException.ThrowIfNull(policy);
-        ArgumentNullException.ThrowIfNull(read);
         _policy = policy;
         Columns = [.. new[] { policy.Time, policy.Group }.OfType<string>()];
-        if (Columns.Count < 2)
-            return;
-
-        foreach (var batch in read(Columns))
-        {
-            for (var row = 0; row < batch.Rows; row++)
-            {
-                if (GroupOf(batch.Columns[1], row) is not { } group)
-                    continue;
-                var time = TimeOf(batch.Columns[0], row) ?? SplitKey.Missing.Time;
-                ref var first = ref CollectionsMarshal.GetValueRefOrAddDefault(
-                    _firstTimes,
-                    group,
-                    out var exists
-                );
-                first = exists ? Math.Min(first, time) : time;
-            }
-        }
     }
 
     /// <summary>The time column, then the group column, as far as the policy has them.</summary>
     public IReadOnlyList<string> Columns { get; }
+
+    /// <summary>Whether all rows must be passed to <see cref="AddGroups"/> before any has a key.</summary>
+    public bool NeedsGroups => Columns.Count == 2;
+
+    /// <summary>Returns a row's key under a policy without a group column.</summary>
+    public static SplitKey OfTime(ColumnBatch times, int row) =>
+        TimeOf(times, row) is { } time ? new SplitKey(time, 0) : SplitKey.Missing;
+
+    /// <summary>Records the first time of each group.</summary>
+    public void AddGroups(DatasetBatch batch)
+    {
+        ArgumentNullException.ThrowIfNull(batch);
+        for (var row = 0; row < batch.Rows; row++)
+        {
+            if (GroupOf(batch.Columns[1], row) is not { } group)
+                continue;
+            var time = TimeOf(batch.Columns[0], row) ?? SplitKey.Missing.Time;
+            ref var first = ref CollectionsMarshal.GetValueRefOrAddDefault(
+                _firstTimes,
+                group,
+                out var exists
+            );
+            first = exists ? Math.Min(first, time) : time;
+        }
+    }
 
     /// <summary>Returns a row's key.</summary>
     /// <param name="columns">The values of <see cref="Columns"/>.</param>
@@ -59,9 +60,7 @@ public sealed class SplitKeys
                 : new SplitKey(first, SplitAssigner.ToUnit(hash));
         }
 
-        return _policy.Time is not null && TimeOf(columns[0], row) is { } time
-            ? new SplitKey(time, 0)
-            : SplitKey.Missing;
+        return _policy.Time is null ? SplitKey.Missing : OfTime(columns[0], row);
     }
 
     /// <summary>Returns a value of a date, integer or number column; null if it is missing or not finite.</summary>

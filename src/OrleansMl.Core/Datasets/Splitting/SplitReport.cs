@@ -25,6 +25,16 @@ public sealed class SplitReport(SplitPolicy policy, IReadOnlyList<DatasetColumn>
             _movedToTraining++;
     }
 
+    /// <summary>Counts a shard of the parent version whose rows with a time all stay in one split.</summary>
+    public void AddExisting(DatasetShard shard, byte split)
+    {
+        ArgumentNullException.ThrowIfNull(shard);
+        if (shard.Times is not { } times || times.Missing == shard.Rows)
+            return;
+        AddExisting(times.First, split, split);
+        AddExisting(times.Last, split, split);
+    }
+
     /// <summary>Counts a row that the version adds.</summary>
     public void AddNew(double? time, SplitKey key, byte split)
     {
