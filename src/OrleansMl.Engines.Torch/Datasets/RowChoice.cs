@@ -1,4 +1,3 @@
-using System.Collections;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
@@ -15,10 +14,10 @@ internal sealed class RowChoice
     private const int Sample = 1_000;
 
     private readonly int _since;
-    private readonly BitArray? _heldOutBefore;
+    private readonly long[] _heldOutBefore;
     private readonly HashSet<long> _drawn = [];
 
-    private RowChoice(int since, BitArray? heldOutBefore, long newRows)
+    private RowChoice(int since, long[] heldOutBefore, long newRows)
     {
         _since = since;
         _heldOutBefore = heldOutBefore;
@@ -39,7 +38,7 @@ internal sealed class RowChoice
     /// <param name="version">The dataset version that added the row.</param>
     /// <param name="place">The row's index in the dataset.</param>
     public (bool Kept, bool Earlier) Of(int version, long place) =>
-        version > _since || _heldOutBefore?[(int)place] == true
+        version > _since || Array.BinarySearch(_heldOutBefore, place) >= 0
             ? (true, false)
             : (_drawn.Contains(place), true);
 
@@ -88,7 +87,10 @@ internal sealed class RowChoice
                         continue;
                     var label = ClassOf(plan.Heads[0], batch.Columns[0], row);
                     classes[label] = classes.GetValueOrDefault(label) + 1;
-                    if (runs.At(place).SinceVersion > since || heldOutBefore?[(int)place] == true)
+                    if (
+                        runs.At(place).SinceVersion > since
+                        || Array.BinarySearch(heldOutBefore, place) >= 0
+                    )
                         newRows++;
                     else if (max > 0)
                         Add(label, place);

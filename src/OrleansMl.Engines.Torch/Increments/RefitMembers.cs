@@ -13,6 +13,9 @@ namespace OrleansMl.Engines.Torch.Increments;
 /// <summary>The rows and models of a run with a refit: a single model, or the members of an ensemble.</summary>
 internal sealed class RefitMembers
 {
+    /// <summary>A split by time holds out a fifth of the history, which an update must not have to read.</summary>
+    private const int MaxNewlyTrainableRows = 100_000;
+
     private readonly TrainingPlan _plan;
     private readonly List<SplitTable> _tables;
 
@@ -32,13 +35,7 @@ internal sealed class RefitMembers
         Rows = plan.Update is null
             ? selector.ForRetraining()
             : selector.ForUpdate(
-                NewlyTrainableRows.Find(
-                    loader.Reader,
-                    plan.Continuation!.Start,
-                    job.Dataset,
-                    job.ShardPaths,
-                    CancellationToken.None
-                ),
+                FindNewlyTrainable(),
                 Plans.Max(member =>
                     member.Plan.Model.Trees is null
                         ? LinearUpdate.RecentPeriods
@@ -53,6 +50,23 @@ internal sealed class RefitMembers
 
         var carried = plan.Update is null ? null : new CarriedArrays((WarmStartInput)job.Start!);
         Members = [.. Plans.Select((member, i) => Create(member.Plan, _tables[i]))];
+
+        long[] FindNewlyTrainable()
+        {
+            var rows = NewlyTrainableRows.Find(
+                loader.Reader,
+                plan.Continuation!.Start,
+                job.Dataset,
+                job.ShardPaths,
+                CancellationToken.None,
+                MaxNewlyTrainableRows
+            );
+            if (rows.Length == MaxNewlyTrainableRows)
+                Notes.Add(
+                    $"Of the rows that the start version held out, the update learned the newest {MaxNewlyTrainableRows:N0}, and sampled the others like old rows. To learn all of them, train without 'rows: new' and with 'refit: true'."
+                );
+            return rows;
+        }
 
         TrainingTables Load(ModelPlan model, long[] rows) =>
             loader.LoadRows(

@@ -98,9 +98,15 @@ public sealed class DataValidation(
         try
         {
             var news = await OpenAsync(rows, leases, cancellationToken);
-            var olds = before is null
-                ? news
-                : await OpenAsync(before.Shards.GetRanges(), leases, cancellationToken);
+            var earlier = before?.Shards.GetRanges() ?? rows;
+            var olds = await OpenAsync(Sample(earlier), leases, cancellationToken);
+
+            // Uniqueness is exact, so it reads all earlier rows instead of the sample.
+            var needsAll =
+                areAppended
+                && before is not null
+                && expected.Columns.Values.Any(column => column.Unique);
+            var allOlds = needsAll ? await OpenAsync(earlier, leases, cancellationToken) : [];
             var report = await OffPoolAsync(
                 () =>
                     Check(
@@ -108,7 +114,7 @@ public sealed class DataValidation(
                         news,
                         areAppended && before is not null,
                         before?.Schema ?? schema,
-                        olds,
+                        (olds, allOlds),
                         expected,
                         cancellationToken
                     ) with
@@ -141,7 +147,11 @@ public sealed class DataValidation(
         List<IArtifactLease> leases = [];
         try
         {
-            var files = await OpenAsync(dataset.Shards.GetRanges(), leases, cancellationToken);
+            var files = await OpenAsync(
+                Sample(dataset.Shards.GetRanges()),
+                leases,
+                cancellationToken
+            );
             return await OffPoolAsync(
                 () =>
                 {
@@ -206,21 +216,21 @@ public sealed class DataValidation(
             leases.ForEach(lease => lease.Dispose());
         }
 
-        IEnumerable<DatasetBatch> Batches(List<(string Path, long Skip, long Rows)> files) =>
-            Read(files, schema, long.MaxValue, cancellationToken)
+        IEnumerable<DatasetBatch> Batches(List<OpenRows> files) =>
+            Read(files, schema, cancellationToken)
                 .Where(batch => file is null || (batch.File ?? file) == file);
     }
 
     /// <summary>Recomputes column statistics, because the manifest's are per split and coarse for wide tables.</summary>
     private IReadOnlyList<ColumnStatistics> Sum(
-        List<(string Path, long Skip, long Rows)> files,
+        List<OpenRows> files,
         IReadOnlyList<DatasetColumn> schema,
         DateOrders? orders,
         CancellationToken cancellationToken
     )
     {
         var statistics = new DatasetStatistics(schema, new StatisticsLimits());
-        foreach (var batch in Read(files, schema, MaxBaselineRows, cancellationToken))
+        foreach (var batch in Read(files, schema, cancellationToken))
         {
             statistics.Add(batch with { Splits = new byte[batch.Rows] });
             orders?.Add(batch);
@@ -238,10 +248,10 @@ public sealed class DataValidation(
 
     private DataReport Check(
         IReadOnlyList<DatasetColumn> schema,
-        List<(string Path, long Skip, long Rows)> news,
+        List<OpenRows> news,
         bool areAppended,
         IReadOnlyList<DatasetColumn> schemaBefore,
-        List<(string Path, long Skip, long Rows)> olds,
+        (List<OpenRows> Sample, List<OpenRows> All) olds,
         DataExpectations expected,
         CancellationToken cancellationToken
     )
@@ -249,24 +259,23 @@ public sealed class DataValidation(
         using var check = new RowCheck(
             expected,
             schemaBefore,
-            Sum(olds, schemaBefore, orders: null, cancellationToken),
+            Sum(olds.Sample, schemaBefore, orders: null, cancellationToken),
             expressions
         );
-        var before = CountSample(check, olds, schemaBefore, cancellationToken);
+        var before = CountSample(check, olds.Sample, schemaBefore, cancellationToken);
         var counted = check.Count(schema, news.Sum(file => file.Rows), areAppended ? before : null);
-        foreach (var batch in Read(news, schema, long.MaxValue, cancellationToken))
+        foreach (var batch in Read(news, schema, cancellationToken))
             counted.Add(batch);
 
-        // Uniqueness is exact, so it reads all earlier rows instead of the sample.
         DatasetColumn[] unique =
         [
             .. schemaBefore.Where(column =>
                 expected.Columns.GetValueOrDefault(column.Name) is { Unique: true }
             ),
         ];
-        if (areAppended && unique.Length > 0)
+        if (unique.Length > 0)
         {
-            foreach (var batch in Read(olds, unique, long.MaxValue, cancellationToken))
+            foreach (var batch in Read(olds.All, unique, cancellationToken))
                 counted.AddEarlier(unique, batch);
         }
         return check.Compare(counted, schema, before);
@@ -274,25 +283,24 @@ public sealed class DataValidation(
 
     private RowCounts CountSample(
         RowCheck check,
-        List<(string Path, long Skip, long Rows)> files,
+        List<OpenRows> files,
         IReadOnlyList<DatasetColumn> schema,
         CancellationToken cancellationToken
     )
     {
-        var counts = check.Count(schema, Parts(files, MaxBaselineRows).Sum(part => part.Take));
-        foreach (var batch in Read(files, schema, MaxBaselineRows, cancellationToken))
+        var counts = check.Count(schema, files.Sum(file => file.Rows));
+        foreach (var batch in Read(files, schema, cancellationToken))
             counts.Add(batch);
         return counts;
     }
 
     private IEnumerable<DatasetBatch> Read(
-        List<(string Path, long Skip, long Rows)> files,
+        List<OpenRows> files,
         IReadOnlyList<DatasetColumn> schema,
-        long max,
         CancellationToken cancellationToken
     )
     {
-        foreach (var (path, skip, take) in Parts(files, max))
+        foreach (var (path, skip, take) in files)
         {
             foreach (var batch in shards.ReadRows(path, schema, skip, take, withLines: true))
             {
@@ -302,38 +310,51 @@ public sealed class DataValidation(
         }
     }
 
-    /// <summary>Selects evenly spaced runs of about <paramref name="max"/> rows in total, or all rows if there are no more.</summary>
-    private static IEnumerable<(string Path, long Skip, long Take)> Parts(
-        List<(string Path, long Skip, long Rows)> files,
-        long max
-    )
+    /// <summary>Selects evenly spaced parts of <see cref="MaxBaselineRows"/> rows in total, or all rows if there are no more.</summary>
+    private static IReadOnlyList<ShardRange> Sample(IReadOnlyList<ShardRange> ranges)
     {
-        var all = files.Sum(file => file.Rows);
-        if (all <= max)
-            return files.Select(file => (file.Path, file.Skip, file.Rows));
+        var all = ranges.Sum(range => range.Rows);
+        if (all <= MaxBaselineRows)
+            return ranges;
 
-        var step = all / (max / PartRows);
-        return files.SelectMany(file =>
-            Enumerable
-                .Range(0, (int)((file.Rows + step - 1) / step))
-                .Select(i =>
-                    (file.Path, file.Skip + (i * step), Math.Min(PartRows, file.Rows - (i * step)))
-                )
-        );
+        var step = all / (MaxBaselineRows / PartRows);
+        List<ShardRange> parts = [];
+        var first = 0L;
+        foreach (var range in ranges)
+        {
+            for (var start = -(first % step); start < range.Rows; start += step)
+            {
+                var skip = Math.Max(0, start);
+                var rows = Math.Min(range.Rows, start + PartRows) - skip;
+                if (rows > 0)
+                    parts.Add(
+                        range with
+                        {
+                            Skip = range.Skip + skip,
+                            Rows = rows,
+                            Position = range.Position + skip,
+                        }
+                    );
+            }
+            first += range.Rows;
+        }
+        return parts;
     }
 
-    private async Task<List<(string Path, long Skip, long Rows)>> OpenAsync(
+    private async Task<List<OpenRows>> OpenAsync(
         IReadOnlyList<ShardRange> files,
         List<IArtifactLease> leases,
         CancellationToken cancellationToken
     )
     {
-        List<(string, long, long)> opened = [];
+        List<OpenRows> opened = [];
         foreach (var file in files)
         {
             leases.Add(await artifacts.AcquireAsync(file.Shard.Artifact, cancellationToken));
-            opened.Add((leases[^1].Path, file.Skip, file.Rows));
+            opened.Add(new(leases[^1].Path, file.Skip, file.Rows));
         }
         return opened;
     }
+
+    private sealed record OpenRows(string Path, long Skip, long Rows);
 }

@@ -59,10 +59,7 @@ internal sealed class BlockReader(IDatasetReader reader, TrainingJob job, int? s
         IReadOnlyList<string> columns
     ) =>
         Blocks
-            .Where(block =>
-                Array.BinarySearch(positions, block.Position) is var next
-                && (next >= 0 || (~next < positions.Length && block.Contains(positions[~next])))
-            )
+            .Where(block => block.ContainsAny(positions))
             .SelectMany(block => Read(block, columns));
 
     private IEnumerable<(long First, DatasetBatch Batch)> Read(

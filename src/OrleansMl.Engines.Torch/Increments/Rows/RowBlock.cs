@@ -36,4 +36,11 @@ internal sealed record RowBlock(int Shard, long Skip, int Rows, long Position)
 
     /// <summary>Returns whether a row of the dataset is in the block.</summary>
     public bool Contains(long position) => position >= Position && position < Position + Rows;
+
+    /// <summary>Returns whether any of some ascending rows is in the block.</summary>
+    public bool ContainsAny(long[] positions)
+    {
+        var next = Array.BinarySearch(positions, Position);
+        return next >= 0 || (~next < positions.Length && Contains(positions[~next]));
+    }
 }

@@ -1,4 +1,3 @@
-using System.Collections;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training;
@@ -36,7 +35,7 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
     /// <summary>With fewer held-out new rows, the old test rows score an update too.</summary>
     private const int MinTestRows = 5;
 
-    private BitArray? _heldOutByTime;
+    private long[] _heldOutByTime = [];
 
     private bool HasClasses => plan.Model.Heads[0].Type is not FeatureType.Number;
 
@@ -54,9 +53,9 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
     }
 
     /// <summary>Chooses the new rows, the newest old rows and a seeded sample of all old rows.</summary>
-    /// <param name="heldOutByTime">The old rows that the start version held out, which are new to it; null if there are none.</param>
+    /// <param name="heldOutByTime">The ascending positions of the old rows that the start version held out, which are new to it.</param>
     /// <param name="recentPeriods">The periods of old rows that the correction learns from.</param>
-    public RefitRows ForUpdate(BitArray? heldOutByTime, double recentPeriods)
+    public RefitRows ForUpdate(long[] heldOutByTime, double recentPeriods)
     {
         _heldOutByTime = heldOutByTime;
         var byIsNew = reader.Blocks.ToLookup(HasNewRows);
@@ -194,14 +193,11 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
         HasClasses ? rows.DistinctBy(ClassOf).Count() : 0;
 
     private bool HasNewRows(RowBlock block) =>
-        reader.IsAppended(block)
-        || (
-            _heldOutByTime is { } flags
-            && Enumerable.Range((int)block.Position, block.Rows).Any(flags.Get)
-        );
+        reader.IsAppended(block) || block.ContainsAny(_heldOutByTime);
 
     private bool IsNew(ScannedRow row) =>
-        row.Version > plan.Continuation!.Since || _heldOutByTime?[(int)row.Position] is true;
+        row.Version > plan.Continuation!.Since
+        || Array.BinarySearch(_heldOutByTime, row.Position) >= 0;
 
     private bool IsUnseenTest(ScannedRow row) =>
         row.Split == DatasetSplits.Test
