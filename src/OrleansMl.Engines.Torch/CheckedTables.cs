@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Serving;
@@ -10,6 +11,7 @@ using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Online;
+using OrleansMl.Core.Training.Validation;
 using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Checks;
 using OrleansMl.Engines.Torch.Datasets;
@@ -48,6 +50,7 @@ internal sealed class CheckedTables(
     );
 
     private IReadOnlyList<string> _rowNotes = [];
+    private FoldSample? _sample;
 
     public TableLoader Loader => loader;
 
@@ -62,7 +65,14 @@ internal sealed class CheckedTables(
             .. Copies.Notes,
             .. _preflights.Select(preflight => preflight.PaddingWarning).OfType<string>(),
             .. _rowNotes,
+            .. _sample?.Notes ?? [],
         ];
+
+    /// <summary>The dataset, with the row counts of the job's shards.</summary>
+    private DatasetManifest Dataset =>
+        context.Job.SampledRows is { } rows
+            ? FoldSample.Restrict(context.Job.Dataset, rows)
+            : context.Job.Dataset;
 
     /// <summary>Runs the checks that need no rows of the dataset, and returns the plan with their notes.</summary>
     public TrainingPlan CheckModel()
@@ -90,7 +100,7 @@ internal sealed class CheckedTables(
             Copies.RemoveFrom(
                 loader.Load(
                     part.Model,
-                    job.Dataset,
+                    Dataset,
                     job.ShardPaths,
                     observer.Stop,
                     plan.Continuation,
@@ -120,13 +130,26 @@ internal sealed class CheckedTables(
 
     /// <summary>Loads every row that has a model's targets, in the dataset's order and without checks.</summary>
     public TrainingTables LoadAll(ModelPlan model, KeyColumns? keys = null) =>
-        loader.Load(
-            model,
-            context.Job.Dataset,
-            context.Job.ShardPaths,
-            context.Observer.Stop,
-            keys: keys
+        loader.Load(model, Dataset, context.Job.ShardPaths, context.Observer.Stop, keys: keys);
+
+    /// <summary>Loads the rows of <c>cross_validation.max_rows</c> into memory.</summary>
+    public TrainingTables LoadSample(ModelPlan model, KeyColumns? keys = null)
+    {
+        var job = context.Job;
+        _sample ??= new FoldSampler(job.ParseConfig(), job.Dataset, ReadWithPulse).Draw(
+            plan.CrossValidation!.MaxRows!.Value
         );
+        var tables = loader.Load(
+            model,
+            FoldSample.Restrict(job.Dataset, _sample.RowsBySplit),
+            job.ShardPaths,
+            context.Observer.Stop,
+            keys: keys ?? KeyColumns.Of(plan, job.Dataset),
+            sample: _sample.Positions
+        );
+        QueryRows.RequireSizes(plan, tables, NameGroup);
+        return tables;
+    }
 
     /// <summary>Streams the raw values of some columns, with the dataset version that added them.</summary>
     public IEnumerable<(DatasetBatch Batch, int Import)> Read(IReadOnlyList<string> columns) =>
@@ -135,6 +158,15 @@ internal sealed class CheckedTables(
             loader.Reader.ReadShard(shard.First, context.Job.Dataset.Schema, columns)
         )
         select (read.Batch, shard.Second.GetRuns()[read.Run].GetImportVersion());
+
+    private IEnumerable<DatasetBatch> ReadWithPulse(IReadOnlyList<string> columns)
+    {
+        foreach (var (batch, _) in Read(columns))
+        {
+            placement.Heartbeat();
+            yield return batch;
+        }
+    }
 
     private string? NameGroup(string name, double code)
     {

@@ -104,6 +104,9 @@ public sealed class TorchTrainingEngine
             start: StartWeights.Read(job.Start)
         );
 
+        if (job.SampledRows is not null)
+            plan = plan with { CrossValidation = plan.CrossValidation! with { MaxRows = null } };
+
         // The configuration counts the steps of all slots.
         if (job.Part.Of is > 1 and var slots)
             plan = plan with

@@ -87,7 +87,7 @@ internal sealed class TrainerChoice(
             return new FittedTraining(
                 job,
                 Plan,
-                LoadOnce,
+                new MemberTables(Plan, LoadOnce, part => tables.LoadSample(part.Model)),
                 LossRecorder,
                 time,
                 () => batcher.Value,

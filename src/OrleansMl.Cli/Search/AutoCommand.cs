@@ -79,6 +79,10 @@ internal static class AutoCommand
             "--exclude-models FAMILY",
             "A model family to leave out of the search: trees, extra_trees, linear, kernel or network. To give several values, repeat this option or separate them with commas."
         );
+        var sample = command.Option<int?>(
+            "--sample-rows N",
+            "Run the trials on a sample of at most this many rows. The final model is trained on all rows. Default: a sample only if the table is too large for the budget or a worker's memory."
+        );
         var threshold = ThresholdOption.AddTo(command);
         var positive = command.Option<string?>(
             "--positive-class LABEL",
@@ -88,7 +92,7 @@ internal static class AutoCommand
             command,
             time,
             targets,
-            [encoders, metric, group, except, features, excluded, threshold, positive]
+            [encoders, metric, group, except, features, excluded, sample, threshold, positive]
         );
         var table = TableFlags.AddToImport(command);
         command.Validates(result =>
@@ -158,6 +162,7 @@ internal static class AutoCommand
                         ["group"] = session.Get(group),
                         ["except"] = unused,
                         ["exclude_models"] = session.Get(excluded)?.SelectMany(SplitList).ToArray(),
+                        ["sample_rows"] = session.Get(sample),
                         ["features"] = session.Get(features)?.SelectMany(SplitList).ToArray(),
                     }
                 ),

@@ -152,4 +152,12 @@ public sealed record SearchState
     /// <summary>The pretrained encoders that the trials and the final run use; null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PinnedEncoder>? Encoders { get; init; }
+
+    /// <summary>The most rows that a trial uses, if the trials run on a sample of the <see cref="Rows"/>; otherwise null. The final model trains on all rows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? SampleRows { get; init; }
+
+    /// <summary>Whether an automatic search leaves out tree models, because trees on all rows would exceed a worker's memory.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsTooLargeForTrees { get; init; }
 }

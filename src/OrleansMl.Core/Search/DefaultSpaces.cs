@@ -48,7 +48,7 @@ internal static class DefaultSpaces
         List<NamedSpace> SpacesWith(bool omitsTime) =>
             WithoutExcluded(
                 isAnytime
-                    ? CheapestFirst(keys, document.Budget, omitsTime)
+                    ? CheapestFirst(keys, document, omitsTime)
                     : new ModelFamilies(keys.Write(omitsTime), keys.Cost).OfRelease020(
                         document.Budget
                     ),
@@ -56,7 +56,11 @@ internal static class DefaultSpaces
             );
     }
 
-    private static List<NamedSpace> CheapestFirst(SharedKeys keys, TimeSpan budget, bool omitsTime)
+    private static List<NamedSpace> CheapestFirst(
+        SharedKeys keys,
+        SearchDocument document,
+        bool omitsTime
+    )
     {
         var spaces = SpacesOf(TextFeatures.Default);
         if (!keys.ComparesTextFeatures)
@@ -72,9 +76,12 @@ internal static class DefaultSpaces
         ];
 
         List<NamedSpace> SpacesOf(TextFeatures text) =>
-            new ModelFamilies(keys.Write(omitsTime, text), keys.CostOf(text))
+            new ModelFamilies(
+                keys.Write(omitsTime, text),
+                keys.CostOf(text).OnSample(document.SampleRows)
+            )
                 .CheapestFirst(
-                    budget,
+                    document.Budget,
                     keys.Folds.Tried ?? keys.Folds.Folds,
                     keys.ComparesTextFeatures
                 )

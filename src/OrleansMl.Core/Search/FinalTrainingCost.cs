@@ -1,4 +1,7 @@
 using OrleansMl.Contracts.Search;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Validation;
 
 namespace OrleansMl.Core.Search;
 
@@ -25,12 +28,42 @@ internal static class FinalTrainingCost
     }
 
     /// <summary>Returns the seconds to train trials again on some folds, and once on all rows, several fits at a time.</summary>
-    public static double Seconds(IEnumerable<SearchTrial> trials, int folds, int parallelFits)
+    /// <param name="growthOf">Returns how much longer a trial's fit takes because the final model has more rows than its sample.</param>
+    public static double Seconds(
+        IEnumerable<SearchTrial> trials,
+        int folds,
+        int parallelFits,
+        Func<SearchTrial, double> growthOf
+    )
     {
-        var perFold = trials.Select(trial => trial.Seconds / Math.Max(1, trial.Folds)).ToList();
+        var fits = trials
+            .Select(trial =>
+                (Fold: trial.Seconds / Math.Max(1, trial.Folds), Final: AllRows * growthOf(trial))
+            )
+            .ToList();
         return Math.Max(
-            perFold.Sum() * (folds + AllRows) / parallelFits,
-            perFold.DefaultIfEmpty().Max() * AllRows
+            fits.Sum(fit => fit.Fold * (folds + fit.Final)) / parallelFits,
+            fits.DefaultIfEmpty().Max(fit => fit.Fold * fit.Final)
         );
+    }
+
+    /// <summary>Returns how much longer a trial's model takes to fit on a multiple of its rows, on which it may also get more trees.</summary>
+    public static double Growth(SearchTrial trial, NamedSpace space, double rowsFactor)
+    {
+        if (rowsFactor <= 1 || trial.BestIteration <= 0)
+            return rowsFactor;
+        if (
+            TrainingConfigParser.Parse(space.Space.Write(trial.Values))
+            is not { ModelType: ModelType.Trees, Trees: var trees }
+        )
+            return rowsFactor;
+
+        var tried = Math.Min(
+            trees.NumIterations,
+            trial.BestIteration + (trees.EarlyStoppingRounds ?? 0)
+        );
+        return rowsFactor
+            * SampleScaling.Rounds(trial.BestIteration, rowsFactor, trees.NumIterations)
+            / tried;
     }
 }

@@ -31,16 +31,18 @@ internal static class FoundConfiguration
     /// <summary>Writes the configuration of one trial, or of an ensemble that averages several.</summary>
     /// <param name="chosen">The trials with their search spaces and ensemble weights.</param>
     /// <param name="parts">The cross-validation settings as YAML, or null to keep the trials' settings.</param>
+    /// <param name="fixesLength">False keeps early stopping, from which the final run derives the length for all rows.</param>
     public static string Write(
         IReadOnlyList<(NamedSpace Space, SearchTrial Trial, int Weight)> chosen,
-        string? parts = null
+        string? parts = null,
+        bool fixesLength = true
     )
     {
         var roots = chosen
             .Select(one =>
                 FixTrainingLength(
                     ReadNode(one.Space.Space.Write(one.Trial.Values)),
-                    one.Trial.BestIteration
+                    fixesLength ? one.Trial.BestIteration : 0
                 )
             )
             .ToList();

@@ -33,6 +33,9 @@ internal sealed class ModelFamilies(string head, TableCost cost)
     /// <summary>If solving a linear model exactly would take more of the budget than this, it is trained by gradient descent.</summary>
     private const double LinearFraction = 0.04;
 
+    /// <summary>The final training may take this many times as long as a trial on all rows would. Trials on a smaller sample are shortened.</summary>
+    private const double AffordableRowsFactor = 2;
+
     /// <summary>The families as <c>exclude_models</c> spells them.</summary>
     public static IReadOnlyList<string> Keys { get; } =
     [.. new[] { Trees, ExtraTrees, Linear, Kernel, Network }.Select(KeyOf)];
@@ -63,8 +66,13 @@ internal sealed class ModelFamilies(string head, TableCost cost)
         var secondsPerFold =
             TableCost.NominalSeconds(budget)
             / folds
-            * (cost.Rows < TableCost.FewRows ? FewRowsFraction : 1);
-        var iterations = IterationsIn(secondsPerFold);
+            * (cost.Rows < TableCost.FewRows ? FewRowsFraction : 1)
+            * Math.Min(1, AffordableRowsFactor / cost.RowsFactor);
+        // However long the final training takes, it should not get fewer trees than a run with the defaults.
+        var iterations = Math.Max(
+            IterationsIn(secondsPerFold),
+            cost.RowsFactor > 1 ? QuickIterations : 0
+        );
         var quickIterations = Math.Min(QuickIterations, iterations);
         var treeSeconds = quickIterations * cost.IterationSeconds;
         List<(NamedSpace Space, double Seconds)> families =

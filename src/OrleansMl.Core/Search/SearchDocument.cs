@@ -6,6 +6,7 @@ using OrleansMl.Core.Features;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Search;
@@ -137,6 +138,14 @@ public sealed record SearchDocument : IUsesResources
     [Range(1, MaxTrials)]
     public int Trials { get; init; } = MaxTrials;
 
+    /// <summary>The size of the sample that the trials run on.</summary>
+    [Key(
+        "Run the trials on a random sample of at most this many rows. The final model is trained on all rows.",
+        Unset = "all rows, unless the table is too large for the time budget or for a worker's memory"
+    )]
+    [Range(CrossValidationConfig.MinSampleRows, int.MaxValue)]
+    public int? SampleRows { get; init; }
+
     /// <summary>The sampling algorithm.</summary>
     [Key("Sampling algorithm: tpe (Tree-structured Parzen Estimator) or random.")]
     public SearchMethod Method { get; init; }
@@ -206,6 +215,9 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.KeepsNumericIds"/>.</summary>
     internal bool KeepsNumericIds { get; init; }
+
+    /// <summary>The memory limit of a trial's worker.</summary>
+    internal long MemoryBytes { get; init; } = long.MaxValue;
 
     /// <summary>Returns the distinct references to encoders, including those among a space's choices.</summary>
     internal IEnumerable<string> ListEncoders() =>

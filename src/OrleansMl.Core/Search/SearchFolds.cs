@@ -79,7 +79,7 @@ internal static class SearchFolds
         // The earliest folds train on too few rows to represent the final model.
         int? tried = time is null ? null : (folds + 1) / 2;
         var needsAllFolds =
-            HasFewMinorityRows(targets)
+            CountMinorityRows(dataset, target) < FewMinorityRows
             || (target is not null && time is null && HasLargeGroup(StatisticsOf(dataset, group)));
         return new CrossValidationConfig
         {
@@ -100,6 +100,8 @@ internal static class SearchFolds
             keys.Add($"time: {Quote(time)}");
         if (config.Group is { } group)
             keys.Add($"group: {Quote(group)}");
+        if (config.MaxRows is { } rows)
+            keys.Add($"max_rows: {rows}");
         return $"{{ {string.Join(", ", keys)} }}";
     }
 
@@ -123,13 +125,14 @@ internal static class SearchFolds
         return count == 0 || splits.Exists(split => split.ValuesTruncated) ? null : count;
     }
 
-    private static bool HasFewMinorityRows(List<ColumnStatistics> target)
+    /// <summary>Counts the rows outside the test split and outside a column's most frequent value; null if it has only one.</summary>
+    public static long? CountMinorityRows(DatasetManifest dataset, string? target)
     {
-        var classes = target
+        var classes = StatisticsOf(dataset, target)
             .SelectMany(split => split.Values)
             .GroupBy(value => value.Value, (_, values) => values.Sum(value => value.Count))
             .ToList();
-        return classes.Count > 1 && classes.Sum() - classes.Max() < FewMinorityRows;
+        return classes.Count > 1 ? classes.Sum() - classes.Max() : null;
     }
 
     // The largest group always goes to the first fold, which is the only one that a quick search scores.

@@ -85,7 +85,7 @@ public static class SearchSubject
             throw new InvalidInputException(
                 $"search: in the setting 'optimize', '{metric}' is not a metric of the model's outputs{NearestName.Hint(metric, known)}"
             );
-        return new SearchState
+        var state = new SearchState
         {
             Dataset = dataset.Id,
             Model = model,
@@ -115,6 +115,7 @@ public static class SearchSubject
             HasNumbers = config.Outputs[0].Type is FeatureType.Number or FeatureType.Vector,
             Notes = document.Training is null ? [.. NoteIntegerClasses(plan)] : [],
         };
+        return SearchSampling.Plan(state, document, dataset, config, plan);
     }
 
     private static IEnumerable<string> NoteIntegerClasses(ModelPlan plan) =>

@@ -79,6 +79,9 @@ internal sealed record TableCost(long Rows, int Columns, int Classes)
         && Rows * (Columns + (Vocabularies * TextDefaults.VocabularyWidth)) * Classes
             <= AutomaticSettings.MaxVocabularyWork;
 
+    /// <summary>The rows of the final model as a multiple of <see cref="Rows"/>; more than 1 if the trials run on a sample.</summary>
+    public double RowsFactor { get; private init; } = 1;
+
     /// <summary>Whether the first target is a number.</summary>
     public bool IsRegression { get; init; }
 
@@ -93,6 +96,16 @@ internal sealed record TableCost(long Rows, int Columns, int Classes)
             Features = Features + width,
             HasEmbeddings = width > 0,
         };
+
+    /// <summary>Returns the cost of trials on a sample of at most this many rows; null for all rows.</summary>
+    public TableCost OnSample(int? rows) =>
+        rows < Rows
+            ? this with
+            {
+                Rows = rows.Value,
+                RowsFactor = (double)Rows / rows.Value,
+            }
+            : this;
 
     /// <summary>Rounds a budget to 12, 24, 48, … seconds, so that the second that an import takes rarely changes the trials.</summary>
     public static double NominalSeconds(TimeSpan budget) =>

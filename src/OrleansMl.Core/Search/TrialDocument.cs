@@ -38,6 +38,10 @@ public sealed record TrialDocument(string Config, DatasetVersionId Dataset, int 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelVersionId? Start { get; init; }
 
+    /// <summary>The rows to use; null for all rows of the dataset.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TrialSample? Sample { get; init; }
+
     /// <summary>The checkpoint to resume from, or null to start from scratch.</summary>
     public ArtifactId? Checkpoint { get; init; }
 

@@ -34,6 +34,9 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
     /// <summary>Whether this is a search trial. Trials skip the leakage checks, which the search's final model gets.</summary>
     public bool IsTrial { get; init; }
 
+    /// <summary>For a trial whose shards are a sample of the dataset: the rows of each split in them. The statistics stay those of all rows.</summary>
+    public IReadOnlyList<long>? SampledRows { get; init; }
+
     /// <summary>The cross-validation pauses without a checkpoint once this rival clearly leads; null scores every fold.</summary>
     public PruningBaseline? Rival { get; init; }
 

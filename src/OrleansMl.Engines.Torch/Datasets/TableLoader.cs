@@ -48,6 +48,7 @@ internal sealed class TableLoader(
     /// <param name="continuation">The fine-tuning plan; null to train from scratch.</param>
     /// <param name="part">This slot's partition of the training rows. Followers need no other rows.</param>
     /// <param name="keys">The time and group columns to load; null: none.</param>
+    /// <param name="sample">The ascending indices of the only rows to load, which the statistics must count. They stay in memory.</param>
     /// <exception cref="InvalidInputException">The rows neither fit in memory nor can be streamed, a target is missing or unknown, or the shards aren't what the manifest says.</exception>
     public TrainingTables Load(
         ModelPlan plan,
@@ -57,7 +58,8 @@ internal sealed class TableLoader(
         Continuation? continuation = null,
         long seed = 0,
         TrainingPart? part = null,
-        KeyColumns? keys = null
+        KeyColumns? keys = null,
+        long[]? sample = null
     )
     {
         part ??= TrainingPart.Whole;
@@ -80,7 +82,13 @@ internal sealed class TableLoader(
                 $"One of the splits of {dataset.Id} has {rows.Max():N0} rows, but training supports at most {int.MaxValue:N0} rows per split."
             );
 
-        var (columns, tables, probabilities, scales) = Prepare(plan, dataset, rows, keys);
+        var (columns, tables, probabilities, scales) = Prepare(
+            plan,
+            dataset,
+            rows,
+            keys,
+            isSample: sample is not null
+        );
         var decodes = plan.DecodesImages();
         var rawSplit = Math.Max(
             0,
@@ -99,6 +107,7 @@ internal sealed class TableLoader(
         var spelling = new RowSpelling(plan);
         var runs = new RunIndex(dataset.Shards);
         var position = 0L;
+        var sampled = 0;
         var progress = StartProgress?.Invoke();
         for (var i = 0; i < shards.Count; i++)
         {
@@ -108,6 +117,13 @@ internal sealed class TableLoader(
                 var batch = spelling.Apply(Embeddings?.AddTo(stored, plan, position) ?? stored);
                 for (var row = 0; row < batch.Rows; row++)
                 {
+                    if (
+                        sample is not null
+                        && (sampled == sample.Length || sample[sampled] != position + row)
+                    )
+                        continue;
+
+                    sampled++;
                     if (decodes)
                         Heartbeat(stop);
                     if (decodes || row % RowsPerReport == 0)
@@ -227,7 +243,13 @@ internal sealed class TableLoader(
         SplitTable[] Tables,
         ProbabilityLoader Probabilities,
         RowScaleLoader Scales
-    ) Prepare(ModelPlan plan, DatasetManifest dataset, long[] rows, KeyColumns? keys)
+    ) Prepare(
+        ModelPlan plan,
+        DatasetManifest dataset,
+        long[] rows,
+        KeyColumns? keys,
+        bool isSample = false
+    )
     {
         List<string> columns =
         [
@@ -238,7 +260,10 @@ internal sealed class TableLoader(
         var scales = new RowScaleLoader(plan, dataset, columns);
         columns.AddRange(keys?.Names ?? []);
 
-        var spill = placement?.Decide(rows.Sum(), probabilities.Widths.Sum() + scales.Width);
+        var extras = probabilities.Widths.Sum() + scales.Width;
+        if (isSample)
+            placement?.HoldSample(rows.Sum(), extras);
+        var spill = isSample ? null : placement?.Decide(rows.Sum(), extras);
         var decoded = plan.DecodesImages() ? placement?.OpenDecodedImages() : null;
         var tables = rows.Select(
                 (count, i) =>

@@ -3,6 +3,7 @@ using OrleansMl.Core.Code;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Engines.Torch.Acceleration;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
@@ -26,6 +27,7 @@ internal sealed class TablePlacement(
     private readonly WorkerPulse _pulse = new(budget, observer);
     private readonly List<string> _notes = [];
     private bool _isDecided;
+    private long _sampleBytes;
     private DecodedImages? _decoded;
 
     /// <summary>Where the rows are stored; null if they are in memory, or before <see cref="Decide"/>.</summary>
@@ -33,6 +35,20 @@ internal sealed class TablePlacement(
 
     /// <summary>Sentences for the user.</summary>
     public IEnumerable<string> Notes => _notes.Distinct();
+
+    private IEnumerable<ModelPlan> Models =>
+        plan.Members.Count > 0 ? plan.Members.Select(member => member.Plan.Model) : [plan.Model];
+
+    /// <summary>Accounts for the sample of a cross-validation, which is always in memory.</summary>
+    /// <exception cref="InvalidInputException">The sample does not fit.</exception>
+    public void HoldSample(long rows, int probabilities)
+    {
+        _sampleBytes = BytesOf(rows, probabilities);
+        if (_sampleBytes > budget.TableBytes)
+            throw new InvalidInputException(
+                $"The sample of {rows:N0} rows takes {ByteSize.Format(_sampleBytes)}, but must fit in {100 * budget.DatasetShare:0.#}% of {budget}. Lower 'cross_validation.max_rows', or raise the memory limit."
+            );
+    }
 
     /// <summary>Decides once for all members of an ensemble. Returns null if the rows fit in memory.</summary>
     /// <param name="rows">The rows of all splits that this worker loads.</param>
@@ -44,14 +60,15 @@ internal sealed class TablePlacement(
             return Spill;
         _isDecided = true;
 
-        ModelPlan[] models =
-            plan.Members.Count > 0 ? [.. plan.Members.Select(m => m.Plan.Model)] : [plan.Model];
-        var bytes = rows * models.Sum(model => RowBytes(model) + (sizeof(float) * probabilities));
+        // The sample's rows of all members but the first are no longer needed.
+        FreedMemory.Collect(_sampleBytes);
+        var bytes = BytesOf(rows, probabilities);
         var size = $"The {rows:N0} rows of {job.Dataset.Id} take {ByteSize.Format(bytes)}";
-        var isTooLarge = rows * models.Max(RowBytes) > budget.TableBytes;
+        var isTooLarge = rows * Models.Max(RowBytes) > budget.TableBytes;
         var isTight =
-            bytes + (rows * (WorkingBytesPerRow + FittingBytesPerRow())) > budget.AvailableBytes;
-        if (!isTooLarge && (!isTight || plan.CrossValidation is not null))
+            bytes + (rows * (WorkingBytesPerRow + FittingBytesPerRow()))
+            > budget.AvailableBytes - _sampleBytes;
+        if (!isTooLarge && (!isTight || plan.FoldsHoldAllRows))
         {
             // For a table far below the limit, this would be noise in every run.
             if (bytes > budget.TableBytes / 4)
@@ -59,9 +76,11 @@ internal sealed class TablePlacement(
             return null;
         }
 
-        if (plan.CrossValidation is not null)
+        if (plan.FoldsHoldAllRows)
             throw new InvalidInputException(
-                $"{size}, which is too large for cross-validation and hyperparameter searches. Both keep all rows in memory, and the rows must fit in {100 * budget.DatasetShare:0.#}% of {budget}. Use fewer rows or columns, or raise the memory limit. Alternatively, train without 'cross_validation', so that the rows are streamed from disk."
+                !job.IsTrial
+                    ? $"{size}, which is too large for cross-validation: its rows must fit in {100 * budget.DatasetShare:0.#}% of {budget}. Set 'cross_validation.max_rows' to form the folds from a sample, or raise the memory limit."
+                    : $"The {rows:N0} rows of a trial take {ByteSize.Format(bytes)}, but must fit in {100 * budget.DatasetShare:0.#}% of {budget}. Set the search's 'sample_rows' to fewer rows, or raise the memory limit."
             );
         if (plan.Continuation?.Replay > 0 && rows * ReplayBytesPerRow > budget.AvailableBytes)
             throw new InvalidInputException(
@@ -82,7 +101,7 @@ internal sealed class TablePlacement(
         // A named task may rank rows against each other, which a sample would make easier.
         var trainSample =
             plan.Model.RunsEncoders()
-            && plan is { CrossValidation: null, Model.Graph: null or { Objective: null } }
+            && plan is { FoldsHoldAllRows: false, Model.Graph: null or { Objective: null } }
             && tables.Train.Rows > EncodedTrainRows
                 ? Sample(tables.Train, EncodedTrainRows, "to save time")
                 : null;
@@ -112,6 +131,9 @@ internal sealed class TablePlacement(
         _decoded?.Dispose();
         Spill?.Dispose();
     }
+
+    private long BytesOf(long rows, int probabilities) =>
+        rows * Models.Sum(model => RowBytes(model) + (sizeof(float) * probabilities));
 
     private SplitTable Sample(SplitTable table) =>
         Sample(table, budget.ScoredRows(plan.Model), "to stay within the memory limit");

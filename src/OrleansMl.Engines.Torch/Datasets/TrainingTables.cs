@@ -46,4 +46,10 @@ internal sealed record TrainingTables(
     /// <summary>The rows to score, of each split that has any.</summary>
     public IEnumerable<SplitTable> Filled =>
         new[] { ScoredTrain, Validation, Test }.Where(table => table.Rows > 0);
+
+    /// <summary>Returns the rows of a cross-validation.</summary>
+    public SplitTable TrainAndValidation() =>
+        (AllValidation ?? Validation) is { Rows: > 0 } validation
+            ? Train.Concat(validation)
+            : Train;
 }

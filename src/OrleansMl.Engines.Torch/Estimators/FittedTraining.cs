@@ -21,14 +21,14 @@ internal sealed class FittedTraining : ITrainingAttempt
 {
     private readonly TrainingJob _job;
     private readonly IReadOnlyList<MemberPlan> _members;
-    private readonly IReadOnlyList<TrainingTables> _tables;
+    private readonly MemberTables _tables;
     private readonly ITrainingObserver _observer;
     private readonly TimeProvider _time;
     private readonly NetworkTrainer _learner;
     private readonly TableCache _cache;
     private readonly TrainingClock _clock;
     private readonly string _fingerprint;
-    private readonly IReadOnlyList<OutputBaseline> _baselines;
+
     private readonly FoldPlan? _folds;
     private readonly OutOfFoldPredictions? _held;
     private readonly int _tried;
@@ -44,7 +44,6 @@ internal sealed class FittedTraining : ITrainingAttempt
     private int _done;
     private long _lastCheckpoint;
 
-    /// <param name="load">Loads the rows as encoded for a model.</param>
     /// <param name="time">Measures training time and checkpoint intervals.</param>
     /// <param name="batcher">Opens the device; called only if a network is trained.</param>
     /// <param name="record">Starts the diagnostics of a network; null records nothing.</param>
@@ -52,7 +51,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     public FittedTraining(
         TrainingJob job,
         TrainingPlan plan,
-        Func<TrainingPlan, TrainingTables> load,
+        MemberTables tables,
         ITrainingObserver observer,
         TimeProvider time,
         Func<MicroBatcher> batcher,
@@ -65,9 +64,9 @@ internal sealed class FittedTraining : ITrainingAttempt
         _observer = observer;
         _time = time;
         _cache = cache;
-        _members = plan.Members.Count > 0 ? plan.Members : [new MemberPlan(1, plan)];
+        _members = tables.Members;
         _lengths = new FoldLengths(_members.Count);
-        _tables = [.. _members.Select(member => load(member.Plan))];
+        _tables = tables;
         _learner = new NetworkTrainer(
             job,
             new QuietObserver(observer, () => Progress),
@@ -78,8 +77,7 @@ internal sealed class FittedTraining : ITrainingAttempt
         _clock = new TrainingClock(time, job.TrainingSecondsBefore);
         _fingerprint = TrainingCheckpoint.FingerprintOf(job);
         _lastCheckpoint = time.GetTimestamp();
-        var heads = plan.Model.Heads;
-        _baselines = TargetBaselines.Of(heads, GetTrainingRows(0));
+        var rows = tables.GetFoldRows(0);
         if (plan.CrossValidation is { } config)
         {
             _folds = cache.GetOrAdd(
@@ -87,14 +85,14 @@ internal sealed class FittedTraining : ITrainingAttempt
                 () =>
                     FoldPlan.Of(
                         config,
-                        GetTrainingRows(0),
+                        rows,
                         plan.Model,
                         _members[0].Plan.Trainer.Seed,
                         job.DefaultsRevision
                     ),
-                _ => sizeof(int) * (long)GetTrainingRows(0).Rows
+                _ => sizeof(int) * (long)rows.Rows
             );
-            _held = new OutOfFoldPredictions(heads, GetTrainingRows(0), _folds);
+            _held = new OutOfFoldPredictions(plan.Model.Heads, rows, _folds);
             _tried = config.Tried ?? config.Folds;
         }
         _start = WarmStartTrees.Read(plan.Model, plan.Continuation, job.Start);
@@ -130,7 +128,7 @@ internal sealed class FittedTraining : ITrainingAttempt
 
     /// <summary>Whether the table and the model are small enough for each core to fit a model of its own.</summary>
     public bool FitsInParallel =>
-        !Model.IsMemoryIntensive() && NetworkTrainer.IsSmall(GetTrainingRows(0));
+        !Model.IsMemoryIntensive() && NetworkTrainer.IsSmall(_tables.GetTrainingRows(0));
 
     /// <summary>The metrics of each fold scored so far.</summary>
     public IReadOnlyList<IReadOnlyDictionary<string, double>> FoldScores => _foldScores;
@@ -147,6 +145,9 @@ internal sealed class FittedTraining : ITrainingAttempt
             ? _lengths.Lengths.Average()
             : 0;
 
+    private IReadOnlyList<OutputBaseline> Baselines =>
+        field ??= TargetBaselines.Of(Model.Heads, _tables.GetTrainingRows(0));
+
     /// <summary>Whether this is a single tree model, which can resume mid-training.</summary>
     private bool IsSingleTreeModel =>
         _folds is null && _members.Count == 1 && Model.Trees is not null;
@@ -154,34 +155,15 @@ internal sealed class FittedTraining : ITrainingAttempt
     /// <inheritdoc/>
     public bool Run()
     {
-        using var fits = new MemberFits(_job, _members, GetTrainingRows, _learner, _observer);
-        var folds = Enumerable
-            .Range(_foldsDone, _tried - _foldsDone)
-            .ToDictionary(fold => fold, fold => fits.AddFold(_folds!, fold, _cache));
+        if (!_tables.IsSampled)
+            return Run(fitsFinals: !_job.CrossValidationOnly);
+        if (!Run(fitsFinals: false))
+            return false;
+        if (_job.CrossValidationOnly)
+            return true;
 
-        // The final models need not wait for the folds, unless the folds decide how long they train.
-        var isIndependent = _folds is not null && !_members.Any(member => member.Plan.StopsEarly());
-        var finals = isIndependent && !_job.CrossValidationOnly ? AddFinals(fits) : null;
-        while (_foldsDone < _tried)
-        {
-            AddPredictions(_foldsDone, folds[_foldsDone]());
-            folds.Remove(_foldsDone);
-            _foldScores.Add(_held!.ScoresOf(_foldsDone++));
-            _observer.OnProgress(Progress, [Point(OutOfFoldPredictions.Split, _foldScores[^1])]);
-            if (_foldsDone < _tried && CannotWin())
-            {
-                IsPaused = true;
-                return false;
-            }
-
-            IsPaused = _foldsDone < _tried && _job.Pauses.Contains(_foldsDone);
-            if (IsPaused || IsDue())
-                WriteCheckpoint(new TreesState());
-            if (IsPaused || _observer.HandOverRequested)
-                return false;
-        }
-        return _job.CrossValidationOnly
-            || (IsSingleTreeModel ? Grow() : FitAll(finals ?? AddFinals(fits)));
+        using var fits = CreateFits(_tables.GetTrainingRows);
+        return FitAll(AddFinals(fits));
     }
 
     /// <inheritdoc/>
@@ -247,11 +229,40 @@ internal sealed class FittedTraining : ITrainingAttempt
             model.Dispose();
     }
 
-    /// <summary>Returns the rows that a member's final model trains on.</summary>
-    private SplitTable GetTrainingRows(int member) =>
-        _plan.CrossValidation is null || _tables[member].Validation.Rows == 0
-            ? _tables[member].Train
-            : _tables[member].Train.Concat(_tables[member].Validation);
+    /// <summary>Scores the remaining folds, and may fit the final models on the same rows.</summary>
+    private bool Run(bool fitsFinals)
+    {
+        using var fits = CreateFits(_tables.GetFoldRows);
+        var folds = Enumerable
+            .Range(_foldsDone, _tried - _foldsDone)
+            .ToDictionary(fold => fold, fold => fits.AddFold(_folds!, fold, _cache));
+
+        // The final models need not wait for the folds, unless the folds decide how long they train.
+        var isIndependent = _folds is not null && !_members.Any(member => member.Plan.StopsEarly());
+        var finals = isIndependent && fitsFinals ? AddFinals(fits) : null;
+        while (_foldsDone < _tried)
+        {
+            AddPredictions(_foldsDone, folds[_foldsDone]());
+            folds.Remove(_foldsDone);
+            _foldScores.Add(_held!.ScoresOf(_foldsDone++));
+            _observer.OnProgress(Progress, [Point(OutOfFoldPredictions.Split, _foldScores[^1])]);
+            if (_foldsDone < _tried && CannotWin())
+            {
+                IsPaused = true;
+                return false;
+            }
+
+            IsPaused = _foldsDone < _tried && _job.Pauses.Contains(_foldsDone);
+            if (IsPaused || IsDue())
+                WriteCheckpoint(new TreesState());
+            if (IsPaused || _observer.HandOverRequested)
+                return false;
+        }
+        return !fitsFinals || (IsSingleTreeModel ? Grow() : FitAll(finals ?? AddFinals(fits)));
+    }
+
+    private MemberFits CreateFits(Func<int, SplitTable> rowsOf) =>
+        new(_job, _members, rowsOf, _learner, _observer);
 
     private bool CannotWin() =>
         _job.Rival is { } rival
@@ -286,7 +297,7 @@ internal sealed class FittedTraining : ITrainingAttempt
             if (model is LinearModel linear)
                 _warnings.AddRange(PenaltyTuning.Describe(linear.Optimizer));
             _done++;
-            _clock.Count(GetTrainingRows(member).Rows);
+            _clock.Count(_tables.GetTrainingRows(member).Rows);
             _observer.OnProgress(Progress, []);
             if (_observer.HandOverRequested)
             {
@@ -300,7 +311,11 @@ internal sealed class FittedTraining : ITrainingAttempt
     private TrainingPlan LengthsFixed(int member)
     {
         var plan = _members[member].Plan;
-        return _folds is null || !plan.StopsEarly() ? plan : _lengths.ApplyTo(plan, member);
+        if (_folds is null || !plan.StopsEarly())
+            return plan;
+
+        var rowsFactor = (double)_tables.GetTrainingRows(member).Rows / _folds.RowCount;
+        return _lengths.ApplyTo(plan, member, rowsFactor);
     }
 
     /// <summary>Grows the trees, checkpointing between iterations.</summary>
@@ -373,7 +388,7 @@ internal sealed class FittedTraining : ITrainingAttempt
                 since => Parts([_start!], since),
                 _warnings
             );
-        var metrics = new ModelMetrics(_plan.Model.Heads, _baselines);
+        var metrics = new ModelMetrics(_plan.Model.Heads, Baselines);
         Add(_models, new RowPart(0, 0, table.Rows), [metrics]);
         return metrics.ToEvaluation(table);
 
@@ -385,7 +400,7 @@ internal sealed class FittedTraining : ITrainingAttempt
                 table,
                 _plan.Model,
                 since,
-                _baselines,
+                Baselines,
                 (part, into) => Add(models, part, into)
             );
 

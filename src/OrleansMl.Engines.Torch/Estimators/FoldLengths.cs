@@ -1,4 +1,5 @@
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Validation;
 
 namespace OrleansMl.Engines.Torch.Estimators;
 
@@ -30,7 +31,8 @@ internal sealed class FoldLengths(int members)
     }
 
     /// <summary>Replaces a member's early stopping with the folds' average: of the epochs, or of each output's boosting rounds.</summary>
-    public TrainingPlan ApplyTo(TrainingPlan plan, int member)
+    /// <param name="rowsFactor">The final fit's rows as a multiple of those in the folds.</param>
+    public TrainingPlan ApplyTo(TrainingPlan plan, int member, double rowsFactor = 1)
     {
         int[] fits = [.. Enumerable.Range(0, _lengths.Count).Where(fit => fit % members == member)];
         if (plan.Model.Trees is not { } trees)
@@ -46,7 +48,13 @@ internal sealed class FoldLengths(int members)
         [
             .. plan.Model.Heads.Select(
                 (_, head) =>
-                    MeanOf(fit => _rounds[fit].Count > 0 ? _rounds[fit][head] : _lengths[fit])
+                    MeanOf(fit =>
+                        SampleScaling.Rounds(
+                            _rounds[fit].Count > 0 ? _rounds[fit][head] : _lengths[fit],
+                            rowsFactor,
+                            trees.NumIterations
+                        )
+                    )
             ),
         ];
         return plan with

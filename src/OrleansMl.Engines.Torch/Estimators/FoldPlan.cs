@@ -33,6 +33,9 @@ internal sealed class FoldPlan
     /// <summary>The number of folds.</summary>
     public int Folds { get; }
 
+    /// <summary>The number of rows that were divided.</summary>
+    public int RowCount => _folds.Length;
+
     /// <summary>Sentences for the user on how the folds were formed.</summary>
     public IReadOnlyList<string> Notes { get; }
 

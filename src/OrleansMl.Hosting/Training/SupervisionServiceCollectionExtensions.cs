@@ -16,6 +16,7 @@ using OrleansMl.Services.Features.Topics;
 using OrleansMl.Services.Federated.Packaging;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Screening;
+using OrleansMl.Services.Search;
 using OrleansMl.Services.Training.Distributed;
 using OrleansMl.Services.Training.Online;
 using OrleansMl.Services.Work;
@@ -111,6 +112,9 @@ internal static class SupervisionServiceCollectionExtensions
         );
         var trials = TrialSlots.Of(silo);
         services.AddSingleton(trials);
+        services.AddSingleton(provider => new TrialMemory(
+            trials.Share(provider.GetRequiredService<SupervisorServices>()).MemoryLimitBytes
+        ));
         services.AddSingleton<WarmWorkers>();
         services.AddWork<TrialWork>(
             TrialDocument.Kind,

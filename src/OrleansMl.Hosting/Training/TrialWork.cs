@@ -75,6 +75,9 @@ internal sealed class TrialWork(
                 .GetVersionAsync(document.Dataset.Version, stop)
             ?? throw new NotFoundException($"Dataset version {document.Dataset} was not found.");
 
+        if (document.Sample is { } sample)
+            dataset = dataset with { Shards = [sample.Shard] };
+
         // A slot for spare cores does not name a device.
         var slot = work.Slots[0];
         var device = AcceleratorMonitor.IsGpu(slot) ? WorkerCall.DeviceOf(slot) : "cpu:0";
@@ -116,6 +119,7 @@ internal sealed class TrialWork(
                 Pauses = [document.Until],
                 CrossValidationOnly = !document.Measures,
                 IsTrial = true,
+                SampledRows = document.Sample?.RowsBySplit,
                 Rival = document.Rival,
             };
 

@@ -26,6 +26,8 @@ internal sealed class MemberSelection(
     /// <summary>The estimates are too rough to give up a better model for less.</summary>
     private const double MinOverrunSeconds = 3;
 
+    private const double SimilarCostFactor = 1.5;
+
     private const string PredictionsPrefix = "answers.";
 
     private readonly int _maxMembers =
@@ -36,7 +38,12 @@ internal sealed class MemberSelection(
 
     /// <summary>Returns the estimated seconds to score members on some folds and to train them on all rows.</summary>
     public double FinalSeconds(IEnumerable<SearchTrial> members, int folds) =>
-        FinalTrainingCost.Seconds(members, folds, trials.ParallelFits);
+        FinalTrainingCost.Seconds(
+            members,
+            folds,
+            trials.ParallelFits,
+            trial => FinalTrainingCost.Growth(trial, SpaceOf(trial), trials.RowsFactor)
+        );
 
     /// <summary>Returns how long before the end of the budget the trials must stop.</summary>
     public async Task<TimeSpan> ReserveAsync(SearchState state, CancellationToken cancellationToken)
@@ -93,13 +100,16 @@ internal sealed class MemberSelection(
         if (state.Encoders is not null)
             return finalists;
 
+        // On a sample, even the first trial may take longer than the budget. Better models that take about as long must not lose to it.
+        var first = state.SampleRows is null ? null : finalists.Find(trial => trial.Number == 1);
+        var unavoidable = first is null
+            ? finalists.Min(SecondsOf)
+            : SimilarCostFactor * SecondsOf(first);
         var limit =
-            Math.Max(seconds, finalists.Min(SecondsOf))
+            Math.Max(seconds, unavoidable)
             + Math.Max(MinOverrunSeconds, MaxOverrunFraction * search.Budget.TotalSeconds);
         return finalists.FindAll(trial =>
-            SecondsOf(trial) <= limit
-            || trial.Number == 1
-            || spaces.Single(space => space.Name == trial.Space).IsLeading
+            SecondsOf(trial) <= limit || trial.Number == 1 || SpaceOf(trial).IsLeading
         );
 
         double SecondsOf(SearchTrial trial) => FinalSeconds([trial], folds: 1);
@@ -142,9 +152,12 @@ internal sealed class MemberSelection(
         return members;
     }
 
+    private NamedSpace SpaceOf(SearchTrial trial) =>
+        spaces.Single(space => space.Name == trial.Space);
+
     private (bool, TextFeatures) InputsOf(SearchTrial trial)
     {
-        var space = spaces.Single(space => space.Name == trial.Space);
+        var space = SpaceOf(trial);
         return (space.OmitsTime, space.Text);
     }
 

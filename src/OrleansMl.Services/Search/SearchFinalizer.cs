@@ -75,7 +75,12 @@ public sealed class SearchFinalizer(
         return state with
         {
             Chosen = chosen.ToDictionary(choice => choice.Trial.Number, choice => choice.Weight),
-            Configuration = FoundConfiguration.Write(members, folds),
+            Configuration = FoundConfiguration.Write(
+                members,
+                folds,
+                // A constraint was measured with the trial's number of trees.
+                fixesLength: state.SampleRows is null || document.Constraints.Count > 0
+            ),
         };
 
         NamedSpace SpaceOf(SearchTrial trial) => spaces.Single(space => space.Name == trial.Space);
@@ -162,14 +167,19 @@ public sealed class SearchFinalizer(
         double headroom
     )
     {
-        var folds = SearchSubject.ConfigOf(space.Space).CrossValidation!;
-        if (state.Folds > 1)
-            return headroom < 1 ? SearchFolds.Write(folds with { Tried = 1 }) : null;
+        var ofTrials = SearchSubject.ConfigOf(space.Space).CrossValidation!;
+        var folds = ofTrials with { MaxRows = state.SampleRows };
+        if (state.Folds > 1 && headroom < 1)
+            folds = folds with { Tried = 1 };
 
         // Scores vary between periods, and the latest one chose the model. Earlier periods make the estimate steadier.
-        return state.IsValidatedByTime && document.Training is null && headroom >= 2
-            ? SearchFolds.Write(folds with { Tried = Math.Min(FinalPeriods, folds.Folds) })
-            : null;
+        if (
+            state is { Folds: 1, IsValidatedByTime: true }
+            && document.Training is null
+            && headroom >= 2
+        )
+            folds = folds with { Tried = Math.Min(FinalPeriods, folds.Folds) };
+        return folds == ofTrials ? null : SearchFolds.Write(folds);
     }
 
     private static string RunOf(string search) => $"{search}-best";

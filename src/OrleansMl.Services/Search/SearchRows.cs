@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Core.Training;
@@ -20,4 +21,15 @@ internal static class SearchRows
             .GetVersionAsync(id.Version, cancellationToken);
         return rows is null ? null : JoinedRows.AsSource(rows, state.Dataset);
     }
+
+    /// <exception cref="NotFoundException">The rows were deleted.</exception>
+    public static async Task<DatasetManifest> GetAsync(
+        IGrainFactory grains,
+        SearchState state,
+        CancellationToken cancellationToken
+    ) =>
+        await FindAsync(grains, state, cancellationToken)
+        ?? throw new NotFoundException(
+            $"Dataset version {state.TrainingSet ?? state.Dataset} was not found."
+        );
 }

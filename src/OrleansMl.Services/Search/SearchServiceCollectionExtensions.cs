@@ -19,6 +19,7 @@ public static class SearchServiceCollectionExtensions
             .AddSingleton<BlockingRowReader>()
             .AddSingleton<TimeDetection>()
             .AddSingleton<SearchSetup>()
+            .AddSingleton<SearchSamples>()
             .AddSingleton<SearchFinalizer>()
             .AddWork<SearchWork>(
                 SearchWork.Kind,

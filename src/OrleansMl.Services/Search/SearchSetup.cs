@@ -23,7 +23,8 @@ public sealed class SearchSetup(
     TimeDetection detection,
     TrainingStarts starts,
     TrainingEncoders encoders,
-    IClusterUpgrade? upgrade = null
+    IClusterUpgrade? upgrade = null,
+    TrialMemory? memory = null
 )
 {
     /// <summary>The minimum row count for pruning trials.</summary>
@@ -115,6 +116,7 @@ public sealed class SearchSetup(
                 {
                     Time = time?.Column ?? document.Time,
                     EncoderFiles = files,
+                    MemoryBytes = memory?.Bytes ?? long.MaxValue,
                 },
                 dataset,
                 slots + pool.WorkSlots.GetValueOrDefault(TrialDocument.Kind),
@@ -208,13 +210,9 @@ public sealed class SearchSetup(
     {
         ArgumentNullException.ThrowIfNull(document);
         ArgumentNullException.ThrowIfNull(state);
-        var dataset =
-            await SearchRows.FindAsync(grains, state, cancellationToken)
-            ?? throw new NotFoundException(
-                $"Dataset version {state.TrainingSet ?? state.Dataset} was not found."
-            );
+        var dataset = await SearchRows.GetAsync(grains, state, cancellationToken);
         return SearchSubject.SpacesOf(
-            document.WithEncoders(state.Encoders) with
+            SearchSampling.Apply(document, state).WithEncoders(state.Encoders) with
             {
                 UsesTextVocabulary = state.UsesTextVocabulary,
                 DefaultsRevision = state.DefaultsRevision,

@@ -16,6 +16,7 @@ internal sealed class SearchTrials(
     SearchDocument document,
     SearchState state,
     IReadOnlyList<NamedSpace> spaces,
+    TrialSample? sample,
     TimeProvider time
 )
 {
@@ -34,6 +35,9 @@ internal sealed class SearchTrials(
 
     /// <summary>How many models the final training is expected to fit at a time, according to the latest complete trial.</summary>
     public int ParallelFits { get; private set; } = 1;
+
+    /// <summary>The rows of the final model as a multiple of those of a trial.</summary>
+    public double RowsFactor => sample is null ? 1 : (double)state.Rows / sample.Shard.Rows;
 
     /// <summary>Runs a trial up to its next rung. A failure is returned as a trial with an error.</summary>
     public async Task<SearchTrial> RunAsync(
@@ -57,6 +61,7 @@ internal sealed class SearchTrials(
                     DefaultsRevision = state.DefaultsRevision,
                     KeepsNumericIds = state.KeepsNumericIds,
                     Start = state.StartVersion,
+                    Sample = sample,
                     Checkpoint = trial.Checkpoint,
                     Rival = document.Halving is null && !_halves ? rival : null,
                     Measures = _constraints.Any && until == state.Folds,
@@ -119,7 +124,8 @@ internal sealed class SearchTrials(
         )
             return trial with { Error = task.Error ?? "the trial was cancelled" };
 
-        if (result.HeldOut is not null)
+        // All rows are too many for each core to fit a model of its own.
+        if (result.HeldOut is not null && sample is null)
             ParallelFits = Math.Max(1, result.ParallelFits);
 
         var folds = result.IsPruned ? result.FoldScores.Count : NextRung(trial);

@@ -17,6 +17,7 @@ public sealed class SearchWork(
     SearchSetup beginning,
     SearchFinalizer end,
     PastSearches past,
+    SearchSamples samples,
     TimeProvider time,
     ILogger<SearchWork> logger
 ) : IWork<SearchDocument, SearchState>, IDerivedWork<SearchDocument, SearchState>
@@ -63,7 +64,17 @@ public sealed class SearchWork(
             document.Seed,
             state.Parallel
         );
-        var trials = new SearchTrials(grains, work.Id, document, state, spaces, time);
+        // The budget is for training, and sampling a large table could use it up before the first trial.
+        earlierSeconds += time.GetElapsedTime(startedAt).TotalSeconds;
+        var sample = await samples.StoreAsync(
+            state,
+            spaces[0],
+            (done, all) => work.ReportAsync(done, all, ProgressText.PreparedRows),
+            stop
+        );
+        startedAt = time.GetTimestamp();
+
+        var trials = new SearchTrials(grains, work.Id, document, state, spaces, sample, time);
         var selection = end.CreateSelection(document, spaces, trials);
         var reserved = await selection.ReserveAsync(state, stop);
         using var scheduler = new TrialScheduler(

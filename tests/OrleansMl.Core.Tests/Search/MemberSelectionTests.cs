@@ -50,6 +50,7 @@ public sealed class MemberSelectionTests
             document,
             state,
             spaces,
+            sample: null,
             TimeProvider.System
         );
 

@@ -4,9 +4,11 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.Schedules;
+using OrleansMl.Core.Training.Trees;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Updates.Numbers;
+using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Tests.Training;
 
@@ -188,8 +190,49 @@ public sealed class StreamedTrainingTests : IDisposable
         var error = Assert.Throws<InvalidInputException>(() =>
             Train(Sorted(new MemoryDataset(3_000)), Network + "cross_validation: 3")
         );
-        Assert.Contains("train without 'cross_validation'", error.Message);
+        Assert.Contains("cross_validation.max_rows", error.Message);
         Assert.Contains("Workers:MemoryLimitBytes", error.Message);
+    }
+
+    [Theory]
+    [InlineData(Linear)]
+    [InlineData(Trees)]
+    [InlineData(
+        "model_type: ensemble\nmembers:\n  - { model_type: trees, trees: { num_iterations: 3, max_bin: 15 } }\n  - { combiner: { type: kernel, centers: 50 } }\n  - { trainer: { epochs: 1 } }"
+    )]
+    public void Folds_on_a_sample_leave_the_final_model_to_all_rows_even_if_they_are_streamed(
+        string model
+    )
+    {
+        const string Folds = "\ncross_validation: { folds: 4, max_rows: 1000 }";
+        var data = Sorted(new MemoryDataset(9_000, 1_500, 900));
+
+        var whole = Train(data, model + "\ncross_validation: 2", limit: null);
+        var sampled = Train(data, model + Folds, limit: null);
+        var streamed = Train(data, model + Folds, limit: 100_000);
+
+        Assert.Equal(Weights(whole), Weights(sampled));
+        Assert.InRange(sampled.Evaluations[1].Examples, 900, 1_000);
+        Assert.Equal(sampled.Evaluations[1].Metrics, streamed.Evaluations[1].Metrics);
+        Assert.Equal(Test(whole).Metrics["log_loss"], Test(streamed).Metrics["log_loss"], 0.02);
+        Assert.Contains(streamed.Notes, note => note.Contains("streamed from disk"));
+        Assert.Contains(streamed.Notes, note => note.Contains($"of the {10_500:N0} rows"));
+        TrainingBench.CheckExport(streamed);
+    }
+
+    [Fact]
+    public void Trees_that_stopped_early_on_a_sample_get_more_rounds_on_all_rows()
+    {
+        const string Stopping = """
+            model_type: trees
+            trees: { num_iterations: 300, early_stopping_rounds: 5, num_leaves: 4, learning_rate: 0.3 }
+            cross_validation: { folds: 4, tried: 1, max_rows: 1000 }
+            """;
+
+        var outcome = Train(Sorted(new MemoryDataset(16_000)), Stopping, limit: null);
+
+        var trees = HeadTrees.Read(SafetensorsFile.Read(outcome.WeightsPath).Get, "heads.label");
+        Assert.InRange(trees.Count / 3 / outcome.Length, 7.5, 9);
     }
 
     [Theory]

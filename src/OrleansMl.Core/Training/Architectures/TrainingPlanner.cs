@@ -148,7 +148,7 @@ public static class TrainingPlanner
             plan = PrivacyPlanner.Complete(plan, completed, dataset, reading);
         if (plan is not null)
             RefitRules.CheckHalfLife(config, plan, reading);
-        var folds = CrossValidationPlanner.Plan(config.CrossValidation, dataset, reading);
+        var folds = CrossValidationPlanner.Plan(config, dataset, reading);
         errors = reading.Errors();
         if (reading.Failed)
             plan = null;

@@ -23,6 +23,9 @@ public static class DefaultsRevisions
     /// <summary>Scores a run on new rows with one fit and serves a second, and updates trees and linear models with a correction for recent rows.</summary>
     public const int Updates = 3;
 
+    /// <summary>Cross-validates a large table on a sample, and runs a search's trials on it.</summary>
+    public const int SampledFolds = 3;
+
     /// <summary>The revision of this release.</summary>
     public const int Current = CountedVocabularies;
 

@@ -27,6 +27,9 @@ public sealed record TrainingPlan(string Name, ModelPlan Model, TrainerConfig Tr
     /// <summary>Cross-validation settings; null to evaluate on held-out rows.</summary>
     public CrossValidationConfig? CrossValidation { get; init; }
 
+    /// <summary>Whether a cross-validation needs every row in memory.</summary>
+    public bool FoldsHoldAllRows => CrossValidation is { MaxRows: null };
+
     /// <summary>The boosting rounds of each output, as cross-validation chose them; null: all outputs use <c>num_iterations</c>.</summary>
     public IReadOnlyList<int>? RoundsByOutput { get; init; }
 

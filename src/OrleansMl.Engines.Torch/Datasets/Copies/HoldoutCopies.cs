@@ -122,7 +122,7 @@ internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget, int 
         // Removal copies the remaining rows while the original table is still in memory. Out-of-fold predictions are stored
         // by row, so a cross-validation must keep the same rows on every worker, whatever its memory.
         var peakBytes = all.Bytes * (Math.Max(1, plan.Members.Count) + 1);
-        if (plan.CrossValidation is null && peakBytes > budget.AvailableBytes)
+        if (!plan.FoldsHoldAllRows && peakBytes > budget.AvailableBytes)
         {
             Notes =
             [

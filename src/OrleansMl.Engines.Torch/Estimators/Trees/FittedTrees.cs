@@ -49,12 +49,8 @@ internal sealed class FittedTrees(
                         && TrainingPredictions[i] is { } stored
                     )
                         return Take(stored, rows);
-                    var scores = new double[rows * heads[i].Begin.Length];
-                    for (var place = 0; place < scores.Length; place++)
-                        scores[place] = heads[i].Begin[place % heads[i].Begin.Length];
-                    if (iterations[i] > 0)
-                        Add(boosters[i], table, first, rows, 0, iterations[i], scores, plan);
-                    return Answer(head, scores).WithExposures(table, i, first);
+                    return Answer(head, Score(i, table, first, rows))
+                        .WithExposures(table, i, first);
                 }
             ),
         ];
@@ -147,6 +143,21 @@ internal sealed class FittedTrees(
     {
         foreach (var booster in boosters)
             booster.Dispose();
+    }
+
+    private double[] Score(int head, SplitTable table, int first, int rows)
+    {
+        // The trees of a fold have no text. A few rows stay with LightGBM, so that the exported model is checked against it.
+        var trees = heads[head];
+        if (rows > ChunkRows && trees.Rounds == iterations[head])
+            return trees.Predict(table, first, rows, plan);
+
+        var scores = new double[rows * trees.Begin.Length];
+        for (var place = 0; place < scores.Length; place++)
+            scores[place] = trees.Begin[place % trees.Begin.Length];
+        if (iterations[head] > 0)
+            Add(boosters[head], table, first, rows, 0, iterations[head], scores, plan);
+        return scores;
     }
 
     private HeadPrediction Take(HeadPrediction stored, int rows)

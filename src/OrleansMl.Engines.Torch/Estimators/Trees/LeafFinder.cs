@@ -1,6 +1,7 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Trees;
 using OrleansMl.Engines.Torch.Datasets;
 
@@ -35,6 +36,19 @@ internal sealed class LeafFinder(RowStore<float> features)
             var values = features[first + row];
             for (var feature = 0; feature < values.Length; feature++)
                 _columns[(feature * ChunkRows) + row] = values[feature];
+        }
+    }
+
+    /// <summary>Replaces the target means that follow a category's index in the loaded rows.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void WriteMeans(int feature, CategoryTransform category, int rows)
+    {
+        Span<float> values = stackalloc float[1 + category.MeansPerValue];
+        for (var row = 0; row < rows; row++)
+        {
+            category.WriteForTrees((int)_columns[(feature * ChunkRows) + row], values);
+            for (var i = 1; i < values.Length; i++)
+                _columns[((feature + i) * ChunkRows) + row] = values[i];
         }
     }
 

@@ -73,14 +73,13 @@ internal sealed class AnomalyTrainer(
 
     /// <summary>The rows that have a label; null if the dataset has no labels.</summary>
     private TrainingTables? Labeled =>
-        field ??= _head.Source is null
-            ? null
-            : tables.LoadAll(
-                Model with
-                {
-                    Heads = [_head with { Type = FeatureType.Binary, Task = null }],
-                }
-            );
+        field ??= _head.Source is null ? null : tables.LoadAll(LabeledModel);
+
+    private ModelPlan LabeledModel =>
+        Model with
+        {
+            Heads = [_head with { Type = FeatureType.Binary, Task = null }],
+        };
 
     public bool Run()
     {
@@ -134,7 +133,7 @@ internal sealed class AnomalyTrainer(
         table.Rows > MaxScoredRows ? table.Sample(MaxScoredRows) : table;
 
     private SplitTable TrainingRowsOf(TrainingTables all) =>
-        FoldCount > 0 && all.Validation.Rows > 0 ? all.Train.Concat(all.Validation) : all.Train;
+        FoldCount > 0 ? all.TrainAndValidation() : all.Train;
 
     /// <summary>Replaces the forest, and returns its threshold.</summary>
     private float Fit(SplitTable rows)
@@ -158,15 +157,20 @@ internal sealed class AnomalyTrainer(
 
     private void CrossValidate()
     {
+        var isSampled = !plan.FoldsHoldAllRows;
+        var rows = isSampled ? tables.LoadSample(Model) : _rows;
+        var labeled = isSampled ? tables.LoadSample(LabeledModel) : Labeled!;
+
         // A missing target drops its row, whereas a missing key keeps it.
+        var keys = new KeyColumns(Time: null, _head.Column);
         var labels = TrainingRowsOf(
-            tables.LoadAll(Model, new KeyColumns(Time: null, _head.Column))
+            isSampled ? tables.LoadSample(Model, keys) : tables.LoadAll(Model, keys)
         ).Groups!;
         _folds = new AnomalyFolds(
             plan,
-            TrainingRowsOf(_rows),
+            TrainingRowsOf(rows),
             row => !double.IsNegativeInfinity(labels[row][0]),
-            TrainingRowsOf(Labeled!).Targets[0]
+            TrainingRowsOf(labeled).Targets[0]
         );
 
         // A trial ends at its rung. Without a checkpoint, its next rung repeats these folds.

@@ -8,6 +8,8 @@ namespace OrleansMl.Core.Training.Configuration.Kinds;
 /// </summary>
 public sealed record CrossValidationConfig
 {
+    internal const int MinSampleRows = 1_000;
+
     /// <summary>The number of folds.</summary>
     [Key("Number of folds. Each is scored by a model that was not trained on it.")]
     [Range(2, 50)]
@@ -36,4 +38,12 @@ public sealed record CrossValidationConfig
     )]
     [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
     public string? Time { get; init; }
+
+    /// <summary>The size of the sample that the folds are formed from.</summary>
+    [Key(
+        "Form the folds from a random sample of at most this many rows. The registered model is still trained on all rows, which need not fit in memory.",
+        Unset = "all rows"
+    )]
+    [Range(MinSampleRows, int.MaxValue)]
+    public int? MaxRows { get; init; }
 }

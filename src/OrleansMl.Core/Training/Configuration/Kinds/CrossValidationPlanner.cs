@@ -9,13 +9,23 @@ internal static class CrossValidationPlanner
 {
     /// <summary>Fills in the dataset's time and group columns where the configuration names none, and reports unusable columns.</summary>
     public static CrossValidationConfig? Plan(
-        CrossValidationConfig? config,
+        TrainingConfig training,
         DatasetManifest dataset,
         DocumentParseContext reading
     )
     {
-        if (config is null)
+        if (training.CrossValidation is not { } config)
             return null;
+
+        if (
+            config.MaxRows is not null
+            && training.DefaultsRevision < DefaultsRevisions.SampledFolds
+        )
+            reading.ReportKey(
+                "cross_validation",
+                "max_rows",
+                "a sample is not available until the cluster's upgrade is finished ('oml upgrade finish')."
+            );
 
         if (
             config.Time is { } time
@@ -28,8 +38,12 @@ internal static class CrossValidationPlanner
         )
             reading.ReportKey("cross_validation", "group", groupProblem);
 
+        var rows = dataset
+            .Statistics.Where(split => split.Split != "test")
+            .Sum(split => split.Rows);
         return config with
         {
+            MaxRows = config.MaxRows < rows ? config.MaxRows : null,
             Time = config.Time ?? dataset.Splits.Time,
             Group = config.Group ?? dataset.Splits.Group,
         };
