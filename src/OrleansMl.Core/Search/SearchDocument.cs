@@ -216,8 +216,7 @@ public sealed record SearchDocument : IUsesResources
     /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.KeepsNumericIds"/>.</summary>
     internal bool KeepsNumericIds { get; init; }
 
-    /// <summary>The memory limit of a trial's worker.</summary>
-    internal long MemoryBytes { get; init; } = long.MaxValue;
+    internal WorkerMemory Memory { get; init; } = WorkerMemory.Unlimited;
 
     /// <summary>Returns the distinct references to encoders, including those among a space's choices.</summary>
     internal IEnumerable<string> ListEncoders() =>

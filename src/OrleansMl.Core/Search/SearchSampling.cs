@@ -62,23 +62,23 @@ internal static class SearchSampling
                     "search: 'sample_rows' is not available until the cluster's upgrade is finished ('oml upgrade finish')."
                 );
 
-        var available = Math.Max(MinAvailableBytes, document.MemoryBytes - RuntimeBytes);
         var (rows, reason) = (document.SampleRows ?? config.CrossValidation?.MaxRows) is { } asked
             ? (asked, "as requested")
-            : Choose(document, dataset, model, available);
+            : Choose(document, dataset, model);
         if (rows >= SearchFolds.CountLabeledRows(dataset, config.Outputs[0].Column))
             return state;
 
         List<string> notes =
         [
             .. state.Notes,
-            $"The trials ran on a random sample of about {rows:N0} of the {state.Rows:N0} rows, {reason}. To choose the size, set 'sample_rows' (--sample-rows).",
+            $"The trials ran on a random sample of up to {rows:N0} of the {state.Rows:N0} rows, {reason}. To choose the size, set 'sample_rows' (--sample-rows).",
         ];
         if (document.Constraints.Count > 0)
             notes.Add(
                 "The constraints were measured on models of the sample. The final model has as many trees, but may know more categories and so be larger."
             );
 
+        var available = AvailableOf(document.Memory.Run);
         var treeBytes = state.Rows * (TreeBytesPerRow + model.Inputs.Count);
         var isTooLarge =
             document.Training is null && treeBytes > available && AllowsOtherFamilies(document);
@@ -109,21 +109,23 @@ internal static class SearchSampling
                 : document.ExcludeModels,
         };
 
+    private static long AvailableOf(long limit) =>
+        Math.Max(MinAvailableBytes, limit - RuntimeBytes);
+
     private static bool AllowsOtherFamilies(SearchDocument document) =>
         !document.ExcludeModels.Contains(ModelFamilies.Linear);
 
     private static (long Rows, string Reason) Choose(
         SearchDocument document,
         DatasetManifest dataset,
-        ModelPlan model,
-        long available
+        ModelPlan model
     )
     {
         var rowBytes =
             model.Inputs.Sum(input => BytesOf(input, dataset))
             + (sizeof(float) * model.Heads.Count);
         var byMemory = Math.Clamp(
-            available / ((TableCopies * rowBytes) + WorkingBytesPerRow),
+            AvailableOf(document.Memory.Trial) / ((TableCopies * rowBytes) + WorkingBytesPerRow),
             CrossValidationConfig.MinSampleRows,
             int.MaxValue
         );

@@ -16,7 +16,6 @@ using OrleansMl.Services.Features.Topics;
 using OrleansMl.Services.Federated.Packaging;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Screening;
-using OrleansMl.Services.Search;
 using OrleansMl.Services.Training.Distributed;
 using OrleansMl.Services.Training.Online;
 using OrleansMl.Services.Work;
@@ -112,9 +111,11 @@ internal static class SupervisionServiceCollectionExtensions
         );
         var trials = TrialSlots.Of(silo);
         services.AddSingleton(trials);
-        services.AddSingleton(provider => new TrialMemory(
-            trials.Share(provider.GetRequiredService<SupervisorServices>()).MemoryLimitBytes
-        ));
+        services.AddSingleton(provider =>
+        {
+            var run = provider.GetRequiredService<SupervisorServices>();
+            return new WorkerMemory(trials.Share(run).MemoryLimitBytes, run.MemoryLimitBytes);
+        });
         services.AddSingleton<WarmWorkers>();
         services.AddWork<TrialWork>(
             TrialDocument.Kind,

@@ -24,7 +24,7 @@ public sealed class SearchSetup(
     TrainingStarts starts,
     TrainingEncoders encoders,
     IClusterUpgrade? upgrade = null,
-    TrialMemory? memory = null
+    WorkerMemory? memory = null
 )
 {
     /// <summary>The minimum row count for pruning trials.</summary>
@@ -116,7 +116,7 @@ public sealed class SearchSetup(
                 {
                     Time = time?.Column ?? document.Time,
                     EncoderFiles = files,
-                    MemoryBytes = memory?.Bytes ?? long.MaxValue,
+                    Memory = memory ?? WorkerMemory.Unlimited,
                 },
                 dataset,
                 slots + pool.WorkSlots.GetValueOrDefault(TrialDocument.Kind),

@@ -90,7 +90,7 @@ public sealed class SamplingTests
         var state = SearchSubject.Begin(
             Search with
             {
-                MemoryBytes = mebibytes << 20,
+                Memory = new(mebibytes << 20, Run: 64L << 30),
             },
             Table(rows, positives),
             slots: 1
@@ -104,7 +104,7 @@ public sealed class SamplingTests
     [Fact]
     public void Trees_are_left_out_if_the_final_model_could_not_be_trained()
     {
-        var search = Search with { MemoryBytes = 1L << 30 };
+        var search = Search with { Memory = new(1L << 30, 1L << 30) };
         var table = Table(100_000_000, 0.5);
 
         var state = SearchSubject.Begin(search, table, slots: 1);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Numerics;
 using System.Runtime.CompilerServices;
 
 namespace OrleansMl.Core.Training.Trees;
@@ -17,6 +18,7 @@ public sealed class DecisionTree : ISplitTree
     private readonly int[] _kinds;
     private readonly int[] _categoryStarts;
     private readonly uint[] _categoryBits;
+    private readonly int[]?[] _categories;
 
     private DecisionTree(Dictionary<string, string> keys)
     {
@@ -29,6 +31,7 @@ public sealed class DecisionTree : ISplitTree
         _kinds = Read(keys, "decision_type", int.Parse);
         _categoryStarts = Read(keys, "cat_boundaries", int.Parse);
         _categoryBits = Read(keys, "cat_threshold", uint.Parse);
+        _categories = new int[Features.Length][];
     }
 
     /// <summary>The feature of each split.</summary>
@@ -63,18 +66,11 @@ public sealed class DecisionTree : ISplitTree
     }
 
     /// <summary>Returns the categories that go left at a split; null for a numeric split.</summary>
-    public IEnumerable<int>? CategoriesOf(int decision)
-    {
-        if ((_kinds[decision] & IsCategory) == 0)
-            return null;
-        var place = (int)Thresholds[decision];
-        var start = _categoryStarts[place];
-        var end = _categoryStarts[place + 1];
-        return from word in Enumerable.Range(start, end - start)
-            from bit in Enumerable.Range(0, 32)
-            where (_categoryBits[word] >> bit & 1) != 0
-            select ((word - start) * 32) + bit;
-    }
+    public IEnumerable<int>? CategoriesOf(int decision) =>
+        IsCategorical(decision) ? ListCategories(decision) : null;
+
+    /// <summary>Returns the categories that go left at a categorical split, ascending.</summary>
+    public int[] ListCategories(int decision) => _categories[decision] ??= ReadCategories(decision);
 
     /// <summary>Checks whether a missing value goes left. It is treated as 0 if training saw no missing values.</summary>
     public bool SendsMissingLeft(int decision) =>
@@ -134,6 +130,18 @@ public sealed class DecisionTree : ISplitTree
         var word = _categoryStarts[place] + ((int)value / 32);
         return word < _categoryStarts[place + 1]
             && (_categoryBits[word] >> ((int)value % 32) & 1) != 0;
+    }
+
+    private int[] ReadCategories(int decision)
+    {
+        var words = CategoryBits(decision);
+        List<int> categories = [];
+        for (var word = 0; word < words.Length; word++)
+        {
+            for (var bits = words[word]; bits != 0; bits &= bits - 1)
+                categories.Add((word * 32) + BitOperations.TrailingZeroCount(bits));
+        }
+        return [.. categories];
     }
 
     private double MeanOf(Func<double, double> valueOf) =>

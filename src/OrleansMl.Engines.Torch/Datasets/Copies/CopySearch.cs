@@ -62,13 +62,21 @@ internal sealed class CopySearch(SplitTable table, ModelPlan model)
         }
     }
 
+    /// <summary>Returns the first row with each row's hash. A dictionary would take three times the memory, and longer to grow than to fill.</summary>
     private static int[] FindFirst(ulong[] hashes)
     {
-        var firstRows = new Dictionary<ulong, int>();
-        return
-        [
-            .. hashes.Select((hash, row) => firstRows.TryAdd(hash, row) ? row : firstRows[hash]),
-        ];
+        var slots = new int[Math.Min(Array.MaxLength, (2L * hashes.Length) + 1)];
+        var first = new int[hashes.Length];
+        for (var row = 0; row < hashes.Length; row++)
+        {
+            var slot = (int)Math.BigMul(hashes[row], (ulong)slots.Length, out _);
+            while (slots[slot] != 0 && hashes[slots[slot] - 1] != hashes[row])
+                slot = (slot + 1) % slots.Length;
+            if (slots[slot] == 0)
+                slots[slot] = row + 1;
+            first[row] = slots[slot] - 1;
+        }
+        return first;
     }
 
     /// <summary>Divides equal rows into records, in a table that contains every record equally often.</summary>

@@ -1,6 +1,7 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Trees;
 using OrleansMl.Engines.Torch.Datasets;
@@ -76,7 +77,7 @@ internal sealed class LeafFinder(RowStore<float> features)
             else if (tree.CategoryBits(split).Length <= MaxVectorizedWords)
                 MoveByCategory(tree, split);
             else
-                MoveEach(tree, split);
+                MoveByList(tree, split);
         }
         return _nodes;
     }
@@ -89,14 +90,36 @@ internal sealed class LeafFinder(RowStore<float> features)
         _nodes[row] = goesLeft ? tree.Left[split] : tree.Right[split];
     }
 
+    /// <summary>The sets of an ID take kilobytes each as bits, which would not stay in the cache, but have few members.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private void MoveEach(DecisionTree tree, int split)
+    private void MoveByList(DecisionTree tree, int split)
     {
-        for (var row = 0; row < ChunkRows; row++)
+        ReadOnlySpan<int> categories = tree.ListCategories(split);
+        var values = _columns.AsSpan(tree.Features[split] * ChunkRows, ChunkRows);
+        var left = tree.Left[split];
+        var right = tree.Right[split];
+        for (var first = 0; first < ChunkRows; first += WordBits)
         {
-            if (_nodes[row] == split)
-                Move(tree, row);
+            for (var rows = FindRows(split, first); rows != 0; rows &= rows - 1)
+            {
+                var row = first + BitOperations.TrailingZeroCount(rows);
+                _nodes[row] =
+                    values[row] >= 0 && categories.Contains((int)values[row]) ? left : right;
+            }
         }
+    }
+
+    /// <summary>Returns a bit for each of the next <see cref="WordBits"/> rows that has reached a split.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private uint FindRows(int split, int first)
+    {
+        var nodes = MemoryMarshal.Cast<int, Vector128<int>>(_nodes.AsSpan(first, WordBits));
+        var rows = 0u;
+        for (var i = 0; i < nodes.Length; i++)
+            rows |=
+                Vector128.Equals(nodes[i], Vector128.Create(split)).ExtractMostSignificantBits()
+                << (i * Vector128<int>.Count);
+        return rows;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
