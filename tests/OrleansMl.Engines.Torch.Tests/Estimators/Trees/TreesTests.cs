@@ -119,6 +119,55 @@ public sealed class TreesTests : IDisposable
         }
     }
 
+    [Fact]
+    public void Many_rows_get_the_predictions_that_LightGBM_gives_to_a_few_also_with_an_ID()
+    {
+        const int Ids = 600;
+        const int Few = 1_000;
+        const string Config = """
+            model: m
+            dataset: memory
+            input_features: [{ name: id, type: category }, { name: x, type: number }]
+            output_features: [{ name: y, type: number }]
+            model_type: trees
+            trees: { num_iterations: 8, min_data_per_group: 5 }
+            """;
+        var data = new MemoryDataset(30 * Ids)
+            .Text("id", row => $"id {row % Ids}")
+            .Number("x", row => row % 7 == 0 ? double.NaN : row % 11)
+            .Number(
+                "y",
+                row => (row % Ids % 3) + ((row % Ids % 2 == 0 ? 1 : -1) * ((row % 11) - 5))
+            );
+        var plan = TrainingPlanner.Plan(Config, data.Manifest);
+        var rows = new TableLoader(data)
+            .Load(plan.Model, data.Manifest, ["memory"], TestContext.Current.CancellationToken)
+            .Train;
+
+        using var model = new TreeTrainer(plan, threads: 1, new TreesState()).Fit(
+            rows,
+            null,
+            (_, _) => true
+        )!;
+
+        var byLibrary = Enumerable
+            .Range(0, rows.Rows / Few)
+            .SelectMany(part => model.Predict(rows, part * Few, Few)[0].Values);
+        Assert.Equal(
+            byLibrary,
+            model.Predict(rows, 0, rows.Rows)[0].Values,
+            (a, b) => Math.Abs(a - b) < 1e-5
+        );
+        var trees = model.Trained.Trees!["y"].Trees;
+        Assert.Contains(trees, tree => tree.Features.Contains(1));
+        Assert.Contains(
+            trees,
+            tree =>
+                tree.Features.Index()
+                    .Any(split => split.Item == 0 && tree.ListCategories(split.Index)[^1] > 256)
+        );
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData(", feature_fraction: 0.6, bagging_fraction: 0.7")]
