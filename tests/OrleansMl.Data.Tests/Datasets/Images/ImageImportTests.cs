@@ -206,7 +206,7 @@ public sealed class ImageImportTests : IDisposable
             "MaxArchiveExpansion",
             await _import.RefusalAsync(Zip("b", ("1.png", new byte[65 << 20])))
         );
-        Assert.Contains("got only 't.txt'", await _import.RefusalAsync(Zip("c", ("t.csv", [65]))));
+        Assert.Contains("got only 't.txt'", await _import.RefusalAsync(Zip("c", ("t.txt", [65]))));
         Assert.Contains(
             "also images in 'extra'",
             await _import.RefusalAsync(
