@@ -53,6 +53,10 @@ public sealed class DataOptions : ICheckedOptions
     [Range(1, 1L << 50)]
     public long MaxBucketBytes { get; set; } = 20L << 30;
 
+    /// <summary>Maximum rows of changed or removed files that one sync looks for in other files, with 20 bytes of memory each. Default 50 million.</summary>
+    [Range(1, 2_000_000_000)]
+    public int MaxMatchedRows { get; set; } = 50_000_000;
+
     /// <summary>
     /// Maximum columns per dataset. The limit keeps a dataset version's metadata small, because the metadata holds statistics for every
     /// column. Default 2,000.

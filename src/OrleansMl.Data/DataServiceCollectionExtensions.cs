@@ -5,6 +5,7 @@ using OrleansMl.Core.Connections;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.DryRuns;
 using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Datasets.Lakes;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Documents;
@@ -15,6 +16,7 @@ using OrleansMl.Data.Buckets;
 using OrleansMl.Data.Datasets;
 using OrleansMl.Data.Datasets.DryRuns;
 using OrleansMl.Data.Datasets.Export;
+using OrleansMl.Data.Datasets.Lakes;
 using OrleansMl.Data.Erasure;
 using OrleansMl.Data.Features;
 
@@ -46,6 +48,7 @@ public static class DataServiceCollectionExtensions
         services.TryAddSingleton<IScratchImporters, ScratchImporters>();
         services.TryAddSingleton<IDatasetResplitter, DatasetResplitter>();
         services.TryAddSingleton<IShardMerger, ShardMerger>();
+        services.TryAddSingleton<IRowMatcher, RowMatcher>();
         services.TryAddSingleton<IDatasetReader, ShardReader>();
         services.TryAddSingleton<IDatasetShardWriter, DatasetShards>();
         services.TryAddSingleton<IDatasetShards, DatasetShards>();

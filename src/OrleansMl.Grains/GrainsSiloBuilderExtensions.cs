@@ -225,6 +225,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<IConnections, ConfiguredConnections>();
         services.AddSingleton<ScoreDelivery>();
         services.AddSingleton<SourceImport>();
+        services.AddSingleton<SyncRevisions>();
 
         builder.AddFederatedJobs();
         builder.AddOutgoingGrainCallFilter<MessageSizeFilter>();

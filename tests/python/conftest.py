@@ -7,6 +7,7 @@ The tests of gRPC and grain calls also need its data folder in OML_TEST_DATA.
 
 import functools
 import gc
+import importlib.util
 import os
 import subprocess
 import sys
@@ -16,6 +17,9 @@ import pytest
 from silos import ROOT, Silo
 
 pytest_plugins = ["buckets", "clusters", "databases", "entra", "time_limit"]
+
+# Otherwise, test_buckets.py runs them in an environment of their own.
+collect_ignore = [] if importlib.util.find_spec("deltalake") else ["test_lakes.py"]
 
 PACKAGE = str(ROOT / "src/python")
 MISSING_PREREQUISITE = 3

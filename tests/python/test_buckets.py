@@ -2,11 +2,13 @@
 
 import datetime
 import io
+import subprocess
 from decimal import Decimal
 
 import pyarrow as pa
 import pyarrow.parquet as pq
 import pytest
+from buckets import NO_INSTALLER
 from PIL import Image
 from silos import ROOT
 from test_manual import run
@@ -69,22 +71,27 @@ def test_partitioned_parquet_is_synced_once_whatever_the_order_of_its_keys(store
 
     store.files.delete_dir("orders/week=2")
     write(range(20, 30))
-    assert "would duplicate rows" in sync("orders", fails=True)
+    assert "no new rows, 30 in total" in sync("orders")
 
 
-def test_changed_and_deleted_objects_are_reported_and_a_full_sync_applies_them(store, sync, rows):
+def test_a_sync_follows_changed_and_deleted_objects(store, sync, rows):
     store.put("visits/month=01/a.csv", b"id,page\n1,home\n")
     store.put("visits/month=02/b.csv", b"id,page\n2,cart\n")
     sync("visits", prefix="visits/")
 
     store.put("visits/month=01/a.csv", b"id,page\n1,help\n")
     store.files.delete_file("visits/month=02/b.csv")
-    report = sync("visits")
-    sync("visits", "--full")
 
-    assert "changed after being imported: 'month=01/a.csv'" in report
-    assert "deleted after being imported: 'month=02/b.csv'" in report
+    assert "removed 2 rows" in sync("visits")
     assert rows("visits@2") == [{"id": 1, "page": "help", "month": 1}]
+
+
+def test_data_lakes_agree_with_deltalake():
+    done = subprocess.run([ROOT / "scripts/test-lakes"], capture_output=True, text=True, check=False)
+    if done.returncode == NO_INSTALLER and not done.stdout:
+        pytest.skip(done.stderr)
+
+    assert done.returncode == 0, done.stdout + done.stderr
 
 
 def test_a_new_image_gets_its_class_from_the_layout_of_the_entire_prefix(store, sync, rows):

@@ -10,7 +10,10 @@ internal static class DatasetSyncCommand
 {
     public static Command Build()
     {
-        var command = new Command("sync", "Append the new rows of a database or bucket.").Examples(
+        var command = new Command(
+            "sync",
+            "Append the new rows of a database, or follow the changes of a bucket."
+        ).Examples(
             "oml dataset sync orders --connection warehouse --query \"SELECT * FROM orders\" --cursor id",
             "oml dataset sync clicks --connection lake --prefix clicks/",
             "oml dataset sync orders"

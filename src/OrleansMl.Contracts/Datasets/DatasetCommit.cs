@@ -116,4 +116,11 @@ public sealed record DatasetCommit
     /// <summary>The version, blocked or not, whose position the rows follow. The commit fails unless it is still the last one.</summary>
     [Id(101)]
     public int? SyncedAfter { get; init; }
+
+    /// <summary>
+    /// Whether a sync removed rows from <see cref="ParentShards"/>, or gave them other sources or further columns. The commit may then add no
+    /// shards.
+    /// </summary>
+    [Id(102)]
+    public bool RevisesParent { get; init; }
 }

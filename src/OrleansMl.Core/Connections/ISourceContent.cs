@@ -1,4 +1,5 @@
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Lakes;
 using OrleansMl.Core.Datasets.Queries;
 
 namespace OrleansMl.Core.Connections;
@@ -12,6 +13,15 @@ public interface ISourceContent : IAsyncDisposable
 
     /// <summary>Read after the import. Warnings begin with <c>warning: </c>, and are shown even if nothing was new.</summary>
     IReadOnlyList<string> Notes { get; }
+
+    /// <summary>Null if the source only gains rows.</summary>
+    SourceChanges? Changes => null;
+
+    /// <inheritdoc cref="Contracts.Datasets.DatasetOrigin.TableVersion"/>
+    long? TableVersion => null;
+
+    /// <summary>Records in the position that the rows of some files got other sources than <see cref="DatasetSourceFile.Source"/>.</summary>
+    void JoinSources(IReadOnlyDictionary<string, string> names) { }
 
     /// <summary>Returns the position after all content has been imported; null if the source cannot be synced.</summary>
     SourcePosition? GetPosition();

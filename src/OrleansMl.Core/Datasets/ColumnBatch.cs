@@ -50,6 +50,15 @@ public sealed record ColumnBatch
             ),
         };
 
+    /// <summary>Allocates a batch whose values are all missing.</summary>
+    public static ColumnBatch OfMissing(ColumnKind kind, int rows)
+    {
+        var values = Of(kind, rows);
+        values.Missing.AsSpan().Fill(true);
+        values.Numbers.AsSpan().Fill(double.NaN);
+        return values;
+    }
+
     /// <summary>Concatenates batches of one column.</summary>
     public static ColumnBatch Join(IReadOnlyList<ColumnBatch> parts)
     {

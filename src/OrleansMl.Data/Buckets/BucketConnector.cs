@@ -1,16 +1,18 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Connections;
+using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Core.Connections;
 using OrleansMl.Core.Connections.Buckets;
-using static System.FormattableString;
+using OrleansMl.Data.Datasets.Lakes.Delta;
 
 namespace OrleansMl.Data.Buckets;
 
-/// <summary>Downloads the new objects under a prefix, which are then imported like uploaded files.</summary>
+/// <summary>Downloads the new and changed objects under a prefix, which are then imported like uploaded files.</summary>
 internal sealed class BucketConnector(IBuckets buckets, IOptions<DataOptions> options) : IConnector
 {
-    private readonly DataOptions _limits = options.Value;
+    /// <summary>A table's metadata shows among the first objects of its folder, whereas an unrelated folder of that name can be huge.</summary>
+    private const int MaxProbedObjects = 1_000;
 
     public bool Supports(ConnectionType type) => type.IsBucket();
 
@@ -29,19 +31,11 @@ internal sealed class BucketConnector(IBuckets buckets, IOptions<DataOptions> op
         BucketPaths.Check(prefix, "prefix");
 
         using var bucket = buckets.Open(request.Connection);
-        var (folder, listing) = await ListAsync(bucket, prefix, cancellationToken);
-        var selection = await Task.Factory.StartNew(
-            () => new ObjectSelection(listing, request),
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
-        CheckLimits(selection, prefix);
-
-        var content = new DownloadedObjects(selection, folder, _limits);
+        var ledger = await ObjectLedger.OpenAsync(request, cancellationToken);
+        var content = new DownloadedObjects(request, ledger, options.Value);
         try
         {
-            await content.DownloadAsync(bucket, cancellationToken);
+            await DownloadAsync(bucket, prefix, content, cancellationToken);
             return content;
         }
         catch
@@ -51,60 +45,87 @@ internal sealed class BucketConnector(IBuckets buckets, IOptions<DataOptions> op
         }
     }
 
-    /// <summary>Lists a folder, or else the single object with that key. The returned keys are relative to the returned folder.</summary>
-    private async Task<(string Folder, List<BucketObject> Listing)> ListAsync(
+    private async Task DownloadAsync(
         IBucket bucket,
         string prefix,
+        DownloadedObjects content,
         CancellationToken cancellationToken
     )
     {
-        var folder = BucketPaths.AsFolder(prefix);
-        var listing = await bucket
-            .ListAsync(folder, cancellationToken)
-            .Where(listed => listed.Key is [.., not '/'])
-            .Take(_limits.MaxBucketObjects + 1)
-            .ToListAsync(cancellationToken);
-        if (listing.Count > _limits.MaxBucketObjects)
-            throw new InvalidInputException(
-                Invariant(
-                    $"Expected at most {_limits.MaxBucketObjects:N0} objects under '{prefix}' (Data:{nameof(_limits.MaxBucketObjects)}), got more. Import a subfolder."
-                )
-            );
+        var root = BucketPaths.AsFolder(prefix);
+        var folder = Open(root);
+        if (await DeltaTable.OpenAsync(folder, cancellationToken) is { } table)
+        {
+            await content.DownloadAsync(table, partition: "", cancellationToken);
+            return;
+        }
 
+        if (
+            await FindTableAboveAsync(bucket, root, content, cancellationToken) is var (top, format)
+        )
+        {
+            var outer =
+                (
+                    format is LakePaths.Delta
+                        ? await DeltaTable.OpenAsync(Open(top), cancellationToken)
+                        : null
+                ) ?? throw LakePaths.Reject(prefix, top.TrimEnd('/'), format);
+            await content.DownloadAsync(outer, root[top.Length..], cancellationToken);
+            return;
+        }
+
+        // A prefix is a folder, or else the key of a single object.
+        var listing = await folder.ListAsync("", cancellationToken);
         var key = prefix.TrimStart('/');
         if (
             listing.Count == 0
-            && key != folder
+            && key != root
             && await bucket.ListAsync(key, cancellationToken).FirstOrDefaultAsync(cancellationToken)
                 is { } first
             && first.Key == key
         )
         {
-            folder = ObjectLedger.FolderOf(key);
-            listing = [first];
+            root = ObjectLedger.FolderOf(key);
+            folder = Open(root);
+            listing = [first with { Key = key[root.Length..] }];
         }
+        await content.DownloadAsync(folder, listing, cancellationToken);
 
-        return (
-            folder,
-            listing.ConvertAll(listed => listed with { Key = listed.Key[folder.Length..] })
-        );
+        BucketFolder Open(string path) => new(bucket, path, content.Directory, options.Value);
     }
 
-    private void CheckLimits(ObjectSelection selection, string prefix)
+    private static async Task<(string Folder, string Format)?> FindTableAboveAsync(
+        IBucket bucket,
+        string folder,
+        DownloadedObjects content,
+        CancellationToken cancellationToken
+    )
     {
-        if (selection.Tables.Count > _limits.MaxFiles)
-            throw new InvalidInputException(
-                Invariant(
-                    $"Expected at most {_limits.MaxFiles:N0} new table files under '{prefix}' (Data:{nameof(_limits.MaxFiles)}), got {selection.Tables.Count:N0}."
+        while (folder.Length > 0)
+        {
+            folder = ObjectLedger.FolderOf(folder[..^1]);
+            try
+            {
+                foreach (var name in LakePaths.MetadataFolders)
+                await foreach (
+                    var listed in bucket
+                        .ListAsync($"{folder}{name}/", cancellationToken)
+                        .Take(MaxProbedObjects)
                 )
-            );
-
-        var bytes = selection.Tables.Concat(selection.Images).Sum(listed => listed.Bytes);
-        if (bytes > _limits.MaxBucketBytes)
-            throw new InvalidInputException(
-                Invariant(
-                    $"Expected at most {_limits.MaxBucketBytes:N0} new bytes under '{prefix}' (Data:{nameof(_limits.MaxBucketBytes)}), got {bytes:N0}."
-                )
-            );
+                {
+                    if (LakePaths.FindTable(listed.Key[folder.Length..]) is ("", var format))
+                        return (folder, format);
+                }
+            }
+            catch (InvalidInputException)
+            {
+                // The credentials may be limited to the prefix. If they are wrong, listing the prefix has failed already.
+                content.AddNote(
+                    "the folders above the prefix cannot be listed, so it was not checked whether they hold a Delta Lake, Hudi or Iceberg table"
+                );
+                return null;
+            }
+        }
+        return null;
     }
 }

@@ -1,38 +1,121 @@
 using System.IO.Compression;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Core.Connections;
 using OrleansMl.Core.Connections.Buckets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Lakes;
 using OrleansMl.Data.Datasets;
+using OrleansMl.Data.Datasets.Lakes;
+using OrleansMl.Data.Datasets.Lakes.Delta;
 using static System.FormattableString;
 
 namespace OrleansMl.Data.Buckets;
 
-/// <summary>Temporary copies of a folder's selected objects. Keys are never used as paths on disk.</summary>
+/// <summary>Temporary copies of the objects that an import or sync must read.</summary>
 internal sealed class DownloadedObjects(
-    ObjectSelection selection,
-    string folder,
-    DataOptions options
+    SourceRequest request,
+    ObjectLedger ledger,
+    DataOptions limits
 ) : ISourceContent
 {
-    private const int ConcurrentDownloads = 8;
     private const int ImagesPerRound = 256;
 
     private readonly ImportDirectory _directory = new(
-        options.TemporaryDirectory ?? Path.GetTempPath()
+        limits.TemporaryDirectory ?? Path.GetTempPath()
     );
     private readonly List<DatasetSourceFile> _files = [];
+    private readonly List<string> _notes = [];
+
+    public string Directory => _directory.Path;
 
     public IReadOnlyList<DatasetSourceFile> Files => _files;
 
-    public IReadOnlyList<string> Notes => selection.Notes;
+    public IReadOnlyList<string> Notes => _notes;
 
-    public SourcePosition? GetPosition() => selection.Position;
+    public SourceChanges? Changes => ledger.Changes;
 
-    public async Task DownloadAsync(IBucket bucket, CancellationToken cancellationToken)
+    public long? TableVersion => ledger.Table?.Version;
+
+    public void AddNote(string note) => _notes.Add(note);
+
+    public void JoinSources(IReadOnlyDictionary<string, string> names) => ledger.Rename(names);
+
+    public SourcePosition? GetPosition() => ledger.ToPosition();
+
+    /// <param name="partition">The folders of the prefix below the table's.</param>
+    public async Task DownloadAsync(
+        DeltaTable table,
+        string partition,
+        CancellationToken cancellationToken
+    )
     {
-        _files.AddRange(await DownloadAsync(bucket, selection.Tables, "table", cancellationToken));
+        table.SelectPartition(partition);
+        if (partition.Length > 0 && !ledger.RecordsSources && !request.Options.Append)
+            throw new ConflictException(
+                $"Silos of the previous release would misread a partition of the Delta Lake table '{table.Name}'. Run 'oml upgrade finish' first."
+            );
+
+        var files = table.RequireFiles().ToDictionary(file => file.Path);
+        var state = DeltaPosition.Of(table);
+        List<BucketObject> current = [.. files.Values.Select(state.Identify)];
+        if (ledger.Table is { } earlier)
+        {
+            earlier.RequireColumnsIn(state, table.Name);
+            if (earlier.Id == state.Id && ledger.HasLost(current))
+                state.FollowCompactions(
+                    await table.ReadCommitsAfterAsync(earlier.Version, cancellationToken),
+                    ledger
+                );
+        }
+
+        ledger.Table = state;
+        var unread = await OffPool.RunAsync(
+            () => ledger.Follow(current, mayLoseRows: true),
+            cancellationToken
+        );
+        _notes.AddRange(table.Notes);
+        AddFiles(
+            await table.FetchAsync(
+                [.. unread.Select(listed => files[listed.Key])],
+                limits,
+                cancellationToken
+            )
+        );
+    }
+
+    public async Task DownloadAsync(
+        BucketFolder folder,
+        IReadOnlyList<BucketObject> listing,
+        CancellationToken cancellationToken
+    )
+    {
+        var selection = await OffPool.RunAsync(
+            () => new ObjectSelection(folder.Name, listing, request, ledger),
+            cancellationToken
+        );
+        if (selection.Tables.Count > limits.MaxFiles)
+            throw new InvalidInputException(
+                Invariant(
+                    $"Expected at most {limits.MaxFiles:N0} new table files under '{folder.Name}' (Data:{nameof(limits.MaxFiles)}), got {selection.Tables.Count:N0}."
+                )
+            );
+        folder.RequireRoom(selection.Tables.Concat(selection.Images));
+
+        _notes.AddRange(selection.Notes);
+        if (selection.Tables.Count > 0)
+            _notes.AddRange(
+                from name in folder.Name.Split('/')
+                where LakePaths.IsPartitionFolder(name)
+                select $"'{name.Split('=')[0]}' was not read from the folder names: it is part of the prefix"
+            );
+
+        var paths = await folder.FetchAsync(selection.Tables, cancellationToken);
+        AddFiles(
+            selection.Tables.Zip(paths, (listed, path) => new DatasetSourceFile(listed.Key, path))
+        );
         if (selection.Images.Count > 0)
-            _files.Add(await ArchiveImagesAsync(bucket, cancellationToken));
+            _files.Add(await ArchiveImagesAsync(folder, selection, cancellationToken));
     }
 
     public ValueTask DisposeAsync()
@@ -41,9 +124,21 @@ internal sealed class DownloadedObjects(
         return ValueTask.CompletedTask;
     }
 
+    private void AddFiles(IEnumerable<DatasetSourceFile> files) =>
+        _files.AddRange(
+            files.Select(file =>
+                file with
+                {
+                    IsObjectKey = true,
+                    Source = ledger.SourceOf(file.Name),
+                }
+            )
+        );
+
     // The importer reads image folders as ZIP files, the form in which clients upload them.
     private async Task<DatasetSourceFile> ArchiveImagesAsync(
-        IBucket bucket,
+        BucketFolder folder,
+        ObjectSelection selection,
         CancellationToken cancellationToken
     )
     {
@@ -55,52 +150,25 @@ internal sealed class DownloadedObjects(
         );
         foreach (var round in selection.Images.Chunk(ImagesPerRound))
         {
-            foreach (var image in await DownloadAsync(bucket, round, "image", cancellationToken))
+            foreach (
+                var (image, copy) in round.Zip(await folder.FetchAsync(round, cancellationToken))
+            )
             {
                 await archive.CreateEntryFromFileAsync(
-                    image.Path,
-                    image.Name,
+                    copy,
+                    image.Key,
                     CompressionLevel.NoCompression,
                     cancellationToken
                 );
-                File.Delete(image.Path);
+                File.Delete(copy);
             }
         }
 
-        var name = folder.Length == 0 ? "images" : folder.TrimEnd('/');
-        return new DatasetSourceFile(name, path) { ImportedFolders = selection.ImportedFolders };
-    }
-
-    private async Task<DatasetSourceFile[]> DownloadAsync(
-        IBucket bucket,
-        IReadOnlyList<BucketObject> objects,
-        string extension,
-        CancellationToken cancellationToken
-    )
-    {
-        var files = new DatasetSourceFile[objects.Count];
-        await Parallel.ForAsync(
-            0,
-            objects.Count,
-            new ParallelOptions
-            {
-                MaxDegreeOfParallelism = ConcurrentDownloads,
-                CancellationToken = cancellationToken,
-            },
-            async (i, token) =>
-            {
-                var listed = objects[i];
-                files[i] = new(
-                    listed.Key,
-                    Path.Combine(_directory.Path, Invariant($"{i}.{extension}"))
-                )
-                {
-                    IsObjectKey = true,
-                };
-                await using var file = File.Create(files[i].Path);
-                await bucket.DownloadAsync(listed with { Key = folder + listed.Key }, file, token);
-            }
-        );
-        return files;
+        var name = folder.Name.Length == 0 ? "images" : folder.Name;
+        return new DatasetSourceFile(name, path)
+        {
+            IsObjectKey = true,
+            ImportedFolders = selection.ImportedFolders,
+        };
     }
 }

@@ -20,15 +20,21 @@ internal static class RowSources
         bool isWhole,
         ImageCollector? images
     ) =>
-        UnpivotedSource.Open(
-            request,
-            wide =>
-                PartitionedSource.Open(
-                    wide,
-                    options,
-                    files =>
-                        FolderSource.Wrap(OpenFiles(files, options, isWhole, images), files.Files)
-                )
+        CompletedSource.Wrap(
+            UnpivotedSource.Open(
+                request,
+                wide =>
+                    PartitionedSource.Open(
+                        wide,
+                        options,
+                        files =>
+                            FolderSource.Wrap(
+                                OpenFiles(files, options, isWhole, images),
+                                files.Files
+                            )
+                    )
+            ),
+            request
         );
 
     private static IRowSource OpenFiles(

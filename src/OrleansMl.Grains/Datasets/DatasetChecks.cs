@@ -63,7 +63,7 @@ internal static class DatasetChecks
             throw new InvalidInputException(
                 $"dataset '{name}': the new version has a column of image files, but lists no image packs."
             );
-        if (commit.NewShards.Count == 0)
+        if (commit is { NewShards: [] } and not { RevisesParent: true, ParentShards: [_, ..] })
             throw new InvalidInputException(
                 $"dataset '{name}': the new version contains no shards (data files)."
             );
@@ -105,6 +105,8 @@ internal static class DatasetChecks
     public static void CheckAppend(DatasetManifest parent, DatasetCommit commit)
     {
         CheckNotRewritten(parent, commit);
+        if (commit is { RevisesParent: true, ParentShards: not null })
+            return;
 
         if (
             commit.ParentShards is { } replaced

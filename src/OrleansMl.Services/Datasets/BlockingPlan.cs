@@ -151,10 +151,15 @@ internal sealed class BlockingPlan(
             return;
         }
 
+        // A sync may also have removed rows from its parent, or added columns to them.
+        var followsLatest =
+            version is { Sync: not null, Origin.Source: not null }
+            && version.Parent == dataset.LatestVersion
+            && _changes.Count == 0;
         var older = version.Parent is null
             ? []
             : await revisions.KeepImportsAsync(
-                _shards,
+                followsLatest ? RevisionShard.Of(version) : _shards,
                 import => import < number,
                 cancellationToken
             );

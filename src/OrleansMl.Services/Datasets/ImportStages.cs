@@ -123,11 +123,17 @@ internal sealed class ImportStages(
     {
         var grain = grains.GetGrain<IDatasetGrain>(work.Document.Dataset);
         var dataset = await grain.GetAsync(stop);
+        // A sync may have removed rows from the parent, which must not count as duplicates of their replacements.
         var verdict = await validation.ValidateAsync(
-            dataset,
+            parent is { Rows: > 0 } && dataset?.Latest?.Id == parent.Id
+                ? dataset with
+                {
+                    Latest = parent,
+                }
+                : dataset,
             result.Schema,
             result.Shards,
-            areAppended: parent is not null,
+            areAppended: parent is { Rows: > 0 },
             stop
         );
         verdict = await RewrittenFiles.CheckAsync(

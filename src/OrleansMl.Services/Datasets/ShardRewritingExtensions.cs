@@ -38,22 +38,29 @@ internal static class ShardRewritingExtensions
     /// <param name="change">
     /// Receives each batch in order, with its run and the index of its first row in the shard, and returns the rows to keep; null for none.
     /// </param>
+    /// <param name="added">Further columns to write, whose values are missing.</param>
     public static async Task<DatasetShard?> RewriteAsync(
         this IDatasetShards shards,
         ILocalArtifacts artifacts,
         DatasetShard shard,
         IReadOnlyList<DatasetColumn> schema,
         Func<DatasetBatch, RowRun, long, DatasetBatch?> change,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        IReadOnlyList<DatasetColumn>? added = null
     )
     {
+        added ??= [];
         RowRun[] runs = [.. shard.GetRuns()];
         var keptRows = new long[runs.Length];
         var timeColumn = schema.ToList().FindIndex(column => column.Name == shard.Times?.Column);
         var times = timeColumn < 0 ? null : new ShardTimes(shard.Times!.Column);
 
         using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
-        var stored = await shards.StoreAsync(schema, BatchRows.Coalesce(Read()), cancellationToken);
+        var stored = await shards.StoreAsync(
+            [.. schema, .. added],
+            BatchRows.Coalesce(Read()),
+            cancellationToken
+        );
         if (stored.Rows == 0)
             return null;
 
@@ -78,7 +85,11 @@ internal static class ShardRewritingExtensions
 
                 keptRows[run] += kept.Rows;
                 times?.Add(kept.Columns[timeColumn], kept.Rows);
-                yield return kept;
+                var missing = added.Select(column => ColumnBatch.OfMissing(column.Kind, kept.Rows));
+                yield return kept with
+                {
+                    Columns = [.. kept.Columns, .. missing],
+                };
             }
         }
     }

@@ -7,6 +7,7 @@ public sealed class ManualCoverageTests
     private static readonly (string Page, string Text, string Test)[] RunElsewhere =
     [
         ("docs/guides/data/databases.md", "oml ", "test_sql_import.py"),
+        ("docs/guides/data/lakes.md", "oml ", "test_lakes.py"),
         ("docs/guides/data/s3.md", "oml ", "test_buckets.py"),
         ("docs/getting-started/install.md", "", "OrleansMl.Install.Tests"),
         ("docs/guides/hosting/aspire.md", "dotnet ", "AspireTemplateTests"),

@@ -9,7 +9,7 @@ public sealed record DatasetSyncResult
     [Id(0)]
     public required DatasetManifest Manifest { get; init; }
 
-    /// <summary>The number of rows that the sync stored. If it is 0, no version was created.</summary>
+    /// <summary>The number of rows that the sync stored. If it is 0, a version was created only if files were removed or compacted.</summary>
     [Id(1)]
     public long NewRows { get; init; }
 

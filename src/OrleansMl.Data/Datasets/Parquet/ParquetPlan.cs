@@ -127,7 +127,8 @@ internal sealed class ParquetPlan
         if (
             (
                 column is { Range: not null } or { Composed: not null }
-                || column.Column.Kind is ColumnKind.ImageFile or ColumnKind.Tensor
+                || column.Column.Kind is ColumnKind.ImageFile
+                || (column.Column.Kind is ColumnKind.Tensor && _request.Files[0].Source is null)
             )
             && _request.AppendTo is not null
             && !IsNeeded(name)

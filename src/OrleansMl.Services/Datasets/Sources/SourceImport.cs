@@ -8,6 +8,7 @@ using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Datasets.Queries;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
@@ -25,7 +26,9 @@ public sealed class SourceImport(
     ImportProtection protection,
     IProjects projects,
     IArtifactStore store,
-    TimeProvider time
+    SyncRevisions revisions,
+    TimeProvider time,
+    IClusterUpgrade? upgrade = null
 )
 {
     private const int MaxListedVersions = 5;
@@ -115,8 +118,10 @@ public sealed class SourceImport(
 
         DatasetImportResult? result = null;
         SourcePosition? position;
-        List<string> notes;
-        await using (var content = await OpenAsync(import, plan, cancellationToken))
+        List<string> notes = [];
+        var parent = plan.Parent;
+        long? tableVersion;
+        await using (var content = await OpenAsync(import, plan, start, cancellationToken))
         {
             var request = ImportRequests.Create(
                 import,
@@ -130,28 +135,55 @@ public sealed class SourceImport(
                 Rows = content.Rows,
                 AllowsEmpty = true,
             };
+            if (
+                plan.Previous is not null
+                && content.Changes is { } changes
+                && await revisions.ReviseAsync(
+                    request,
+                    content,
+                    changes.Intact is null
+                        ? []
+                        : await FindBlockedAsync(plan, start, cancellationToken),
+                    cancellationToken
+                )
+                    is { } revision
+            )
+                (request, notes) = revision;
+
+            parent = request.AppendTo;
             if (request is not { Files: [], Rows: null })
                 result = await stages.ReadAsync(request, work, cancellationToken);
 
             position = import.Options.Append ? null : content.GetPosition();
+            tableVersion = content.TableVersion;
             notes =
             [
                 .. content.Notes.Select(note =>
                     personalData.ProtectsAny ? PersonalText.Redact(note) : note
                 ),
+                .. notes,
                 .. result?.Reading ?? [],
                 .. DescribeBlocked(plan, start),
             ];
         }
 
+        var isRevised = parent is not null && !parent.Shards.SequenceEqual(plan.Parent!.Shards);
         if (result is not { Shards: [_, ..] })
-            return ReportNoRows(import, plan, notes, erased);
+        {
+            if (!isRevised)
+                return ReportNoRows(import, plan, notes, erased);
+            result = WithoutNewRows(parent!);
+        }
 
         result = await stages.CleanAsync(
             import,
             result with
             {
-                Source = plan.Description,
+                Source = tableVersion is null
+                    ? plan.Description
+                    : $"{plan.Description}, version {tableVersion}",
+                TableVersion = tableVersion,
+                ParentShards = result.ParentShards ?? (isRevised ? parent!.Shards : null),
                 Reading = notes,
             },
             plan.Parent,
@@ -175,12 +207,13 @@ public sealed class SourceImport(
             Source = SourceEraser.Redact(erased, plan.Source),
         };
         var commit = await GrainRetry.CallAsync(
-            () => stages.ValidateAsync(work, plan.Parent, result, origin, cancellationToken),
+            () => stages.ValidateAsync(work, parent, result, origin, cancellationToken),
             time,
             cancellationToken
         ) with
         {
             CommandId = work.Id,
+            RevisesParent = isRevised,
             Sync = position is null
                 ? null
                 : SourceEraser.Redact(
@@ -198,6 +231,64 @@ public sealed class SourceImport(
         };
         return await stages.CommitAsync(import.Dataset, commit, cancellationToken);
     }
+
+    private static DatasetImportResult WithoutNewRows(DatasetManifest revised) =>
+        revised.Rows == 0
+            ? throw new InvalidInputException(
+                $"Dataset '{revised.Id.Name}': expected at least one row, but the source has none left. The dataset was not changed."
+            )
+            : new(revised.Schema, [], revised.Splits, revised.Statistics, Source: "")
+            {
+                ImagePacks = revised.ImagePacks,
+                PersonalData = revised.PersonalData ?? [],
+            };
+
+    private async Task<List<DatasetManifest>> FindBlockedAsync(
+        SourcePlan plan,
+        SyncStart start,
+        CancellationToken cancellationToken
+    )
+    {
+        List<DatasetManifest> blocked = [];
+        foreach (var version in start.Blocked.Where(each => each > plan.Previous!.ReplacedVersion))
+        {
+            if (await GetVersionAsync(plan, version, cancellationToken) is { } manifest)
+                blocked.Add(manifest);
+        }
+        return blocked;
+    }
+
+    // Rows that were appended by hand have no source either. A version that was deleted cannot say so, and counts as a sync.
+    private async Task<IReadOnlyCollection<int>> FindSyncedVersionsAsync(
+        SourcePlan plan,
+        SyncStart start,
+        CancellationToken cancellationToken
+    )
+    {
+        List<int> synced = [];
+        var versions = plan.Parent!.Shards.GetRuns().Select(run => run.GetImportVersion());
+        foreach (var version in versions.Union(start.Blocked))
+        {
+            var manifest = await GetVersionAsync(plan, version, cancellationToken);
+            if (manifest is null || manifest.Origin?.Source == plan.Previous!.From)
+                synced.Add(version);
+        }
+        return synced;
+    }
+
+    private Task<DatasetManifest?> GetVersionAsync(
+        SourcePlan plan,
+        int version,
+        CancellationToken cancellationToken
+    ) =>
+        GrainRetry.CallAsync(
+            () =>
+                grains
+                    .GetGrain<IDatasetGrain>(plan.Parent!.Id.Name)
+                    .GetVersionAsync(version, cancellationToken),
+            time,
+            cancellationToken
+        );
 
     private static ImportedDataset ReportNoRows(
         ImportSpec import,
@@ -223,6 +314,7 @@ public sealed class SourceImport(
     private async Task<ISourceContent> OpenAsync(
         ImportSpec import,
         SourcePlan plan,
+        SyncStart start,
         CancellationToken cancellationToken
     )
     {
@@ -237,6 +329,10 @@ public sealed class SourceImport(
         var request = new SourceRequest(connection, plan.Source, import.Options)
         {
             Parent = plan.Parent,
+            RecordsSources =
+                !import.Options.Append
+                && (upgrade is null || !await upgrade.IsOpenAsync(cancellationToken)),
+            FindSyncedVersionsAsync = token => FindSyncedVersionsAsync(plan, start, token),
             Position = plan.Previous is { } previous
                 ? await GrainRetry.CallAsync(
                     () =>

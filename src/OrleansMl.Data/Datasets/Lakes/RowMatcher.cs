@@ -1,0 +1,73 @@
+using Microsoft.Extensions.Options;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Lakes;
+using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Data.Datasets.Tables;
+using static System.FormattableString;
+
+namespace OrleansMl.Data.Datasets.Lakes;
+
+/// <summary>Fetches the shards of the stale rows, and runs a <see cref="MatchRun"/> off the thread pool.</summary>
+internal sealed class RowMatcher(ILocalArtifacts artifacts, IOptions<DataOptions> options)
+    : IRowMatcher
+{
+    public async Task<RowMatch?> MatchAsync(
+        DatasetImportRequest request,
+        IReadOnlyList<(ShardRange Rows, IReadOnlyList<DatasetColumn> Schema)> stale,
+        CancellationToken cancellationToken
+    )
+    {
+        var limits = options.Value;
+        if (stale.Sum(part => part.Rows.Rows) is var rows && rows > limits.MaxMatchedRows)
+            throw new InvalidInputException(
+                Invariant(
+                    $"Dataset '{request.Name}': expected at most {limits.MaxMatchedRows:N0} rows from changed or removed files (Data:{nameof(limits.MaxMatchedRows)}), got {rows:N0}. Run a full sync (--full), or raise the limit."
+                )
+            );
+
+        List<IArtifactLease> leases = [];
+        try
+        {
+            foreach (var (range, _) in stale)
+                leases.Add(await artifacts.AcquireAsync(range.Shard.Artifact, cancellationToken));
+
+            var run = new MatchRun(
+                [.. stale.Zip(leases, (part, lease) => (lease.Path, part.Rows, part.Schema))],
+                limits,
+                cancellationToken
+            );
+            return await OffPool.RunAsync(() => Execute(run, request), cancellationToken);
+        }
+        catch (InvalidInputException error)
+            when (request.PersonalData.ProtectsAny
+                && PersonalText.Redact(error.Message) != error.Message
+            )
+        {
+            throw Redact(error);
+        }
+        finally
+        {
+            leases.ForEach(lease => lease.Dispose());
+        }
+    }
+
+    // The task stores and logs the error, so the original cannot be its inner exception.
+    private static InvalidInputException Redact(Exception error) =>
+        new(PersonalText.Redact(error.Message));
+
+    private static RowMatch? Execute(MatchRun run, DatasetImportRequest request)
+    {
+        try
+        {
+            return run.Execute(request, isWhole: false);
+        }
+        catch (ReadAgainException)
+        {
+            return run.Execute(request, isWhole: true);
+        }
+    }
+}
