@@ -20,6 +20,7 @@ public readonly ref struct FeatureBlock
     // The place in the header of the offset of the section with corrections, which is 0 without one.
     private const int CorrectionsOffsetAt = 3 * sizeof(int);
     private const int MaxSize = int.MaxValue / 2;
+    private const int ShortSearch = 8;
 
     private readonly ReadOnlySpan<byte> _bytes;
     private readonly FeatureLayout _layout;
@@ -79,8 +80,7 @@ public readonly ref struct FeatureBlock
     /// <summary>Counts the events that had occurred by a timestamp, whether or not they were available. The count is also their exclusive end index.</summary>
     public int CountOccurredBy(long at)
     {
-        var low = 0;
-        var high = Count;
+        var (low, high) = Count > ShortSearch ? Bracket(at) : (0, Count);
         while (low < high)
         {
             var middle = low + ((high - low) / 2);
@@ -93,7 +93,8 @@ public readonly ref struct FeatureBlock
     }
 
     /// <summary>Returns the event time.</summary>
-    public long TimeOf(int index) => BinaryPrimitives.ReadInt64LittleEndian(Event(index));
+    public long TimeOf(int index) =>
+        BinaryPrimitives.ReadInt64LittleEndian(_bytes[(_events + (index * _layout.EventSize))..]);
 
     /// <summary>Returns the time at which an event became available.</summary>
     public long KnownOf(int index) =>
@@ -265,6 +266,22 @@ public readonly ref struct FeatureBlock
             : throw new InvalidInputException(
                 $"Entity key '{Encoding.UTF8.GetString(key[..Math.Min(key.Length, 40)])}' has {events:N0} events ({size >> 20:N0} MiB), which exceeds the limit for one key. Check whether the key is a placeholder, such as 'unknown', that many entities share."
             );
+
+    /// <summary>Narrows a search by galloping from the place that evenly spread events would give, which touches few cache lines.</summary>
+    private (int Low, int High) Bracket(long at)
+    {
+        var (first, last) = (TimeOf(0), TimeOf(Count - 1));
+        if (at < first || at >= last)
+            return at < first ? (0, 0) : (Count, Count);
+
+        var low = (int)((double)(at - first) / (last - first) * (Count - 1));
+        var high = low;
+        for (var step = 1; TimeOf(low) > at; step *= 2)
+            (low, high) = (Math.Max(0, low - step), low);
+        for (var step = 1; TimeOf(high) <= at; step *= 2)
+            (low, high) = (high, Math.Min(Count - 1, high + step));
+        return (low + 1, high);
+    }
 
     private bool IsText(int index, int value) =>
         _layout.Kinds[value] is ColumnKind.Text && !IsMissing(index, value);

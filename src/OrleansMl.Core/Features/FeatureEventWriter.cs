@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using System.Text;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
@@ -11,6 +12,7 @@ namespace OrleansMl.Core.Features;
 public sealed class FeatureEventWriter(FeatureLayout layout)
 {
     private readonly ArrayBufferWriter<byte> _bytes = new(layout.EventSize);
+    private readonly ColumnKind[] _kinds = [.. layout.Kinds];
 
     /// <summary>Serializes a row. The result is valid until the next call.</summary>
     /// <param name="time">The event time.</param>
@@ -19,7 +21,7 @@ public sealed class FeatureEventWriter(FeatureLayout layout)
     public ReadOnlySpan<byte> Write(
         long time,
         long known,
-        IReadOnlyList<ColumnBatch> values,
+        ReadOnlySpan<ColumnBatch> values,
         int row
     ) => Write(time, known, values, row, id: 0);
 
@@ -31,15 +33,15 @@ public sealed class FeatureEventWriter(FeatureLayout layout)
     }
 
     /// <summary>Writes a row as a revision of the event with this id.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     internal ReadOnlySpan<byte> Write(
         long time,
         long known,
-        IReadOnlyList<ColumnBatch> values,
+        ReadOnlySpan<ColumnBatch> values,
         int row,
         UInt128 id
     )
     {
-        ArgumentNullException.ThrowIfNull(values);
         var texts = 0;
         foreach (var i in layout.TextValues)
         {
@@ -48,10 +50,10 @@ public sealed class FeatureEventWriter(FeatureLayout layout)
         }
         var target = Begin(time, known, texts);
         var end = layout.EventSize;
-        for (var i = 0; i < layout.Kinds.Count; i++)
+        for (var i = 0; i < _kinds.Length; i++)
         {
             var at = layout.ValuesAt + (i * sizeof(long));
-            if (Bits(layout.Kinds[i], values[i], row) is { } bits)
+            if (Bits(_kinds[i], values[i], row) is { } bits)
                 BinaryPrimitives.WriteInt64LittleEndian(target[at..], bits);
             else if (values[i].Texts?[row] is { } text)
             {
@@ -66,6 +68,7 @@ public sealed class FeatureEventWriter(FeatureLayout layout)
         return End(target, end, new EventRevision(id, IsRetraction: false));
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private Span<byte> Begin(long time, long known, int texts)
     {
         var target = _bytes.GetSpan(layout.EventSize + texts + layout.RevisionSize);
@@ -76,6 +79,7 @@ public sealed class FeatureEventWriter(FeatureLayout layout)
         return target;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private Span<byte> End(Span<byte> target, int length, EventRevision revision)
     {
         if (layout.RevisionSize > 0)
@@ -84,6 +88,7 @@ public sealed class FeatureEventWriter(FeatureLayout layout)
     }
 
     // Returns null for a missing value or a string.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static long? Bits(ColumnKind kind, ColumnBatch values, int row) =>
         kind switch
         {

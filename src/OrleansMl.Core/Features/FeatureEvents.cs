@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Hashing;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Features.Corrections;
@@ -37,6 +38,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         RecordHeader + keyLength + eventLength;
 
     /// <summary>Writes an event with its key as a record, for <see cref="AddRecords"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void WriteRecord(
         ulong hash,
         ReadOnlySpan<byte> key,
@@ -55,6 +57,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
     }
 
     /// <summary>Adds contiguous records. The memory must not change afterwards.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void AddRecords(ReadOnlyMemory<byte> records)
     {
         var bytes = records.Span;
@@ -99,6 +102,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
     /// <param name="target">Receives the blocks, aligned to 8 bytes.</param>
     /// <param name="index">Receives each key's hash and its block's offset in the target.</param>
     /// <exception cref="InvalidInputException">A key has too many events.</exception>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Write(ArrayBufferWriter<byte> target, Action<ulong, int> index)
     {
         ArgumentNullException.ThrowIfNull(target);
@@ -136,6 +140,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
     }
 
     /// <summary>Distributes the entries by hash first, so that most buckets hold one key, often already in order.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private Span<Entry> Sort()
     {
         var entries = CollectionsMarshal.AsSpan(_entries);
@@ -177,6 +182,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         return _sorted.AsSpan(0, entries.Length);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool IsSorted(ReadOnlySpan<Entry> entries)
     {
         for (var i = 1; i < entries.Length; i++)
@@ -187,6 +193,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         return true;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private int Compare(Entry x, Entry y)
     {
         var order = x.Hash.CompareTo(y.Hash);
@@ -232,6 +239,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         return own.Count;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void WriteBlock(
         ReadOnlySpan<byte> key,
         ReadOnlySpan<Entry> entries,
@@ -258,6 +266,9 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
             var content = ContentOf(entries[i])[..^layout.RevisionSize];
             var place = block.Slice(events + (i * layout.EventSize), layout.EventSize);
             content[..layout.EventSize].CopyTo(place);
+            if (layout.TextValues.Length == 0)
+                continue;
+
             content[layout.EventSize..].CopyTo(block[texts..]);
             Move(place, texts - layout.EventSize);
             texts += content.Length - layout.EventSize;
@@ -282,14 +293,17 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ReadOnlySpan<byte> RecordOf(Entry entry) => _chunks[entry.Chunk].Span[entry.At..];
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ReadOnlySpan<byte> KeyOf(Entry entry)
     {
         var record = RecordOf(entry);
         return record.Slice(RecordHeader, LengthsOf(record).Key);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ReadOnlySpan<byte> ContentOf(Entry entry)
     {
         var record = RecordOf(entry);
@@ -297,6 +311,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         return record.Slice(RecordHeader + key, content);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static (int Key, int Content) LengthsOf(ReadOnlySpan<byte> record) =>
         (
             BinaryPrimitives.ReadInt32LittleEndian(record[sizeof(ulong)..]),

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Unicode;
 using OrleansMl.Contracts.Datasets;
@@ -18,11 +19,11 @@ public sealed class FeatureKeys(IReadOnlyList<DatasetColumn> columns, bool isExa
     private int _length;
 
     /// <summary>Returns a row's key as UTF-8, valid until the next call. Empty if any part is missing.</summary>
-    public ReadOnlySpan<byte> Of(IReadOnlyList<ColumnBatch> values, int row)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public ReadOnlySpan<byte> Of(ReadOnlySpan<ColumnBatch> values, int row)
     {
-        ArgumentNullException.ThrowIfNull(values);
         _length = 0;
-        for (var i = 0; i < columns.Count; i++)
+        for (var i = 0; i < values.Length; i++)
         {
             if (i > 0)
                 Add([Separator]);

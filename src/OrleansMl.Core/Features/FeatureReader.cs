@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Features.Windows;
 
@@ -49,6 +50,7 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
 
         var gap = _minGap;
         var newest = ofView;
+        var bounds = default(WindowBounds);
         for (var i = 0; i < requested.Length; i++)
         {
             var feature = _features[requested[i]];
@@ -61,7 +63,7 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
             if (newest.Status is not FeatureStatus.Known)
                 WriteEmpty(feature, i, ref sink);
             else if (feature.Take is not FeatureAggregation.Last)
-                WriteAggregate(events, feature, moment, timelines, i, ref sink);
+                WriteAggregate(events, feature, moment, timelines, ref bounds, i, ref sink);
             else if (moment.At - gap - newest.Time >= feature.Over)
                 sink.Missing(i);
             else
@@ -164,6 +166,7 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
         PlannedFeature feature,
         FeatureReadTime moment,
         KeyTimelines? timelines,
+        ref WindowBounds bounds,
         int place,
         ref TSink sink
     )
@@ -177,9 +180,15 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
             feature.Gap,
             moment.IsExclusive
         );
-        var start = window.ExpiryAge is { } expiry ? events.CountOccurredBy(moment.At - expiry) : 0;
-        var end = events.CountOccurredBy(moment.At - window.MinimumAge);
-        var result = Evaluate(events, window, moment.At, start, end, timelines);
+
+        // Consecutive features usually share their window.
+        if (bounds.Ages != (window.MinimumAge, window.ExpiryAge))
+            bounds = new(
+                (window.MinimumAge, window.ExpiryAge),
+                window.ExpiryAge is { } expiry ? events.CountOccurredBy(moment.At - expiry) : 0,
+                events.CountOccurredBy(moment.At - window.MinimumAge)
+            );
+        var result = Evaluate(events, window, moment.At, bounds.Start, bounds.End, timelines);
 
         var number = BitConverter.Int64BitsToDouble(result);
         switch (feature.Take)
@@ -228,4 +237,11 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
         else
             sink.Integer(place, events.BitsOf(index, feature.Value));
     }
+
+    [StructLayout(LayoutKind.Auto)]
+    private readonly record struct WindowBounds(
+        (long Minimum, long? Expiry)? Ages,
+        int Start,
+        int End
+    );
 }

@@ -16,8 +16,10 @@ public interface IFeatureFile
     /// <summary>Lists the hash and the position of every key.</summary>
     IEnumerable<(ulong Hash, long Position)> ListKeys();
 
-    /// <summary>Prefetches the memory that <see cref="Find"/> will need, so that the waits for several keys overlap.</summary>
-    void Prefetch(ReadOnlySpan<ulong> hashes);
+    /// <summary>Prefetches the memory that some reads will need, so that their waits overlap.</summary>
+    /// <param name="times">The time of each read.</param>
+    /// <param name="age">The age of the oldest events that a read uses.</param>
+    void Prefetch(ReadOnlySpan<ulong> hashes, ReadOnlySpan<long> times, long age);
 
     /// <summary>Loads the whole file into memory if it fits, so that readers do not wait for the disk.</summary>
     void Warm();

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features.Corrections;
@@ -92,6 +93,7 @@ public sealed class SourceRowConverter : IDisposable
         Write(columns, computed, rows, take);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Write(
         IReadOnlyList<ColumnBatch> columns,
         IReadOnlyList<ColumnBatch>? computed,

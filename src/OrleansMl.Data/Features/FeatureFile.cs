@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.MemoryMappedFiles;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics.X86;
 using System.Text.Json;
 using OrleansMl.Contracts;
@@ -11,6 +12,10 @@ namespace OrleansMl.Data.Features;
 /// <summary>A memory-mapped feature file. It is unmapped once unreferenced, so a reader of a block keeps it alive at no cost.</summary>
 internal sealed unsafe class FeatureFile : IFeatureFile
 {
+    private const int CacheLine = 64;
+    private const int Margin = 4 * CacheLine;
+    private const int MaxPrefetched = 16 * CacheLine;
+
     // The runtime unmaps the file when it finalizes this view's handle.
     private readonly MemoryMappedViewAccessor _view;
     private readonly byte* _bytes;
@@ -88,21 +93,35 @@ internal sealed unsafe class FeatureFile : IFeatureFile
         }
     }
 
-    public void Prefetch(ReadOnlySpan<ulong> hashes)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void Prefetch(ReadOnlySpan<ulong> hashes, ReadOnlySpan<long> times, long age)
     {
         if (!Sse.IsSupported)
             return;
+
         foreach (var hash in hashes)
-        {
-            var (table, mask) = _tables[FeatureFiles.PartOf(hash, _bits)];
-            Sse.Prefetch0((ulong*)(_bytes + table) + (2 * (hash & mask)));
-        }
+            Sse.Prefetch0(FirstEntryOf(hash));
         foreach (var hash in hashes)
+            Sse.Prefetch0(_bytes + FirstEntryOf(hash)[1]);
+
+        // A key's events are assumed to spread evenly over the file's times.
+        var oldest = Metadata.Oldest ?? 0;
+        var duration = (double)(Metadata.Newest ?? 0) - oldest + 1;
+        for (var i = 0; i < hashes.Length; i++)
         {
-            var (table, mask) = _tables[FeatureFiles.PartOf(hash, _bits)];
-            var entry = (ulong*)(_bytes + table) + (2 * (hash & mask));
-            if (entry[1] != 0)
-                Sse.Prefetch0(_bytes + entry[1]);
+            var position = (long)FirstEntryOf(hashes[i])[1];
+            if (position == 0)
+                continue;
+
+            var block = _bytes + position;
+            var length = *(int*)block;
+            var end = (int)
+                Math.Clamp(((times[i] - oldest) / duration * length) + Margin, 0, length);
+            var start = (int)
+                Math.Clamp(((times[i] - age - oldest) / duration * length) - Margin, 0, length);
+            for (var at = Math.Max(start, end - MaxPrefetched); at < end; at += CacheLine)
+                Sse.Prefetch0(block + at);
+            Sse.Prefetch0(block + length - Layout.EventSize);
         }
     }
 
@@ -114,6 +133,13 @@ internal sealed unsafe class FeatureFile : IFeatureFile
         for (var at = 0L; at < _length; at += Environment.SystemPageSize)
             sum += Volatile.Read(ref _bytes[at]);
         GC.KeepAlive(sum);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private ulong* FirstEntryOf(ulong hash)
+    {
+        var (table, mask) = _tables[FeatureFiles.PartOf(hash, _bits)];
+        return (ulong*)(_bytes + table) + (2 * (hash & mask));
     }
 
     private (ulong Hash, long Position) EntryAt(long table, ulong slot)

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Microsoft.Win32.SafeHandles;
 using OrleansMl.Contracts;
@@ -63,6 +64,7 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
         _folder.Dispose();
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> content)
     {
         var hash = FeatureEvents.HashOf(key);

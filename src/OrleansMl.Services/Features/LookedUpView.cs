@@ -20,7 +20,7 @@ internal sealed class LookedUpView(
 ) : JoinedView(columns)
 {
     // The number of lookups batched to overlap their memory latency.
-    private const int BatchSize = 64;
+    private const int BatchSize = 32;
 
     private readonly FeatureOrigin _origin = columns[0].Feature!;
     private readonly TimelineCache _timelines = new();
@@ -40,21 +40,34 @@ internal sealed class LookedUpView(
         var keyed = rows.KeysOf(_origin.Keys, [.. plan.Keys.Select(key => key.Kind)]);
         var ownTimes = FindOwnEventTimes(rows);
         var timelines = new TimelineCursor(_timelines);
-        for (var i = 0; i < rows.Rows; i++)
+        for (var start = 0; start < rows.Rows; start += BatchSize)
         {
-            sink.Row = keyed.Order[i];
-            var moment = MomentOf(rows.Moments, ownTimes, sink.Row);
-            if (i % BatchSize == 0 && moment is { At: var at })
-                files.Segments.Prefetch(
-                    keyed.Ordered.AsSpan(i, Math.Min(BatchSize, rows.Rows - i)),
-                    at
+            var batch = keyed.Order.AsSpan(start, Math.Min(BatchSize, rows.Rows - start));
+            Prefetch(keyed, batch, rows.Moments);
+            foreach (var row in batch)
+            {
+                sink.Row = row;
+                counts.Add(
+                    Read(keyed, MomentOf(rows.Moments, ownTimes, row), timelines, counts, ref sink)
                 );
-            counts.Add(Read(keyed, moment, timelines, counts, ref sink));
+            }
         }
         return new(found);
     }
 
     public override void Dispose() => files.Dispose();
+
+    private void Prefetch(RowKeys keyed, ReadOnlySpan<int> rows, ColumnBatch? moments)
+    {
+        Span<ulong> hashes = stackalloc ulong[rows.Length];
+        Span<long> times = stackalloc long[rows.Length];
+        for (var i = 0; i < rows.Length; i++)
+        {
+            hashes[i] = keyed.Hashes[rows[i]];
+            times[i] = plan.Reader.IsStatic ? 0 : moments!.Integers![rows[i]];
+        }
+        files.Segments.Prefetch(hashes, times);
+    }
 
     /// <summary>Finds each row's own event time, or else its join time; null: the rows are not events of the view.</summary>
     private ColumnBatch? FindOwnEventTimes(FeatureRequestRows rows)

@@ -1,3 +1,5 @@
+using System.Numerics;
+using System.Runtime.CompilerServices;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
 
@@ -9,7 +11,8 @@ internal sealed class RowKeys
     private readonly byte[] _bytes;
     private readonly int[] _ends;
 
-    public RowKeys(FeatureKeys keys, IReadOnlyList<ColumnBatch> columns, int rows)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public RowKeys(FeatureKeys keys, ReadOnlySpan<ColumnBatch> columns, int rows)
     {
         _ends = new int[rows + 1];
         Hashes = new ulong[rows];
@@ -24,21 +27,31 @@ internal sealed class RowKeys
             _ends[row + 1] = end;
             Hashes[row] = FeatureEvents.HashOf(key);
         }
-        Order = new int[rows];
-        for (var row = 0; row < rows; row++)
-            Order[row] = row;
-        Ordered = [.. Hashes];
-        Array.Sort(Ordered, Order);
+        Order = GroupByKey(Hashes);
     }
 
-    /// <summary>Row indexes sorted by key hash. This matches the file order, so consecutive lookups have good memory locality.</summary>
+    /// <summary>The rows by the leading bits of their keys' hashes, which is the order of the files and keeps a key's rows together.</summary>
     public int[] Order { get; }
-
-    /// <summary>The hashes in sorted order.</summary>
-    public ulong[] Ordered { get; }
 
     public ulong[] Hashes { get; }
 
     /// <summary>A row's key, or empty if missing.</summary>
     public ReadOnlySpan<byte> this[int row] => _bytes.AsSpan(_ends[row].._ends[row + 1]);
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static int[] GroupByKey(ulong[] hashes)
+    {
+        var bits = BitOperations.Log2((uint)hashes.Length) + 1;
+        var starts = new int[1 << bits];
+        foreach (var hash in hashes)
+            starts[hash >> (64 - bits)]++;
+        var total = 0;
+        foreach (ref var start in starts.AsSpan())
+            (start, total) = (total, total + start);
+
+        var order = new int[hashes.Length];
+        for (var row = 0; row < hashes.Length; row++)
+            order[starts[hashes[row] >> (64 - bits)]++] = row;
+        return order;
+    }
 }

@@ -34,12 +34,14 @@ internal static class FeatureJoins
                 );
             }
             await FeaturesBench.DoAsync(client, "features", "views: []", stop);
-            var ask =
-                $"{{ dataset: rows, time: at, output: joined, features: [{string.Join(", ", Enumerable.Range(0, Views).Select(view => $"view{view}"))}] }}";
+            var views = string.Join(", ", Enumerable.Range(0, Views).Select(view => $"view{view}"));
             List<double> ours = [];
             List<double> peer = [];
             for (var round = 0; round < options.Rounds; round++)
             {
+                // The same output would reuse the shards of the previous round.
+                var ask =
+                    $"{{ dataset: rows, time: at, output: joined{round}, features: [{views}] }}";
                 ours.Add(await FeaturesBench.DoAsync(client, "training-set", ask, stop));
                 peer.Add(await PeerAsync("join"));
             }

@@ -56,13 +56,15 @@ public sealed class FeatureSegments
         GC.KeepAlive(this);
     }
 
-    /// <summary>Prefetches keys from the files that span a time, which a read at about that time is most likely to visit.</summary>
-    public void Prefetch(ReadOnlySpan<ulong> hashes, long at)
+    /// <summary>Prefetches for some reads from the files that the first of them is likely to visit.</summary>
+    public void Prefetch(ReadOnlySpan<ulong> hashes, ReadOnlySpan<long> times)
     {
+        var age = _reader.MaxAge ?? 0;
+        var oldest = Math.Min(times[0], _newest) - age;
         for (var i = 0; i < _files.Length; i++)
         {
-            if (_ranges[i].Oldest <= at && (at <= _ranges[i].Newest || at > _newest))
-                _files[i].Prefetch(hashes);
+            if (_ranges[i].Oldest <= times[0] && _ranges[i].Newest >= oldest)
+                _files[i].Prefetch(hashes, times, age);
         }
     }
 
@@ -177,6 +179,13 @@ public sealed class FeatureSegments
                 continue;
 
             var block = _files[i].BlockAt(position);
+            if (i == 0 && found == 0 && block.Count is > 0 and < TimelineCursor.MinEvents)
+            {
+                // Nothing is merged or counted, so the reader can search the block itself.
+                slices[0] = new(i, position, 0, block.Count);
+                return 1;
+            }
+
             var end = newest <= moment.At ? block.Count : block.CountOccurredBy(moment.At);
             first = Math.Max(first, _reader.FindFirstNeeded(block, moment, end));
             if (end > 0)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Hashing;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features.Corrections;
@@ -31,6 +32,7 @@ public sealed class RunDigester(FeatureViewPlan plan)
         ArgumentNullException.ThrowIfNull(batches);
         ArgumentNullException.ThrowIfNull(runs);
         List<RunDigest> digests = [];
+        _events.EnsureCapacity((int)runs.Max());
         foreach (var batch in batches)
         {
             for (var start = 0; start < batch.Rows; )
@@ -73,6 +75,7 @@ public sealed class RunDigester(FeatureViewPlan plan)
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void AddTexts(ReadOnlySpan<string?> texts, XxHash128 hash)
     {
         const int LengthChars = sizeof(int) / sizeof(char);
@@ -88,6 +91,7 @@ public sealed class RunDigester(FeatureViewPlan plan)
         hash.Append(MemoryMarshal.AsBytes(_texts.WrittenSpan));
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void AddTimes(DatasetBatch batch, int start, int count)
     {
         var times = batch.Columns[_time];
@@ -121,6 +125,7 @@ public sealed class RunDigester(FeatureViewPlan plan)
         return digest;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private List<TimeInterval> ListIntervals()
     {
         if (_events.Count == 0)

@@ -3,8 +3,8 @@ namespace OrleansMl.Core.Features.Windows;
 /// <summary>Keeps the timelines of the key that was read last, even if the cache evicts them. A join reads its rows by key. Not thread-safe.</summary>
 public sealed class TimelineCursor(TimelineCache cache)
 {
-    // Fewer events are always scanned.
-    private const int MinEvents = 128;
+    /// <summary>Fewer events are always scanned.</summary>
+    internal const int MinEvents = 128;
 
     private byte[] _key = [];
     private KeyTimelines? _timelines;
