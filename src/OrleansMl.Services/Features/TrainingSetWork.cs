@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Features.Joins;
@@ -95,21 +96,18 @@ public sealed class TrainingSetWork(
 
     /// <summary>Gives a joined shard the versions and times of its source, from which training selects new rows.</summary>
     private static DatasetShard Inherit(DatasetShard joined, DatasetShard source) =>
-        joined with
+        joined.WithRuns(
+            source
+                .GetRuns()
+                .Select(run => new RowRun
+                {
+                    Rows = run.Rows,
+                    SinceVersion = 0,
+                    SourceVersion = run.SinceVersion,
+                })
+        ) with
         {
-            SourceVersion = source.SinceVersion,
             Times = source.Times,
-            Runs = source.Runs is null
-                ? null
-                :
-                [
-                    .. source.Runs.Select(run => new RowRun
-                    {
-                        Rows = run.Rows,
-                        SinceVersion = 0,
-                        SourceVersion = run.SinceVersion,
-                    }),
-                ],
         };
 
     private static DatasetCommit CommitOf(

@@ -2,7 +2,9 @@ using System.Buffers;
 using System.IO.Hashing;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Features.Corrections;
 
 namespace OrleansMl.Core.Features.Segments;
@@ -23,54 +25,36 @@ public sealed class RunDigester(FeatureViewPlan plan)
 
     /// <summary>Digests the runs of a shard.</summary>
     /// <param name="batches">The values of <see cref="FeatureViewPlan.Columns"/>.</param>
-    /// <param name="runs">The rows of each run.</param>
-    public IReadOnlyList<RunDigest> Digest(
-        IEnumerable<DatasetBatch> batches,
-        IReadOnlyList<long> runs
-    )
+    public IReadOnlyList<RunDigest> Digest(DatasetShard shard, IEnumerable<DatasetBatch> batches)
     {
-        ArgumentNullException.ThrowIfNull(batches);
-        ArgumentNullException.ThrowIfNull(runs);
+        ArgumentNullException.ThrowIfNull(shard);
+        _events.EnsureCapacity((int)shard.Rows);
         List<RunDigest> digests = [];
-        _events.EnsureCapacity((int)runs.Max());
-        foreach (var batch in batches)
+        foreach (var (batch, run) in shard.CutAtRuns(batches))
         {
-            for (var start = 0; start < batch.Rows; )
-            {
-                var count = (int)Math.Min(batch.Rows - start, runs[digests.Count] - _rows);
-                for (var i = 0; i < batch.Columns.Count; i++)
-                    AddColumn(i, batch, start, count);
-                if (_time >= 0)
-                    AddTimes(batch, start, count);
-
-                start += count;
-                _rows += count;
-                if (_rows == runs[digests.Count])
-                    digests.Add(EndRun());
-            }
+            if (run > digests.Count)
+                digests.Add(EndRun());
+            for (var i = 0; i < batch.Columns.Count; i++)
+                AddColumn(i, batch.Columns[i], batch.Rows);
+            if (_time >= 0)
+                AddTimes(batch);
+            _rows += batch.Rows;
         }
-        return digests;
+        return [.. digests, EndRun()];
     }
 
-    private static ReadOnlySpan<byte> BytesOf<T>(T[]? values, int start, int count)
-        where T : struct =>
-        values is null ? default : MemoryMarshal.AsBytes(values.AsSpan(start, count));
-
-    private void AddColumn(int index, DatasetBatch batch, int start, int count)
+    private void AddColumn(int index, ColumnBatch column, int rows)
     {
-        var column = batch.Columns[index];
-        var width = plan.Columns[index].Shape.Aggregate(1, (product, length) => product * length);
-        _values[index].Append(BytesOf(column.Numbers, start, count));
-        _values[index].Append(BytesOf(column.Integers, start, count));
-        _values[index].Append(BytesOf(column.Booleans, start, count));
-        _values[index].Append(BytesOf(column.Vectors, start * width, count * width));
-        if (column.Texts is { } texts)
-            AddTexts(texts.AsSpan(start, count), _values[index]);
+        _values[index].Append(MemoryMarshal.AsBytes(column.Numbers.AsSpan()));
+        _values[index].Append(MemoryMarshal.AsBytes(column.Integers.AsSpan()));
+        _values[index].Append(MemoryMarshal.AsBytes(column.Booleans.AsSpan()));
+        _values[index].Append(MemoryMarshal.AsBytes(column.Vectors.AsSpan()));
+        AddTexts(column.Texts, _values[index]);
 
         // A column has no mask until an append brings its first missing value.
-        for (var row = 0; row < count && column.Missing is { } missing; row++)
+        for (var row = 0; row < rows && column.Missing is { } missing; row++)
         {
-            if (missing[start + row])
+            if (missing[row])
                 _missing[index].Append(MemoryMarshal.AsBytes([_rows + row]));
         }
     }
@@ -92,11 +76,11 @@ public sealed class RunDigester(FeatureViewPlan plan)
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private void AddTimes(DatasetBatch batch, int start, int count)
+    private void AddTimes(DatasetBatch batch)
     {
         var times = batch.Columns[_time];
         var knowns = _known < 0 ? times : batch.Columns[_known];
-        for (var row = start; row < start + count; row++)
+        for (var row = 0; row < batch.Rows; row++)
         {
             if (times.Missing?[row] == true)
                 continue;

@@ -88,10 +88,10 @@ public sealed class ViewFiles(
     )
     {
         using var file = await artifacts.AcquireAsync(shard.Artifact, stop);
-        long[] runs = [.. shard.GetRuns().Select(run => run.Rows)];
+
         return new(
             await ScoringCalls.OffPoolAsync(
-                () => new RunDigester(view.Plan!).Digest(Read(view, file.Path), runs),
+                () => new RunDigester(view.Plan!).Digest(shard, Read(view, file.Path)),
                 stop
             )
         );
