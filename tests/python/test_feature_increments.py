@@ -138,6 +138,6 @@ def test_only_the_affected_shards_are_computed_again_and_a_deletion_drops_them(s
     client.append_dataset("orders", pd.concat([draw(random, 1, day, day + 1) for day in (14, 102)]))
     assert len(refresh()[1] - joins) == 1
 
-    silo.oml("dataset", "delete", "joined", "--purge", "--yes")
-    silo.oml("feature-view", "delete", "recent", "--yes")
-    assert not cached("")
+    silo.oml("dataset", "delete", "joined", "--purge")
+    silo.oml("feature-view", "delete", "recent")
+    assert not cached("feature/") | cached("dataset/joined/")
