@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
+using OrleansMl.Core.Datasets.Counting;
 
 namespace OrleansMl.Core.Datasets;
 
@@ -19,7 +20,7 @@ internal sealed class ColumnAccumulator(
     private const int ElementsPerRow = 16;
 
     private readonly QuantileSketch? _sketch = quantiles > 0 ? new(quantileCapacity) : null;
-    private readonly Dictionary<string, long> _texts = [];
+    private readonly TextCounts _texts = new();
     private readonly Dictionary<long, long> _integers = [];
     private readonly long[] _pixels = new long[column.Kind == ColumnKind.Image ? 256 : 0];
     private readonly TensorExtents? _extents =
@@ -63,8 +64,17 @@ internal sealed class ColumnAccumulator(
             _origin = value;
         }
         AddValue(value, Difference(value, _first));
+
+        // Times and IDs mostly increase, so they need no lookup.
+        var isBeyondAll = value > _maxInteger;
         _minInteger = Math.Min(_minInteger, value);
         _maxInteger = Math.Max(_maxInteger, value);
+        if (isBeyondAll && _integers.Count >= limits.DistinctValues)
+        {
+            _truncated = true;
+            return;
+        }
+
         ref var count = ref CollectionsMarshal.GetValueRefOrNullRef(_integers, value);
         if (!Unsafe.IsNullRef(ref count))
             count++;
@@ -77,21 +87,15 @@ internal sealed class ColumnAccumulator(
     public void AddBoolean(bool value)
     {
         Count++;
-        if (value)
-            _true++;
-        else
-            _false++;
+        _true += Unsafe.BitCast<bool, byte>(value);
+        _false += 1 - Unsafe.BitCast<bool, byte>(value);
     }
 
     public void AddText(string value)
     {
         Count++;
-        ref var count = ref CollectionsMarshal.GetValueRefOrNullRef(_texts, value);
-        if (!Unsafe.IsNullRef(ref count))
-        {
-            count++;
+        if (_texts.TryIncrement(value))
             return;
-        }
 
         _spanLabels = SpanLabels.Add(_spanLabels, value);
         if (
@@ -99,7 +103,7 @@ internal sealed class ColumnAccumulator(
             && value.Length <= limits.ValueLength
             && budget.TryTake(value.Length)
         )
-            _texts.Add(value, 1);
+            _texts.Add(value);
         else
             _truncated = true;
     }
@@ -228,7 +232,7 @@ internal sealed class ColumnAccumulator(
 
     private IEnumerable<ValueCount> Values()
     {
-        foreach (var (value, count) in _texts)
+        foreach (var (value, count) in _texts.GetCounts())
             yield return new ValueCount { Value = value, Count = count };
         foreach (var (value, count) in _integers)
             yield return new ValueCount { Value = Text(value), Count = count };

@@ -31,7 +31,7 @@ public sealed class DatasetStatistics
                             Math.Clamp(
                                 limits.QuantileMemory / (schema.Count * DatasetSplits.Names.Count),
                                 64,
-                                1_024
+                                limits.QuantileCapacity
                             )
                         ))
                         .ToArray()

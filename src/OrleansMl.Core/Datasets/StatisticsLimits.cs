@@ -28,6 +28,14 @@ public sealed record StatisticsLimits(
     /// <summary>The minimum number of points for a distribution to be kept.</summary>
     public const int MinQuantiles = 9;
 
+    private const int PartCapacity = 128;
+
+    /// <summary>The most values that one column and split holds during accumulation.</summary>
+    public int QuantileCapacity { get; init; } = 1_024;
+
+    /// <summary>Returns the limits for one of several parts. Combining them costs more precision than a small sketch, which is far quicker.</summary>
+    public StatisticsLimits ForPart() => this with { QuantileCapacity = PartCapacity };
+
     /// <summary>Returns the number of CDF points per column in a split, or 0 to keep none.</summary>
     public int QuantilesOf(int columns, int split)
     {

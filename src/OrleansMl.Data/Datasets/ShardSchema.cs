@@ -62,6 +62,9 @@ internal static class ShardSchema
         )
             using (var path = new ColumnPath([column.Name]))
                 builder.DisableDictionary(path);
+        foreach (var column in schema.Where(c => c.Kind is ColumnKind.Date))
+            using (var path = new ColumnPath([column.Name]))
+                builder.DisableDictionary(path).Encoding(path, Encoding.DeltaBinaryPacked);
         if (withLines)
             using (var path = new ColumnPath([DatasetSplits.LineColumnName]))
                 builder.DisableDictionary(path).Encoding(path, Encoding.DeltaBinaryPacked);

@@ -9,10 +9,11 @@ namespace OrleansMl.Data.Datasets;
 /// <param name="values">The number of values expected at a time. A small file does not need the full table.</param>
 internal sealed class TextCache(int values)
 {
-    private const int MaxSlots = 4096;
+    /// <summary>More would be a large object, which only a full garbage collection frees.</summary>
+    private const int MaxSlots = 2_048;
     private const int MaxCachedLength = 256;
 
-    private readonly Entry?[] _slots = new Entry?[
+    private readonly Entry[] _slots = new Entry[
         BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(values, 1, MaxSlots))
     ];
 
@@ -24,8 +25,9 @@ internal sealed class TextCache(int values)
         var isShort = utf8.Length <= ShortText.MaxLength;
         var (head, tail) = isShort ? ShortText.Pack(utf8) : (XxHash3.HashToUInt64(utf8), 0UL);
         var slot = BitOperations.Crc32C(BitOperations.Crc32C(0, head), tail) & (_slots.Length - 1);
+        ref var known = ref _slots[slot];
         if (
-            _slots[slot] is { } known
+            known.Text is not null
             && known.Head == head
             && known.Tail == tail
             && known.Length == utf8.Length
@@ -34,9 +36,15 @@ internal sealed class TextCache(int values)
             return known.Text;
 
         var text = Encoding.UTF8.GetString(utf8);
-        _slots[slot] = new Entry(head, tail, utf8.Length, isShort ? null : utf8.ToArray(), text);
+        known = new Entry(head, tail, utf8.Length, isShort ? null : utf8.ToArray(), text);
         return text;
     }
 
-    private sealed record Entry(ulong Head, ulong Tail, int Length, byte[]? Utf8, string Text);
+    private readonly record struct Entry(
+        ulong Head,
+        ulong Tail,
+        int Length,
+        byte[]? Utf8,
+        string? Text
+    );
 }

@@ -12,6 +12,7 @@ namespace OrleansMl.Data.Datasets.Parquet;
 internal sealed class ParquetBatchReader : IDisposable
 {
     private const double LargestExactDouble = 1L << 53;
+    private const char InvalidCharacter = '\uFFFD';
 
     /// <summary>The values that are decoded at a time. A whole batch of them would be a large object.</summary>
     private const int ValuesPerRead = 1_024;
@@ -409,9 +410,14 @@ internal sealed class ParquetBatchReader : IDisposable
 
     private string Text(ReadOnlySpan<byte> utf8, ParquetColumn column, int row)
     {
-        if (!Utf8.IsValid(utf8) || utf8.Length > _options.MaxTextLength)
+        if (utf8.Length > _options.MaxTextLength)
             throw CreateError(column, row, DescribeUnreadable(utf8));
-        return _texts.Get(utf8);
+
+        // Looking for the replacement of invalid bytes is quicker than validating every cell.
+        var text = _texts.Get(utf8);
+        return text.Contains(InvalidCharacter, StringComparison.Ordinal) && !Utf8.IsValid(utf8)
+            ? throw CreateError(column, row, DescribeUnreadable(utf8))
+            : text;
     }
 
     private string DescribeUnreadable(ReadOnlySpan<byte> utf8) =>

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Splitting;
@@ -12,11 +13,23 @@ internal sealed class CountedRows(IReadOnlyList<DatasetColumn> schema, int[] ord
     /// <summary>Among fewer rows, any column can be unique.</summary>
     private const int MinRowsOfIds = 100;
 
+    private const int MaxPending = 4_096;
+
     private readonly RowHasher _hasher = new([.. ordinals.Select(ordinal => schema[ordinal])]);
     private ColumnBatch[]? _batch;
     private ColumnBatch[] _selected = [];
 
-    public OccurrenceCounter Counts { get; } = new();
+    private readonly OccurrenceCounter _counts = new();
+    private readonly List<ulong> _pending = [];
+
+    public OccurrenceCounter Counts
+    {
+        get
+        {
+            Flush();
+            return _counts;
+        }
+    }
 
     public bool IgnoresIds => ordinals.Length < schema.Count;
 
@@ -46,6 +59,20 @@ internal sealed class CountedRows(IReadOnlyList<DatasetColumn> schema, int[] ord
             _selected = Select(columns);
         _batch = columns;
         return _hasher.Hash(_selected, row);
+    }
+
+    /// <summary>Counts a row whose earlier occurrences do not matter yet.</summary>
+    public void AddLater(ulong hash)
+    {
+        _pending.Add(hash);
+        if (_pending.Count == MaxPending)
+            Flush();
+    }
+
+    private void Flush()
+    {
+        _counts.AddRange(CollectionsMarshal.AsSpan(_pending));
+        _pending.Clear();
     }
 
     private static bool IsId(DatasetColumn column, ColumnBatch values, int rows)

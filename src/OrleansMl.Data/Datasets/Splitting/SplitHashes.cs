@@ -16,6 +16,7 @@ internal sealed class SplitHashes
     private readonly int _key;
     private readonly int _parentVersion;
     private CountedRows? _withoutIds;
+    private bool _hasRows;
 
     public SplitHashes(
         DatasetImportRequest request,
@@ -69,15 +70,17 @@ internal sealed class SplitHashes
         if (_handling is RepeatHandling.KeepTogether)
             return hash;
 
-        // An append cannot follow existing rows that were split by their IDs.
-        if (_rows.Counts.Rows == 0 && _parentVersion == 0 && _handling is RepeatHandling.Analyze)
-            _withoutIds = CountedRows.WithoutIds(_schema, columns, batch.Rows);
-        _withoutIds?.Counts.Add(_withoutIds.Hash(columns, row));
+        if (_handling is RepeatHandling.Spread)
+            return OccurrenceHashes.Of(hash, _parentVersion, _rows.Counts.Add(hash));
 
-        var earlier = _rows.Counts.Add(hash);
-        return _handling is RepeatHandling.Spread
-            ? OccurrenceHashes.Of(hash, _parentVersion, earlier)
-            : key ?? hash;
+        // An append cannot follow existing rows that were split by their IDs.
+        if (!_hasRows && _parentVersion == 0)
+            _withoutIds = CountedRows.WithoutIds(_schema, columns, batch.Rows);
+        _hasRows = true;
+
+        _withoutIds?.AddLater(_withoutIds.Hash(columns, row));
+        _rows.AddLater(hash);
+        return key ?? hash;
     }
 
     private static string? ChooseKey(DatasetImportRequest request, List<string> columns)

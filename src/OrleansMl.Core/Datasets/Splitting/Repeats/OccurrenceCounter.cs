@@ -1,14 +1,24 @@
+using System.Numerics;
 using System.Runtime.InteropServices;
 
 namespace OrleansMl.Core.Datasets.Splitting.Repeats;
 
-/// <summary>Counts rows by hash. When full, it forgets the rarest ones. Not thread-safe.</summary>
+/// <summary>Counts rows by hash, in a table with linear probing. When full, it forgets the rarest ones. Not thread-safe.</summary>
 public sealed class OccurrenceCounter(int capacity = OccurrenceCounter.DefaultCapacity)
 {
-    /// <summary>About 38 MB.</summary>
+    /// <summary>About 25 MB.</summary>
     private const int DefaultCapacity = 1_300_000;
 
-    private readonly Dictionary<ulong, int> _counts = [];
+    private const double MaxLoad = 0.65;
+    private const int MinSlots = 32;
+    private const int Growth = 4;
+    private const ulong GoldenRatio = 0x9E3779B97F4A7C15;
+
+    /// <summary>The cache misses that a processor can overlap, with room to spare.</summary>
+    private const int Lookahead = 32;
+
+    private Slot[] _slots = new Slot[MinSlots];
+    private int _count;
 
     public long Rows { get; private set; }
 
@@ -21,30 +31,92 @@ public sealed class OccurrenceCounter(int capacity = OccurrenceCounter.DefaultCa
     public bool HasRepeats => DistinctRows < Rows;
 
     /// <summary>Returns how often a row that was added is known to occur.</summary>
-    public int CountOf(ulong hash) => _counts.GetValueOrDefault(hash, 1);
+    public int CountOf(ulong hash) => Math.Max(1, Find(hash).Count);
 
     /// <summary>Adds a row, and returns how often it occurred before.</summary>
     public int Add(ulong hash)
     {
-        if (_counts.Count > capacity)
+        if (_count > capacity)
             ForgetRarest();
+        if (_count > MaxLoad * _slots.Length)
+            Grow();
 
-        var earlier = CollectionsMarshal.GetValueRefOrAddDefault(_counts, hash, out _)++;
+        ref var slot = ref Find(hash);
+        var earlier = slot.Count;
+        slot = new(hash, earlier + 1);
         Rows++;
         if (earlier == 0)
+        {
+            _count++;
             DistinctRows++;
+        }
         return earlier;
+    }
+
+    /// <summary>Adds rows, several times as fast as one by one.</summary>
+    public void AddRange(ReadOnlySpan<ulong> hashes)
+    {
+        for (var start = 0; start < hashes.Length; start += Lookahead)
+        {
+            var some = hashes.Slice(start, Math.Min(Lookahead, hashes.Length - start));
+
+            // These reads only bring the slots into the processor's cache, all at the same time.
+            foreach (var hash in some)
+                _ = Volatile.Read(ref _slots[FirstSlotOf(hash)].Count);
+            foreach (var hash in some)
+                Add(hash);
+        }
+    }
+
+    private int FirstSlotOf(ulong hash) =>
+        (int)(
+            unchecked(hash * GoldenRatio)
+            >> (BitOperations.LeadingZeroCount((ulong)_slots.Length) + 1)
+        );
+
+    private ref Slot Find(ulong hash)
+    {
+        var slots = _slots;
+        var index = FirstSlotOf(hash);
+        while (slots[index].Count > 0 && slots[index].Hash != hash)
+            index = (index + 1) & (slots.Length - 1);
+        return ref slots[index];
+    }
+
+    private void Grow()
+    {
+        var earlier = _slots;
+        var isLast = capacity < MaxLoad * 2 * earlier.Length;
+        _slots = new Slot[earlier.Length * (isLast ? 2 : Growth)];
+        Refill(earlier);
     }
 
     private void ForgetRarest()
     {
         IsExact = false;
-        for (var limit = 1L; _counts.Count > capacity / 2; limit *= 2)
+        for (var limit = 1L; _count > capacity / 2; limit *= 2)
         {
-            var kept = _counts.Where(pair => pair.Value > limit).ToArray();
-            _counts.Clear();
-            foreach (var (hash, count) in kept)
-                _counts.Add(hash, count);
+            var kept = Array.FindAll(_slots, slot => slot.Count > limit);
+            Array.Clear(_slots);
+            Refill(kept);
+            _count = kept.Length;
         }
+    }
+
+    private void Refill(Slot[] slots)
+    {
+        foreach (var slot in slots)
+        {
+            if (slot.Count > 0)
+                Find(slot.Hash) = slot;
+        }
+    }
+
+    /// <summary>A count of 0 marks a free slot.</summary>
+    [StructLayout(LayoutKind.Sequential, Pack = sizeof(int))]
+    private struct Slot(ulong hash, int count)
+    {
+        public ulong Hash = hash;
+        public int Count = count;
     }
 }
