@@ -22,6 +22,13 @@ public sealed class DataOptions : ICheckedOptions
     public long MaxBytesPerShard { get; set; } = 64L << 20;
 
     /// <summary>
+    /// An import of several files reads them in groups of at least this many bytes, which cores and silos can take independently.
+    /// Default 4 MiB.
+    /// </summary>
+    [Range(1, double.PositiveInfinity)]
+    public long MinBytesPerPart { get; set; } = 4L << 20;
+
+    /// <summary>
     /// Maximum rows in a batch, the unit of data that an import holds in memory. Each batch becomes one Parquet row group in a shard.
     /// Default 8,192.
     /// </summary>

@@ -6,6 +6,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.DryRuns;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Lakes;
+using OrleansMl.Core.Datasets.Parts;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Documents;
@@ -17,6 +18,7 @@ using OrleansMl.Data.Datasets;
 using OrleansMl.Data.Datasets.DryRuns;
 using OrleansMl.Data.Datasets.Export;
 using OrleansMl.Data.Datasets.Lakes;
+using OrleansMl.Data.Datasets.Parts;
 using OrleansMl.Data.Erasure;
 using OrleansMl.Data.Features;
 
@@ -45,6 +47,7 @@ public static class DataServiceCollectionExtensions
         );
         services.TryAddSingleton<IShardSink, StoredShardSink>();
         services.TryAddSingleton<IDatasetImporter, DatasetImporter>();
+        services.TryAddSingleton<IPartImporter, PartImporter>();
         services.TryAddSingleton<IScratchImporters, ScratchImporters>();
         services.TryAddSingleton<IDatasetResplitter, DatasetResplitter>();
         services.TryAddSingleton<IShardMerger, ShardMerger>();

@@ -1,4 +1,6 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Parts;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Datasets.Queries;
 using OrleansMl.Core.Datasets.Splitting.Repeats;
@@ -40,10 +42,16 @@ public sealed record DatasetImportRequest
     public bool SkipBadImages { get; init; }
 
     /// <summary>Creates the filter that keeps erased values out of rows with some columns; null if nothing was erased.</summary>
+    [JsonIgnore]
     public Func<IReadOnlyList<DatasetColumn>, IRowFilter>? CreateFilter { get; init; }
 
     /// <summary>Replaces the files.</summary>
+    [JsonIgnore]
     public IQueryRows? Rows { get; init; }
+
+    /// <summary>Reads many files in parts; with null, they are read in one pass.</summary>
+    [JsonIgnore]
+    public IImportParts? Parts { get; init; }
 
     /// <summary>Whether finding no rows returns a result without shards instead of an error.</summary>
     public bool AllowsEmpty { get; init; }

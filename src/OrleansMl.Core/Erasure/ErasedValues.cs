@@ -40,6 +40,10 @@ public sealed partial class ErasedValues
                     )
                 ),
         ];
+        Fingerprint = string.Join(
+            ' ',
+            records.Select(record => record.Id).Order(StringComparer.Ordinal)
+        );
         _columns = records
             .SelectMany(record => record.Columns)
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
@@ -53,6 +57,9 @@ public sealed partial class ErasedValues
                 .Order(),
         ];
     }
+
+    /// <summary>Differs between instances that recognize other values.</summary>
+    public string Fingerprint { get; }
 
     /// <summary>Returns whether an erasure names a column.</summary>
     public bool Names(string column) => _columns.Contains(LookupKeys.ColumnOf(column));

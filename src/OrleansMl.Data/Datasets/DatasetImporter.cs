@@ -1,21 +1,18 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Artifacts;
-using OrleansMl.Contracts.Datasets;
-using OrleansMl.Contracts.Datasets.Images;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Data.Datasets.Images;
 using OrleansMl.Data.Datasets.Lakes;
+using OrleansMl.Data.Datasets.Parts;
 using OrleansMl.Data.Datasets.Splitting;
 using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets;
 
 /// <summary>
-/// Imports on a dedicated thread and stores shards as they close. A failed import creates no dataset. Its shards are left to garbage collection
+/// Reads rows in parts or in one pass, and then decides the splits that need all of them. A failed import creates no dataset. Its shards are left to garbage collection
 /// rather than deleted, since another dataset may share their content.
 /// </summary>
 internal sealed class DatasetImporter(
@@ -25,6 +22,8 @@ internal sealed class DatasetImporter(
     IOptions<DataOptions> options
 ) : IDatasetImporter
 {
+    private readonly FileImporter _files = new(sink);
+
     public async Task<DatasetImportResult> ImportAsync(
         DatasetImportRequest request,
         IProgress<DatasetImportProgress>? progress,
@@ -48,32 +47,38 @@ internal sealed class DatasetImporter(
         var limits = options.Value;
         request = request with { Splits = SplitColumns.Resolve(request.Splits, request.AppendTo) };
         Check(request, limits);
-        using var directory = new ImportDirectory(limits.TemporaryDirectory ?? Path.GetTempPath());
-        var known = await KnownImages.ReadAsync(request.AppendTo, artifacts, cancellationToken);
         var forecast = await Task.Factory.StartNew(
             () => BoundaryForecast.Apply(request, limits, cancellationToken),
             cancellationToken,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default
         );
-        using var run = new ImportRun(
-            request with
+        var planned = request with { Splits = forecast };
+        using var directory = new ImportDirectory(limits.TemporaryDirectory ?? Path.GetTempPath());
+        var (result, counts) =
+            await new PartImporter(sink, artifacts, options).TryImportAsync(
+                planned,
+                progress,
+                cancellationToken
+            ) ?? await ReadAsync(planned, directory.Path, progress, cancellationToken);
+        if (result.Shards.Count > 0)
+            result = result with
             {
-                Splits = forecast,
-            },
-            limits,
-            directory.Path,
-            known,
-            progress
-        );
-        var result = await ImportAsync(run, request, cancellationToken);
+                Reading =
+                [
+                    .. result.Reading,
+                    .. ImageNames.FindPathColumns(result.Schema, result.Statistics),
+                    .. Spellings.Notes(result.Schema, result.Statistics),
+                    .. KeyWarnings.Of(request.Splits, result.Statistics),
+                ],
+            };
         if (SplitColumns.DescribeChange(request.Splits, request.AppendTo) is { } warning)
             result = result with { Reading = [.. result.Reading, warning] };
-        if (result.Shards.Count > 0 && run.Hashes?.Counts is { } counts)
+        if (result.Shards.Count > 0 && counts is not null)
         {
             using var spreader = new RepeatSpreader(
                 artifacts,
-                StoreAsync,
+                _files.StoreAsync,
                 directory.Path,
                 cancellationToken
             );
@@ -83,7 +88,12 @@ internal sealed class DatasetImporter(
                 {
                     Shards = spread,
                     Splits = result.Splits with { SpreadsRepeats = true },
-                    Statistics = run.Recount(added),
+                    Statistics = ImportRun.AddToParent(
+                        request.AppendTo,
+                        result.Schema,
+                        added.ToStatistics(),
+                        limits.StatisticsLimits
+                    ),
                 };
         }
         if (result.Shards.Count == 0 || !SplitColumns.DecideSplits(result.Splits))
@@ -106,124 +116,16 @@ internal sealed class DatasetImporter(
         };
     }
 
-    private async Task<DatasetImportResult> ImportAsync(
-        ImportRun run,
+    private async Task<(DatasetImportResult, CountedRows?)> ReadAsync(
         DatasetImportRequest request,
+        string directory,
+        IProgress<DatasetImportProgress>? progress,
         CancellationToken cancellationToken
     )
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var reading = Task.Factory.StartNew(
-            () => run.Execute(stop.Token),
-            CancellationToken.None,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
-        try
-        {
-            var (shards, packs) = await StoreAsync(run, request.AppendTo, cancellationToken);
-            var (schema, statistics, source) = await reading;
-            var imageNotes = request.PersonalData.ProtectsAny
-                ? run.ImageNotes.Select(PersonalText.Redact)
-                : run.ImageNotes;
-            if (shards.Count == 0)
-                return new(schema, [], request.Splits, [], Source: "")
-                {
-                    Reading = [.. source.Reading, .. imageNotes],
-                };
-
-            var units = source.Units;
-            return new DatasetImportResult(
-                schema,
-                shards.ConvertAll(shard => shard with { Units = units }),
-                run.Hashes?.Policy ?? request.Splits,
-                statistics,
-                string.Join(", ", request.Files.Select(f => f.Name))
-            )
-            {
-                Reading =
-                [
-                    .. source.Reading,
-                    .. imageNotes,
-                    .. ImageNames.FindPathColumns(schema, statistics),
-                    .. Spellings.Notes(schema, statistics),
-                    .. KeyWarnings.Of(request.Splits, statistics),
-                ],
-                ImagePacks = DatasetSchemas.HasImageFiles(schema) ? packs : null,
-                Form = source.Form,
-                Layout = source.Layout,
-                PersonalData =
-                [
-                    .. source.Columns.UnionBy(request.AppendTo?.PersonalData ?? [], c => c.Column),
-                ],
-            };
-        }
-        finally
-        {
-            // Wait for the thread regardless of its outcome: it owns files in the folder that is deleted next.
-            await stop.CancelAsync();
-            await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
-
-    private async Task<(List<DatasetShard>, List<ImagePack>)> StoreAsync(
-        ImportRun run,
-        DatasetManifest? parent,
-        CancellationToken cancellationToken
-    )
-    {
-        List<DatasetShard> shards = [];
-        List<ImagePack> packs = [.. parent?.ImagePacks ?? []];
-        await foreach (var output in run.Outputs.ReadAllAsync(cancellationToken))
-        {
-            if (output is ImportOutput.Shard(var path, var rows) closed)
-            {
-                var (id, bytes) = await StoreAsync(path, cancellationToken);
-                shards.Add(
-                    new DatasetShard
-                    {
-                        Artifact = id,
-                        Rows = rows,
-                        Bytes = bytes,
-                        SinceVersion = (parent?.Id.Version ?? 0) + 1,
-                        Runs = closed.Runs,
-                    }
-                );
-            }
-            else if (output is ImportOutput.Pack(var files))
-            {
-                var (content, bytes) = await StoreAsync(files.ContentPath, cancellationToken);
-                var (index, _) = await StoreAsync(files.IndexPath, cancellationToken);
-                packs.Add(
-                    new ImagePack
-                    {
-                        Content = content,
-                        Index = index,
-                        Bytes = bytes,
-                    }
-                );
-            }
-            else
-                shards.Clear();
-            run.OnShardStored();
-        }
-        return (shards, packs);
-    }
-
-    private async Task<(ArtifactId Id, long Bytes)> StoreAsync(
-        string path,
-        CancellationToken cancellationToken
-    )
-    {
-        await using var file = new FileStream(
-            path,
-            FileMode.Open,
-            FileAccess.Read,
-            FileShare.None,
-            1,
-            FileOptions.Asynchronous | FileOptions.SequentialScan | FileOptions.DeleteOnClose
-        );
-        return await sink.StoreAsync(file, cancellationToken);
+        var known = await KnownImages.ReadAsync(request.AppendTo, artifacts, cancellationToken);
+        using var run = new ImportRun(request, options.Value, directory, known, progress);
+        return (await _files.ImportAsync(run, request, cancellationToken), run.Hashes?.Counts);
     }
 
     private static void Check(DatasetImportRequest request, DataOptions limits)

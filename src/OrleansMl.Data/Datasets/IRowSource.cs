@@ -28,6 +28,9 @@ internal interface IRowSource : IDisposable
     /// <summary>The value of <see cref="DatasetShard.Units"/> for these rows.</summary>
     IReadOnlyDictionary<string, string>? Units => null;
 
+    /// <summary>The decisions that affect values but that the schema does not show; null if the files cannot be read in parts.</summary>
+    string? Decisions => null;
+
     /// <summary>Streams all rows once, in bounded batches.</summary>
     /// <exception cref="Contracts.InvalidInputException">The source is malformed.</exception>
     IEnumerable<SourceBatch> ReadBatches(CancellationToken cancellationToken);

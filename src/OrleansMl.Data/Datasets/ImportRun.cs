@@ -7,6 +7,7 @@ using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Data.Datasets.Images;
 using OrleansMl.Data.Datasets.Lakes;
+using OrleansMl.Data.Datasets.Parts;
 using OrleansMl.Data.Datasets.Splitting;
 using OrleansMl.Data.Datasets.Tables;
 using static System.FormattableString;
@@ -28,7 +29,7 @@ internal sealed class ImportRun : IDisposable
     private readonly SemaphoreSlim _inFlight;
     private readonly SourceRuns _runs;
     private ShardWriter? _writer;
-    private IReadOnlyList<DatasetColumn> _schema = [];
+
     private int _count;
     private long _rows;
 
@@ -58,9 +59,19 @@ internal sealed class ImportRun : IDisposable
     /// <summary>Null unless the rows are split by hash; complete when <see cref="Execute"/> has returned.</summary>
     public SplitHashes? Hashes { get; private set; }
 
-    /// <summary>Returns the whole version's statistics after the added rows were split again.</summary>
-    public IReadOnlyList<SplitStatistics> Recount(DatasetStatistics added) =>
-        Result(_schema, added, _request.AppendTo).Statistics;
+    /// <summary>Makes this the run of a part, and receives the hashes of its rows.</summary>
+    public BinaryWriter? HashLog { get; init; }
+
+    /// <inheritdoc cref="IRowSource.Decisions"/>
+    public string? Decisions { get; private set; }
+
+    /// <summary>Returns the statistics of a version that has some added rows.</summary>
+    public static IReadOnlyList<SplitStatistics> AddToParent(
+        DatasetManifest? parent,
+        IReadOnlyList<DatasetColumn> schema,
+        IReadOnlyList<SplitStatistics> added,
+        StatisticsLimits limits
+    ) => parent is null ? added : DatasetStatistics.Combine(Inherit(parent, schema), added, limits);
 
     /// <summary>Signals that a shard was stored and its file deleted, allowing the next one through.</summary>
     public void OnShardStored() => _inFlight.Release();
@@ -122,6 +133,7 @@ internal sealed class ImportRun : IDisposable
         _writer = null;
         _rows = 0;
         _runs.Take();
+        HashLog?.BaseStream.SetLength(0);
         Send(new ImportOutput.Restart(), cancellationToken);
     }
 
@@ -164,15 +176,26 @@ internal sealed class ImportRun : IDisposable
             )
             .ToArray();
         CheckColumns(kept);
+        Decisions = source.Decisions;
+        if (HashLog is not null && (Decisions is null || !PartPlan.Allows(kept)))
+            throw new NotDivisibleException("These rows depend on the other files.");
+
         var parent = _request.AppendTo;
         var schema = parent is null ? kept : AppendSchema(parent, kept);
         var ordinals = schema
             .Select(c => source.Schema.TakeWhile(s => s.Name != c.Name).Count())
             .ToArray();
-        var splitter = new RowSplitter(_request, source.Schema, schema, source.ProvidesTestSplit);
+        var splitter = new RowSplitter(
+            _request,
+            source.Schema,
+            schema,
+            source.ProvidesTestSplit,
+            HashLog
+        );
         Hashes = splitter.Hashes;
         var duplicates = new DuplicateImages(schema, splits, _known);
-        var statistics = new DatasetStatistics(schema, _options.StatisticsLimits);
+        var limits = _options.StatisticsLimits;
+        var statistics = new DatasetStatistics(schema, HashLog is null ? limits : limits.ForPart());
         var masks = new MaskInventory(schema);
         images.Masks = masks;
 
@@ -208,8 +231,7 @@ internal sealed class ImportRun : IDisposable
             throw new InvalidInputException(
                 $"Dataset '{_request.Name}': expected at least one row, got none in {string.Join(", ", _request.Files.Select(f => f.Name))}."
             );
-        _schema = [.. schema.Select(masks.Describe)];
-        return Result(_schema, statistics, parent);
+        return Result([.. schema.Select(masks.Describe)], statistics, parent);
     }
 
     private (IReadOnlyList<DatasetColumn> Schema, IReadOnlyList<SplitStatistics> Statistics) Result(
@@ -230,18 +252,10 @@ internal sealed class ImportRun : IDisposable
             )
             .ToArray();
         var added = statistics.ToStatistics();
-        List<SplitStatistics> earlier =
-        [
-            .. parent?.Statistics.Select(s =>
-                WithTensors(Widened(s, schema), parent.Schema, schema)
-            )
-                ?? [],
-        ];
+        var earlier = Inherit(parent, schema);
         return (
             [.. nullable.Select(Measure)],
-            parent is null
-                ? added
-                : DatasetStatistics.Combine(earlier, added, _options.StatisticsLimits)
+            AddToParent(parent, schema, added, _options.StatisticsLimits)
         );
 
         DatasetColumn Measure(DatasetColumn column, int i) =>
@@ -256,6 +270,17 @@ internal sealed class ImportRun : IDisposable
                     parent?.Schema[i]
                 );
     }
+
+    private static List<SplitStatistics> Inherit(
+        DatasetManifest? parent,
+        IReadOnlyList<DatasetColumn> schema
+    ) =>
+        [
+            .. parent?.Statistics.Select(s =>
+                WithTensors(Widened(s, schema), parent.Schema, schema)
+            )
+                ?? [],
+        ];
 
     private static SplitStatistics WithTensors(
         SplitStatistics split,

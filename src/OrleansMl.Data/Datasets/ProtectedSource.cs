@@ -60,6 +60,8 @@ internal sealed class ProtectedSource : IRowSource
 
     public IReadOnlyDictionary<string, string>? Units => _source.Units;
 
+    public string? Decisions => _source.Decisions;
+
     /// <summary>The columns that <see cref="Screen"/> flagged before this import, with their kinds.</summary>
     public IReadOnlyList<PersonalColumn> Screened { get; init; } = [];
 

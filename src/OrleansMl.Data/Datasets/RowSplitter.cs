@@ -21,7 +21,8 @@ internal sealed class RowSplitter
         DatasetImportRequest request,
         IReadOnlyList<DatasetColumn> sourceSchema,
         IReadOnlyList<DatasetColumn> schema,
-        bool testGiven
+        bool testGiven,
+        BinaryWriter? hashLog = null
     )
     {
         SplitColumns.Check(request.Splits, schema);
@@ -47,7 +48,7 @@ internal sealed class RowSplitter
             request.AppendTo?.Statistics
         );
         if (_policy.Kind == SplitKind.Hash && _policy.StratifyBy is null)
-            Hashes = new SplitHashes(request, sourceSchema, schema);
+            Hashes = new SplitHashes(request, sourceSchema, schema) { Log = hashLog };
         if ((_policy.Column ?? _policy.StratifyBy) is not { } name)
             return;
         _column = sourceSchema.TakeWhile(c => c.Name != name).Count();

@@ -4,7 +4,9 @@ using OrleansMl.Data;
 using OrleansMl.Gateway;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Datasets.Parts;
 using OrleansMl.Services.Work;
+using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Hosting.Datasets;
 
@@ -19,6 +21,8 @@ internal static class DatasetServiceCollectionExtensions
         services.AddOrleansMlData(options =>
             configuration.Fill(ConfigurationSections.Data, options)
         );
+        services.AddSingleton<ImportParts>();
+        services.AddShardWork<PartShards>(PartShards.Name);
         services.AddWork<ImportWork>(
             ImportWork.Kind,
             options =>

@@ -13,6 +13,7 @@ using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Datasets.Parts;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Validation;
@@ -33,6 +34,8 @@ internal sealed class ImportStages(
 )
 {
     private static readonly TimeSpan ReportPeriod = TimeSpan.FromMilliseconds(250);
+
+    public ImportParts? Parts { get; init; }
 
     public async Task<ErasedValues?> FindErasedAsync(ImportSpec import, CancellationToken stop) =>
         suppression is null ? null : await suppression.FindAsync(import.Dataset, stop);

@@ -12,6 +12,7 @@ using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Datasets.Parts;
 using OrleansMl.Services.Datasets.Sources;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;
@@ -20,7 +21,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Datasets;
 
-/// <summary>Imports files into a committed dataset version. Retries restart from the first row; identical files produce the same version.</summary>
+/// <summary>Imports files into a committed dataset version. Retries repeat only unfinished parts; identical files produce the same version.</summary>
 public sealed class ImportWork(
     IGrainFactory grains,
     IDatasetImporter importer,
@@ -35,7 +36,8 @@ public sealed class ImportWork(
     ImportSuppression? suppression = null,
     SourceImport? sources = null,
     IClusterUpgrade? upgrade = null,
-    IShardMerger? merger = null
+    IShardMerger? merger = null,
+    ImportParts? parts = null
 ) : IWork<ImportSpec, ImportedDataset>
 {
     public const string Kind = "import";
@@ -52,7 +54,10 @@ public sealed class ImportWork(
         upgrade,
         merger,
         time
-    );
+    )
+    {
+        Parts = parts,
+    };
 
     public static WorkTraits Traits =>
         new()
@@ -146,10 +151,14 @@ public sealed class ImportWork(
         try
         {
             List<DatasetSourceFile> files = [];
+            Dictionary<string, ArtifactId> uploads = [];
             foreach (var file in import.Files)
             {
-                if (file.Artifact is not null)
+                if (file.Artifact is { } upload)
+                {
                     leases.Add(await AcquireAsync(file, stop));
+                    uploads[leases[^1].Path] = upload;
+                }
                 files.Add(
                     new DatasetSourceFile(file.Name, file.Path ?? leases[^1].Path)
                     {
@@ -170,7 +179,10 @@ public sealed class ImportWork(
                     ],
                 };
             result = await _stages.ReadAsync(
-                ImportRequests.Create(import, files, parent, personalData, erased, repeats),
+                ImportRequests.Create(import, files, parent, personalData, erased, repeats) with
+                {
+                    Parts = parts?.For(work.Id, erased, uploads),
+                },
                 work,
                 stop
             );

@@ -24,6 +24,8 @@ internal sealed class FolderSource(IRowSource table, IReadOnlyList<DatasetSource
 
     public IReadOnlyDictionary<string, string>? Units => table.Units;
 
+    public string? Decisions => table.Decisions;
+
     public static IRowSource Wrap(IRowSource table, IReadOnlyList<DatasetSourceFile> files) =>
         files.Any(file => file is { Delta: not null } or { Source: not null })
             ? new FolderSource(table, files)

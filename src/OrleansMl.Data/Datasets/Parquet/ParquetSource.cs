@@ -58,6 +58,8 @@ internal sealed class ParquetSource : IRowSource
     /// <summary>Receives the embedded images, except those of dropped columns.</summary>
     public ImageCollector? Images { get; init; }
 
+    public string Decisions => "";
+
     private bool IsWhole { get; }
 
     public IEnumerable<SourceBatch> ReadBatches(CancellationToken cancellationToken)

@@ -39,6 +39,8 @@ internal sealed class PartitionedSource(
 
     public IReadOnlyDictionary<string, string>? Units => table.Units;
 
+    public string? Decisions => table.Decisions;
+
     public static IRowSource Open(
         DatasetImportRequest request,
         DataOptions options,

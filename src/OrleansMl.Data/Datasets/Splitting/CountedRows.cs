@@ -31,6 +31,8 @@ internal sealed class CountedRows(IReadOnlyList<DatasetColumn> schema, int[] ord
         }
     }
 
+    public IReadOnlyList<int> Ordinals => ordinals;
+
     public bool IgnoresIds => ordinals.Length < schema.Count;
 
     /// <summary>Returns a counter that ignores the columns of unique integers or words in a batch; null if there are none, or no others.</summary>

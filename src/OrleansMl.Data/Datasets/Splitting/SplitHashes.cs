@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Datasets.Splitting.Repeats;
+using OrleansMl.Data.Datasets.Parts;
 
 namespace OrleansMl.Data.Datasets.Splitting;
 
@@ -41,6 +42,12 @@ internal sealed class SplitHashes
             _handling = RepeatHandling.Spread;
     }
 
+    /// <summary>For a part of an import, receives the hashes that would be counted.</summary>
+    public BinaryWriter? Log { get; init; }
+
+    /// <inheritdoc cref="Core.Datasets.Parts.ImportedPart.ColumnsWithoutIds"/>
+    public IReadOnlyList<int>? ColumnsWithoutIds => _withoutIds?.Ordinals;
+
     /// <summary>The policy that describes the rows so far.</summary>
     public SplitPolicy Policy =>
         _handling is RepeatHandling.Spread && _rows.Counts is { IsExact: false, HasRepeats: true }
@@ -71,16 +78,29 @@ internal sealed class SplitHashes
             return hash;
 
         if (_handling is RepeatHandling.Spread)
-            return OccurrenceHashes.Of(hash, _parentVersion, _rows.Counts.Add(hash));
+            return Log is null
+                ? OccurrenceHashes.Of(hash, _parentVersion, _rows.Counts.Add(hash))
+                : throw new NotDivisibleException(
+                    "The split of a row without a key depends on the earlier rows."
+                );
 
         // An append cannot follow existing rows that were split by their IDs.
         if (!_hasRows && _parentVersion == 0)
             _withoutIds = CountedRows.WithoutIds(_schema, columns, batch.Rows);
         _hasRows = true;
 
-        _withoutIds?.AddLater(_withoutIds.Hash(columns, row));
-        _rows.AddLater(hash);
+        Count(_rows, hash);
+        if (_withoutIds is not null)
+            Count(_withoutIds, _withoutIds.Hash(columns, row));
         return key ?? hash;
+    }
+
+    private void Count(CountedRows rows, ulong hash)
+    {
+        if (Log is null)
+            rows.AddLater(hash);
+        else
+            Log.Write(hash);
     }
 
     private static string? ChooseKey(DatasetImportRequest request, List<string> columns)

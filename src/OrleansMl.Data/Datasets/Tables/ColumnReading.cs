@@ -68,4 +68,15 @@ internal sealed record ColumnReading
 
     /// <summary>An optional note shown after the column's name and kind.</summary>
     public string? Note { get; init; }
+
+    /// <summary>Returns a text that is equal for readings of one kind that convert every cell alike.</summary>
+    public string DescribeConversion() =>
+        Kind switch
+        {
+            _ when IsLeftOut => "skipped",
+            ColumnKind.Text => $"{IsExact}/{KeepsSpaces}",
+            ColumnKind.Number or ColumnKind.Integer => $"{Mark}",
+            ColumnKind.Date => $"{IsDayFirst}/{Periods}",
+            _ => "",
+        };
 }

@@ -69,6 +69,8 @@ internal sealed class TextSource : IRowSource
             )),
         ];
         _reading = new TableImportSummary(_table, readings, _cells);
+        Decisions =
+            $"{_table.QuotesMarkStrings} {string.Join(' ', readings.Select(reading => reading.DescribeConversion()))}";
         Schema =
         [
             .. _kept.Select(c => new DatasetColumn
@@ -103,6 +105,8 @@ internal sealed class TextSource : IRowSource
         [.. _reading.ToSentences(), .. FindUnitWarnings().Take(MaxUnitWarnings)];
 
     public TableOptions? Layout { get; }
+
+    public string Decisions { get; }
 
     public IReadOnlyDictionary<string, string>? Units
     {

@@ -133,6 +133,7 @@ public sealed class SourceImport(
             ) with
             {
                 Rows = content.Rows,
+                Parts = stages.Parts?.For(work.Id, erased),
                 AllowsEmpty = true,
             };
             if (

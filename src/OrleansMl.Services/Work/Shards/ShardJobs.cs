@@ -77,6 +77,21 @@ public sealed class ShardJobs(
         where TResult : class, IShardResult =>
         RunAsync(new OpenWork<TJob, TShard, TResult>(kind, worker), job, cancellationToken);
 
+    /// <summary>Returns whether other silos would take shards of a job of this size.</summary>
+    public async Task<bool> WouldShareAsync(
+        string role,
+        long rows,
+        CancellationToken cancellationToken
+    ) => ListHelpers(role, rows).Count > 0 && !await IsUpgradingAsync(cancellationToken);
+
+    private IReadOnlyList<string> ListHelpers(string role, long rows) =>
+        rows < options.Value.MinSharedRows
+            ? []
+            : services.GetRequiredService<SharedQueues>().ListHelpers(role);
+
+    private async Task<bool> IsUpgradingAsync(CancellationToken cancellationToken) =>
+        upgrade is not null && await upgrade.IsOpenAsync(cancellationToken);
+
     // An erasure on a silo of the previous release would miss the cache, and a task's only shard is never resumed.
     private async Task<string?> ChooseCacheAsync<TJob, TShard>(
         string kind,
@@ -84,7 +99,7 @@ public sealed class ShardJobs(
         CancellationToken cancellationToken
     ) =>
         job is { Holder: null } and ({ Shards.Count: <= 1 } or { TaskId: null })
-        || (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
+        || await IsUpgradingAsync(cancellationToken)
             ? null
             : ShardCache.PrefixOf(job.Holder ?? $"{job.TaskType}/{job.TaskId}", kind);
 
@@ -98,18 +113,12 @@ public sealed class ShardJobs(
     )
     {
         var rows = missing.Sum(index => job.Shards[index].Size) / job.SizePerRow;
-        if (
-            job.Role is null
-            || job.TaskId is null
-            || missing.Count < 2
-            || rows < options.Value.MinSharedRows
-        )
+        if (job.Role is null || job.TaskId is null || missing.Count < 2)
+            return;
+        if (ListHelpers(job.Role, rows) is not { Count: > 0 } helpers)
             return;
 
         var queues = services.GetRequiredService<SharedQueues>();
-        if (queues.ListHelpers(job.Role) is not { Count: > 0 } helpers)
-            return;
-
         var shared = new SharedJob(kind, ToJson(job.Job), prefix, job.MaxConcurrency);
 
         // Not awaited, because cancelling the helper of a dead silo takes as long as noticing its death.
