@@ -107,7 +107,7 @@ public sealed class DatasetsClient : IDatasetsClient
         ).Manifest;
     }
 
-    /// <summary>Appends the rows that a source has gained since the last sync. Only the first sync needs a request.</summary>
+    /// <summary>Appends the rows that a source has gained since the last sync, and removes those that a bucket has lost. Only the first sync needs a request.</summary>
     /// <exception cref="OrleansMlException">As for <see cref="ImportSourceAsync"/>, or the source differs from that of the last sync (<c>conflict</c>).</exception>
     public Task<DatasetSyncResult> SyncAsync(
         string name,

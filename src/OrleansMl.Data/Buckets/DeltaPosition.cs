@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Connections.Buckets;
 using OrleansMl.Core.Datasets.Lakes;
 using OrleansMl.Data.Datasets.Lakes.Delta;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Buckets;
 
@@ -35,7 +36,9 @@ internal sealed record DeltaPosition(string Id, long Version, IReadOnlyList<Delt
                 : $"changed its type from {field.Type} to {current.Type}";
             if (change is not null)
                 throw new InvalidInputException(
-                    $"Column '{field.Name}' of the Delta Lake table '{table}' {change} after version {Version}. To change the dataset's columns, run a full sync (--full)."
+                    Invariant(
+                        $"Column '{field.Name}' of the Delta Lake table '{table}' {change} after version {Version}. To change the dataset's columns, run a full sync (--full)."
+                    )
                 );
         }
     }

@@ -21,7 +21,7 @@ public sealed class UpgradePromotionTests
     [Fact]
     public async Task Retrainings_are_judged_during_an_upgrade_and_by_one_promote_task_after_it()
     {
-        var upgrade = new Upgrade();
+        var upgrade = new OpenUpgrade();
         var builder = new InProcessTestClusterBuilder(1).AddOrleansMl();
         builder.ConfigureSilo((_, silo) => silo.Services.AddSingleton<IClusterUpgrade>(upgrade));
         await using var cluster = builder.Build();
@@ -77,18 +77,4 @@ public sealed class UpgradePromotionTests
     }
 
     private sealed record Row(int Km, bool Late);
-
-    private sealed class Upgrade : IClusterUpgrade
-    {
-        private volatile bool _isFinished;
-
-        public Task<bool> IsOpenAsync(CancellationToken cancellationToken) =>
-            Task.FromResult(!_isFinished);
-
-        public Task FinishAsync(CancellationToken cancellationToken)
-        {
-            _isFinished = true;
-            return Task.CompletedTask;
-        }
-    }
 }

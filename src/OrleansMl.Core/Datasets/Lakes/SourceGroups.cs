@@ -31,7 +31,7 @@ public sealed class SourceGroups
     }
 
     /// <summary>Returns the name of each joined source's group.</summary>
-    public Dictionary<string, string> ToNames() =>
+    public IReadOnlyDictionary<string, string> ToNames() =>
         _groups
             .Values.Distinct()
             .Where(group => group.Count > 1)

@@ -8,6 +8,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Data.Datasets.Images;
 using OrleansMl.Data.Datasets.Lakes.Delta;
 using OrleansMl.Data.Datasets.Partitions;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Lakes;
 
@@ -79,7 +80,9 @@ internal sealed class TableFolders(DataOptions limits) : IDisposable
             ? result
             : result with
             {
-                Source = _tableVersion is { } version ? $"{source}, version {version}" : source,
+                Source = _tableVersion is { } version
+                    ? Invariant($"{source}, version {version}")
+                    : source,
                 TableVersion = _tableVersion,
                 Reading =
                 [

@@ -12,6 +12,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
+using static System.FormattableString;
 
 namespace OrleansMl.Services.Datasets.Sources;
 
@@ -182,7 +183,7 @@ public sealed class SourceImport(
             {
                 Source = tableVersion is null
                     ? plan.Description
-                    : $"{plan.Description}, version {tableVersion}",
+                    : Invariant($"{plan.Description}, version {tableVersion}"),
                 TableVersion = tableVersion,
                 ParentShards = result.ParentShards ?? (isRevised ? parent!.Shards : null),
                 Reading = notes,

@@ -79,7 +79,7 @@ public sealed class SyncRevisions(
             Files = [.. match.Rest.Files.Select(file => file with { Source = GroupOf(file) })],
             AppendTo = await DescribeAsync(parent, revised, match, cancellationToken),
         };
-        return (append, [.. Describe(removed, ownRows - removed, excluded, added, changes)]);
+        return (append, [.. Describe(removed, ownRows - removed, excluded, added, content)]);
 
         string GroupOf(DatasetSourceFile file) =>
             groups.GetValueOrDefault(file.Source!, file.Source!);
@@ -140,7 +140,7 @@ public sealed class SyncRevisions(
         return pieces;
     }
 
-    private static Dictionary<string, string> JoinInterleaved(
+    private static IReadOnlyDictionary<string, string> JoinInterleaved(
         IEnumerable<Targets> runs,
         IReadOnlyList<DatasetSourceFile> files
     )
@@ -160,14 +160,16 @@ public sealed class SyncRevisions(
         long moved,
         long excluded,
         List<DatasetColumn> added,
-        SourceChanges changes
+        ISourceContent content
     )
     {
+        // A table's log deletes rows on purpose, whereas plain objects may only have expired.
+        var level = content.TableVersion is null ? "warning: " : "";
         if (removed > 0)
-            yield return $"removed {Plurals.Count(removed, "row")} that the source has deleted or changed";
+            yield return $"{level}removed {Plurals.Count(removed, "row")} that the source has deleted or changed";
         if (moved > 0)
             yield return $"kept {Plurals.Count(moved, "row")} that the files which were read again still have";
-        if (changes.Renamed.Count > 0)
+        if (content.Changes!.Renamed.Count > 0)
             yield return "followed a compaction without reading its files";
         if (excluded > 0)
             yield return $"warning: skipped {Plurals.Count(excluded, "row")} that a blocked version has read before";

@@ -100,6 +100,8 @@ class DatasetCalls(TaskCalls):
     ) -> SyncResult:
         """Appends the rows that a source has gained. The dataset remembers the source and options of its last sync.
 
+        A sync of a bucket also removes the rows that its objects or its Delta Lake table no longer have.
+
         `full` reads everything and replaces the rows, which is required to change the source. The other options are
         those of `import_dataset`. Rows that changed or arrived too late cause a `DataWarning`.
         """

@@ -65,7 +65,8 @@ internal sealed record DeletionVector(
     /// <exception cref="InvalidInputException">The vector is damaged, or does not fit the file.</exception>
     public RowSet Read(DatasetSourceFile data, Func<string, string> localPathOf)
     {
-        var fileRows = CountRows(data);
+        // The bitmap takes memory by its last row, and a damaged footer can declare any number of rows.
+        var fileRows = Math.Min(CountRows(data), int.MaxValue);
         try
         {
             var bitmap = Path is null ? DecodeZ85(Text) : ReadFile(localPathOf(Path));

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Connections.Buckets;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Lakes.Delta;
 
@@ -49,7 +50,7 @@ internal sealed partial class DeltaLogFiles
             throw Incomplete("any commit");
         Commits =
             FindCommitsAfter(checkpointed)
-            ?? throw Incomplete($"the commit of version {FindGap(checkpointed)}");
+            ?? throw Incomplete(Invariant($"the commit of version {FindGap(checkpointed)}"));
     }
 
     public long Version { get; }

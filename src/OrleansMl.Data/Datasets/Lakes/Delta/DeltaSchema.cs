@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets.Lakes;
+using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Lakes.Delta;
 
@@ -28,7 +29,9 @@ internal sealed class DeltaSchema
     {
         var version = protocol.Require("minReaderVersion").GetInt32();
         if (version is < 1 or > MaxReaderVersion)
-            throw Unsupported($"reader version {version}; versions 1 to {MaxReaderVersion} are");
+            throw Unsupported(
+                Invariant($"reader version {version}; versions 1 to {MaxReaderVersion} are")
+            );
         if (protocol.FindTexts("readerFeatures").Except(ReaderFeatures).ToList() is [_, ..] unknown)
             throw Unsupported(
                 $"the reader feature {string.Join(" and ", unknown.Select(name => $"'{name}'"))}; only {string.Join(", ", ReaderFeatures)} are"
