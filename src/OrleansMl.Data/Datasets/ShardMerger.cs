@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Operations;
 using OrleansMl.Data.Datasets.Splitting;
 
 namespace OrleansMl.Data.Datasets;
@@ -12,7 +13,8 @@ namespace OrleansMl.Data.Datasets;
 internal sealed class ShardMerger(
     IShardSink sink,
     ILocalArtifacts local,
-    IOptions<DataOptions> options
+    IOptions<DataOptions> options,
+    IClusterUpgrade? upgrade = null
 ) : IShardMerger
 {
     public async Task<IReadOnlyList<DatasetShard>?> MergeAsync(
@@ -23,6 +25,10 @@ internal sealed class ShardMerger(
         var limits = options.Value;
         var groups = MergePlan.Create(version, limits.MaxRowsPerShard, limits.MaxBytesPerShard);
         if (groups.Count == version.Shards.Count)
+            return null;
+
+        // The previous release would take all rows of a merged shard for those of one version.
+        if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
             return null;
 
         using var directory = new ImportDirectory(limits.TemporaryDirectory ?? Path.GetTempPath());

@@ -5,7 +5,6 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Datasets.Splitting.Repeats;
@@ -210,12 +209,6 @@ internal sealed class ImportStages(
     )
     {
         if (merger is null || parent is null || verdict is { IsBlocked: true })
-            return null;
-        // Continuous training moves whole shards between its datasets.
-        if (parent.Schema.Any(column => column.Name == OutcomeSource.RowColumn))
-            return null;
-        // The previous release would take all rows of a merged shard for those of one version.
-        if (upgrade is not null && await upgrade.IsOpenAsync(stop))
             return null;
 
         var inherited = parent with

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
@@ -101,7 +102,12 @@ internal sealed class FirstRows(
         [
             .. first
                 .Concat(outcomes)
-                .Select(part => part with { Shard = part.Shard with { SinceVersion = 0 } }),
+                .Select(part =>
+                    part with
+                    {
+                        Shard = part.Shard.WithRuns(run => run with { SinceVersion = 0 }),
+                    }
+                ),
         ];
         var copy = (
             await datasets.RewriteAsync(

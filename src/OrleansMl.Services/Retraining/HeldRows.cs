@@ -139,16 +139,15 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
     {
         var rows = (await datasets.FindAsync(cycle.Dataset, version: null, cancellationToken))!;
         var held = await datasets.FindAsync(cycle.HeldDataset, version: null, cancellationToken);
-        var parts = ShardPart
-            .Of(rows)
-            .ToLookup(part =>
-                part.Shard.SinceVersion > after && part.Shard.SinceVersion <= through
-            );
-        if (!parts.Contains(true))
+        var (taken, kept) = ShardPart.Divide(
+            rows,
+            version => version > after && version <= through
+        );
+        if (taken.Count == 0)
             return (cycle, null);
 
         string? note = null;
-        if (await ReadMissingAsync(parts[true], held, cancellationToken) is [_, ..] batches)
+        if (await ReadMissingAsync(taken, held, cancellationToken) is [_, ..] batches)
             (cycle, note) = await AddAsync(
                 cycle,
                 held,
@@ -162,7 +161,7 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
             cycle.Model,
             rows,
             rows.Schema,
-            [.. parts[false]],
+            kept,
             cancellationToken
         );
         return (cycle, note);
@@ -180,13 +179,11 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
         // Corrections and erasures can leave an incident without rows.
         var newest = held?.Shards.Max(shard => shard.SinceVersion);
         var incident = cycle.State.Incidents.LastOrDefault(each => each.FirstVersion <= newest);
-        var parts = ShardPart
-            .Of(held)
-            .ToLookup(part => part.Shard.SinceVersion >= incident?.FirstVersion);
+        var (taken, kept) = ShardPart.Divide(held, version => version >= incident?.FirstVersion);
         var target = OutcomeColumns.Widen(rows.Schema, held);
         List<DatasetBatch> batches =
         [
-            .. (await ReadMissingAsync(parts[true], rows, cancellationToken))
+            .. (await ReadMissingAsync(taken, rows, cancellationToken))
                 .Select(batch => Select(batch, isLearnable: true))
                 .Where(batch => batch.Rows > 0)
                 .Select(batch => OutcomeBatches.Project(batch, held!.Schema, target)),
@@ -201,20 +198,25 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
                 cancellationToken
             );
 
-        var left = parts[true]
-            .Select(part => part with { Change = batch => Select(batch, isLearnable: false) });
-        var remaining = parts.Contains(true)
-            ? await datasets.RewriteAsync(
-                cycle.HeldDataset,
-                cycle.Model,
-                held,
-                held!.Schema,
-                [.. parts[false], .. left],
-                cancellationToken
-            )
-            : held;
-        var unlearnable = (remaining?.Rows ?? 0) - parts[false].Sum(part => part.Shard.Rows);
-        var accepted = parts[true].Sum(part => part.Shard.Rows) - unlearnable;
+        var left = taken.Select(part =>
+            part with
+            {
+                Change = batch => Select(batch, isLearnable: false),
+            }
+        );
+        var remaining =
+            taken.Count > 0
+                ? await datasets.RewriteAsync(
+                    cycle.HeldDataset,
+                    cycle.Model,
+                    held,
+                    held!.Schema,
+                    [.. kept, .. left],
+                    cancellationToken
+                )
+                : held;
+        var unlearnable = (remaining?.Rows ?? 0) - kept.Sum(part => part.Rows);
+        var accepted = taken.Sum(part => part.Rows) - unlearnable;
         cycle = await cycles.ChangeAsync(
             cycle,
             state =>
@@ -314,9 +316,10 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
         )> read = [];
         foreach (var part in parts)
             read.AddRange(
-                (await datasets.ReadAsync(part.Shard, part.Schema, cancellationToken)).Select(
-                    batch => (batch, part.Schema, OutcomeColumns.Identify(batch, part.Schema))
-                )
+                part.Select(await datasets.ReadAsync(part.Shard, part.Schema, cancellationToken))
+                    .Select(cut =>
+                        (cut.Batch, part.Schema, OutcomeColumns.Identify(cut.Batch, part.Schema))
+                    )
             );
 
         var moved = await datasets.LocateAsync(

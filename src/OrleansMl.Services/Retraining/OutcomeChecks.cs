@@ -1,6 +1,8 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Services.Scoring;
@@ -13,7 +15,7 @@ internal sealed class OutcomeChecks(OutcomeDatasets datasets)
     // The reference is the end of the first training's rows and the newest outcomes, so that its cost does not grow with the cycles.
     private const int FirstRows = 8_192;
     private const int RecentRows = 4_096;
-    private const int RecentShards = 24;
+    private const int RecentRuns = 24;
 
     // A change lasts once it covers this many cycles' outcomes, and at least so many rows.
     private const int LastingCycles = 3;
@@ -32,13 +34,10 @@ internal sealed class OutcomeChecks(OutcomeDatasets datasets)
         var plan = ProfileBuilder.Build(cycle.Champion.Version, rows, new WatchPolicy()).Sampling;
         List<DatasetColumn> columns = [.. plan?.Inputs.Select(input => input.Column) ?? []];
         List<DatasetBatch> history = [];
-        var byAge = rows.Shards.ToLookup(shard => shard.SinceVersion > cycle.State.SourceCopy);
-        foreach (
-            var (shard, skip) in TakeLast(byAge[false], FirstRows)
-                .Concat(TakeLast(byAge[true], RecentRows))
-                .Where(_ => plan is not null)
-        )
-            history.AddRange(await datasets.ReadAsync(shard, columns, cancellationToken, skip));
+        var ranges = TakeLast(rows, run => run.SinceVersion <= cycle.State.SourceCopy, FirstRows)
+            .Concat(TakeLast(rows, run => run.SinceVersion > cycle.State.SourceCopy, RecentRows));
+        foreach (var range in ranges.Where(_ => plan is not null))
+            history.AddRange(await datasets.ReadAsync(range, columns, cancellationToken));
 
         var added = batch with
         {
@@ -63,16 +62,29 @@ internal sealed class OutcomeChecks(OutcomeDatasets datasets)
         );
     }
 
-    private static Stack<(DatasetShard Shard, long Skip)> TakeLast(
-        IEnumerable<DatasetShard> shards,
-        long rows
+    private static Stack<ShardRange> TakeLast(
+        DatasetManifest dataset,
+        Func<RowRun, bool> includes,
+        long maxRows
     )
     {
-        Stack<(DatasetShard Shard, long Skip)> taken = [];
-        foreach (var shard in shards.Reverse().Take(RecentShards).TakeWhile(_ => rows > 0))
+        var left = Math.Min(
+            maxRows,
+            dataset.Shards.GetRuns().Where(includes).TakeLast(RecentRuns).Sum(run => run.Rows)
+        );
+        Stack<ShardRange> taken = [];
+        foreach (var range in dataset.Shards.GetRanges(includes).Reverse().TakeWhile(_ => left > 0))
         {
-            taken.Push((shard, Math.Max(0, shard.Rows - rows)));
-            rows -= shard.Rows;
+            var skipped = Math.Max(0, range.Rows - left);
+            taken.Push(
+                range with
+                {
+                    Skip = range.Skip + skipped,
+                    Rows = range.Rows - skipped,
+                    Position = range.Position + skipped,
+                }
+            );
+            left -= range.Rows;
         }
 
         return taken;

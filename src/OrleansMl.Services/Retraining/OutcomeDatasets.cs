@@ -1,7 +1,9 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Outcomes;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
@@ -12,7 +14,8 @@ namespace OrleansMl.Services.Retraining;
 internal sealed class OutcomeDatasets(
     IGrainFactory grains,
     ILocalArtifacts artifacts,
-    IDatasetShards shards
+    IDatasetShards shards,
+    IShardMerger merger
 )
 {
     private const int KeptVersions = 5;
@@ -24,16 +27,22 @@ internal sealed class OutcomeDatasets(
     ) => grains.GetGrain<IDatasetGrain>(name).GetVersionAsync(version, cancellationToken);
 
     /// <summary>Returns a shard's rows.</summary>
-    public async Task<List<DatasetBatch>> ReadAsync(
+    public Task<List<DatasetBatch>> ReadAsync(
         DatasetShard shard,
         IReadOnlyList<DatasetColumn> columns,
-        CancellationToken cancellationToken,
-        long skip = 0
+        CancellationToken cancellationToken
+    ) => ReadAsync(new ShardRange(0, shard, 0, shard.Rows, 0), columns, cancellationToken);
+
+    /// <summary>Returns some rows of a shard.</summary>
+    public async Task<List<DatasetBatch>> ReadAsync(
+        ShardRange range,
+        IReadOnlyList<DatasetColumn> columns,
+        CancellationToken cancellationToken
     )
     {
-        using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
+        using var file = await artifacts.AcquireAsync(range.Shard.Artifact, cancellationToken);
         return await ScoringCalls.OffPoolAsync(
-            () => shards.ReadRows(file.Path, columns, skip, shard.Rows - skip).ToList(),
+            () => shards.ReadRows(file.Path, columns, range.Skip, range.Rows).ToList(),
             cancellationToken
         );
     }
@@ -91,6 +100,9 @@ internal sealed class OutcomeDatasets(
         var commit = CreateCommit(model, parent) with
         {
             Schema = parent is null ? columns : DatasetSchemas.Append(parent, columns),
+            ParentShards = parent is null
+                ? null
+                : await merger.MergeAsync(parent, cancellationToken),
             NewShards = [await shards.StoreAsync(columns, batches, cancellationToken)],
             Statistics = parent is null
                 ? statistics.ToStatistics()
@@ -103,7 +115,7 @@ internal sealed class OutcomeDatasets(
         return await grains.GetGrain<IDatasetGrain>(name).CommitAsync(commit, cancellationToken);
     }
 
-    /// <summary>Commits a version of exactly these shards. Each keeps its version number, unless that is 0.</summary>
+    /// <summary>Commits a version of exactly these rows. Each keeps the number of the version that added it, unless that is 0.</summary>
     /// <returns>Null if no row is left, so that the dataset was deleted.</returns>
     public async Task<DatasetManifest?> RewriteAsync(
         string name,
@@ -129,23 +141,37 @@ internal sealed class OutcomeDatasets(
                 ],
                 cancellationToken
             );
-            var batches = await ScoringCalls.OffPoolAsync(
-                () => Count(statistics, Convert(part, read, schema)),
+            var converted = await ScoringCalls.OffPoolAsync(
+                () => Convert(part, read, schema),
                 cancellationToken
             );
-            if (part.Change is null && OutcomeColumns.AreSame(part.Schema, schema))
+            var batches = await ScoringCalls.OffPoolAsync(
+                () => Count(statistics, converted.ConvertAll(cut => cut.Batch)),
+                cancellationToken
+            );
+            if (
+                part.Change is null
+                && part.Rows == part.Shard.Rows
+                && OutcomeColumns.AreSame(part.Schema, schema)
+            )
                 written.Add(part.Shard);
             else if (batches.Count > 0)
-                written.Add(
-                    await shards.StoreAsync(
-                        WithMissing(schema, statistics),
-                        batches,
-                        cancellationToken
-                    ) with
-                    {
-                        SinceVersion = part.Shard.SinceVersion,
-                    }
+            {
+                var stored = await shards.StoreAsync(
+                    WithMissing(schema, statistics),
+                    batches,
+                    cancellationToken
                 );
+                written.Add(
+                    stored.WithRuns(
+                        converted.Select(cut => new RowRun
+                        {
+                            Rows = cut.Batch.Rows,
+                            SinceVersion = cut.Version,
+                        })
+                    )
+                );
+            }
         }
 
         var grain = grains.GetGrain<IDatasetGrain>(name);
@@ -174,7 +200,7 @@ internal sealed class OutcomeDatasets(
             await DatasetVersionPruner.DeleteAsync(grain, dataset, KeptVersions, cancellationToken);
     }
 
-    private static List<DatasetBatch> Convert(
+    private static List<(DatasetBatch Batch, int Version)> Convert(
         ShardPart part,
         List<DatasetBatch> read,
         IReadOnlyList<DatasetColumn> schema
@@ -184,11 +210,14 @@ internal sealed class OutcomeDatasets(
         [
             .. part.Schema.IntersectBy(schema.Select(column => column.Name), column => column.Name),
         ];
+        var change = part.Change ?? (batch => batch);
         return
         [
-            .. read.Select(batch => OutcomeBatches.Project(batch, shared, schema))
-                .Select(part.Change ?? (batch => batch))
-                .Where(batch => batch.Rows > 0),
+            .. part.Select(read)
+                .Select(cut =>
+                    (Batch: change(OutcomeBatches.Project(cut.Batch, shared, schema)), cut.Version)
+                )
+                .Where(cut => cut.Batch.Rows > 0),
         ];
     }
 

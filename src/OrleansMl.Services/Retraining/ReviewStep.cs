@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Training.Metrics;
@@ -117,8 +118,7 @@ internal sealed class ReviewStep(
             || !cycle.Snapshot.IsServable(previous)
             || cycle.State.Versions.All(each => each.Version != champion.Version)
             || await datasets.FindAsync(cycle.Dataset, version: null, stop) is not { } rows
-            || rows.Shards.Where(shard => shard.SinceVersion > cycle.LearnedThrough)
-                .Sum(shard => shard.Rows) < MinRows
+            || rows.AddedAfter(cycle.LearnedThrough).Sum(range => range.Rows) < MinRows
         )
             return null;
 

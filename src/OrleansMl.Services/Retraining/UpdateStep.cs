@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Training;
@@ -137,15 +138,14 @@ internal sealed class UpdateStep(
         if (!needsRepair && rows.Shards.All(shard => shard.SinceVersion <= learned))
             return $"There were no new rows to learn, so {cycle.Champion.Version.Id} stays.";
 
-        var added = rows
-            .Shards.Where(shard => shard.SinceVersion > cycle.LearnedThrough)
-            .Sum(shard => shard.Rows);
+        var added = rows.AddedAfter(cycle.LearnedThrough).Sum(range => range.Rows);
         var previous = rows
-            .Shards.Where(shard =>
-                shard.SinceVersion == cycle.LearnedThrough
-                && shard.SinceVersion > cycle.State.SourceCopy
+            .Shards.GetRuns()
+            .Where(run =>
+                run.SinceVersion == cycle.LearnedThrough
+                && run.SinceVersion > cycle.State.SourceCopy
             )
-            .Sum(shard => shard.Rows);
+            .Sum(run => run.Rows);
         if (
             flaw is null
             && added < Math.Min(MinBatchFraction * previous, cycle.State.CountNeeded(cycle.Policy))
