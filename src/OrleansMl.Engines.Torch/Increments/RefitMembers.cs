@@ -77,6 +77,12 @@ internal sealed class RefitMembers
                 KeyColumns.Of(plan, job.Dataset)
             );
 
+        (SplitTable, double) LoadOldRows(ModelPlan model, long maxRows)
+        {
+            var (rows, factor) = selector.FindOldRows(maxRows);
+            return (Load(model, rows).Train, factor);
+        }
+
         IRefittedMember Create(TrainingPlan member, SplitTable table)
         {
             if (carried is null || member.NeedsTorch())
@@ -88,11 +94,7 @@ internal sealed class RefitMembers
                 return new LinearUpdate(member, table, extreme.Rows, carried, pulse);
             }
 
-            var means = new UpdatedMeans(
-                member,
-                carried,
-                model => Load(model, selector.FindOldRows()).Train
-            );
+            var means = new UpdatedMeans(member, carried, LoadOldRows);
             return new TreeUpdate(member, table, Rows, carried, trainer, means);
         }
     }

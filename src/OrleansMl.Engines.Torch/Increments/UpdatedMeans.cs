@@ -9,14 +9,15 @@ using OrleansMl.Updates.Safetensors;
 namespace OrleansMl.Engines.Torch.Increments;
 
 /// <summary>Keeps the target encoding of trees current, by carrying each category's sums from update to update.</summary>
-/// <param name="loadOldRows">Loads all old rows for a model. Only a version without carried sums needs them.</param>
+/// <param name="loadOldRows">Loads about as many old rows as it is given, and returns the number of all for each of them. Only a version without carried sums needs them.</param>
 internal sealed class UpdatedMeans(
     TrainingPlan plan,
     CarriedArrays carried,
-    Func<ModelPlan, SplitTable> loadOldRows
+    Func<ModelPlan, long, (SplitTable Table, double Factor)> loadOldRows
 )
 {
     private const string Kind = "means.";
+    private const long SampleRows = 1_000_000;
 
     private readonly Dictionary<string, double[][]> _old = [];
 
@@ -104,17 +105,17 @@ internal sealed class UpdatedMeans(
         return _old[input.Name] =
             hasSameTargets && stored.Length == category.MeansPerValue
                 ? stored
-                : Count(input, category);
+                : Count(input, category, SampleRows) ?? Count(input, category, long.MaxValue)!;
     }
 
-    /// <summary>Sums the old rows. A model does not record which class each mean describes, so the class with the closest means is taken.</summary>
-    private double[][] Count(InputPlan input, CategoryTransform category)
+    /// <summary>Sums the old rows; null if a sample of them is not enough. A model does not record which class each mean describes, so the class with the closest means is taken.</summary>
+    private double[][]? Count(InputPlan input, CategoryTransform category, long maxRows)
     {
         var model = plan.Model with
         {
             Inputs = [input, .. plan.Model.Inputs.Where(plan.Model.IsExposure)],
         };
-        var table = loadOldRows(model);
+        var (table, factor) = loadOldRows(model, maxRows);
         var features = ((FeatureColumn.Dense)table.Features[0]).Values;
         var count = category.Values.Count + 1;
         var candidates = TargetEncoding
@@ -128,7 +129,11 @@ internal sealed class UpdatedMeans(
                 )
             )
             .ToList();
-        return [.. Enumerable.Range(0, category.MeansPerValue).Select(Match)];
+        double[][] sums =
+        [
+            .. Enumerable.Range(0, category.MeansPerValue).Select(Match).OfType<double[]>(),
+        ];
+        return sums.Length == category.MeansPerValue ? sums : null;
 
         ShrunkMeans Sum(Func<int, (double Target, double Weight)> read)
         {
@@ -141,20 +146,18 @@ internal sealed class UpdatedMeans(
             return means;
         }
 
-        double[] Match(int mean)
+        double[]? Match(int mean)
         {
             var (head, label, means) = candidates.MinBy(candidate =>
                 Enumerable
                     .Range(0, count)
-                    .Sum(value =>
-                        Math.Abs(
-                            candidate.Means.Of(value)
-                                - (double)
-                                    category.TargetMeans![(value * category.MeansPerValue) + mean]
-                        )
-                    )
+                    .Sum(value => Math.Abs(candidate.Means.Of(value) - StoredMean(value)))
             );
-            return [head, label, .. means.ToArray()];
+            var all = factor > 1 ? means.Extrapolate(factor, StoredMean) : means;
+            return all is null ? null : [head, label, .. all.ToArray()];
+
+            double StoredMean(int value) =>
+                category.TargetMeans![(value * category.MeansPerValue) + mean];
         }
     }
 }

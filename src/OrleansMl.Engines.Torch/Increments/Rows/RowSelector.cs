@@ -77,7 +77,11 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
             replay - recent
             ?? (int)Math.Clamp((long)SampledPerNewRow * count, MinSample, MaxSample);
 
-        var blocks = ChooseBlocks(old, recent, sample);
+        var blocks = ChooseBlocks(
+            old,
+            recent,
+            Math.Max(MinScanned, (double)ScannedPerSampledRow * sample)
+        );
         List<ScannedRow> rows =
         [
             .. scannedNew.Concat(reader.Scan(blocks, plan.Model)).OrderBy(row => row.Position),
@@ -143,14 +147,25 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
         }
     }
 
-    /// <summary>Returns the positions of all old rows that an update may learn. This reads the whole dataset.</summary>
-    public long[] FindOldRows() =>
-        [
-            .. reader
-                .Scan(reader.Blocks, plan.Model)
-                .Where(row => !IsNew(row) && !IsUnseenTest(row))
-                .Select(row => row.Position),
-        ];
+    /// <summary>
+    /// Returns the positions of the old rows that an update may learn, in evenly spaced blocks of about a number of rows, and the number of
+    /// all blocks' rows for each row of those.
+    /// </summary>
+    public (long[] Positions, double Factor) FindOldRows(long maxRows)
+    {
+        var byIsNew = reader.Blocks.ToLookup(HasNewRows);
+        List<RowBlock> old = [.. byIsNew[false]];
+        var oldRows = old.Sum(block => (long)block.Rows);
+        var blocks = ChooseBlocks(old, recent: 0, maxRows);
+        var rows = blocks
+            .Concat(byIsNew[true])
+            .OrderBy(block => block.Position)
+            .SelectMany(block => reader.Scan([block], plan.Model));
+        return (
+            [.. rows.Where(row => !IsNew(row) && !IsUnseenTest(row)).Select(row => row.Position)],
+            (double)oldRows / Math.Max(1, blocks.Sum(block => (long)block.Rows))
+        );
+    }
 
     /// <summary>Takes the first rows of each rare class, and fills the sample with the first of the others.</summary>
     private static IEnumerable<int> Draw(int[] shuffled, Func<int, double> classOf, int count)
@@ -161,9 +176,8 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
     }
 
     /// <summary>Returns the last blocks, and others that are spread evenly from a seeded offset.</summary>
-    private List<RowBlock> ChooseBlocks(List<RowBlock> old, int recent, int sample)
+    private List<RowBlock> ChooseBlocks(List<RowBlock> old, int recent, double wanted)
     {
-        var wanted = Math.Max(MinScanned, (double)ScannedPerSampledRow * sample);
         var rate = wanted / Math.Max(1, old.Sum(block => (long)block.Rows));
         var credit = SplitMix64
             .For(plan.Trainer.Seed, RandomPurpose.Blocks, job.Dataset.Id.Version)
