@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
+using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Tensors;
@@ -72,6 +73,10 @@ internal sealed class ReportDataLoader(
         ];
         if (selection.HasTraining && subject.Training is null)
             samples.Add(new(dataset, "train", limit, request.Seed));
+
+        // Every version gets a short report, so its cost must not grow with the dataset.
+        var fraction = request.Full ? 1 : samples.Max(sample => sample.NeededFraction);
+        samples.ForEach(sample => sample.ReadFraction = fraction);
         await ReadAsync(dataset, inputs, others, samples, stop);
 
         if (subject.Training is { } training)
@@ -274,11 +279,15 @@ internal sealed class ReportDataLoader(
         [
             .. (inputs?.Columns ?? []).Concat(others).DistinctBy(column => column.Name),
         ];
-        var first = 0L;
-        foreach (var shard in dataset.Shards)
+        foreach (
+            var (_, shard, skip, take, position) in dataset.Shards.SampleBlocks(
+                samples[0].ReadFraction
+            )
+        )
         {
+            var first = position;
             using var file = await artifacts.AcquireAsync(shard.Artifact, stop);
-            using var batches = shards.ReadRows(file.Path, read, 0, long.MaxValue).GetEnumerator();
+            using var batches = shards.ReadRows(file.Path, read, skip, take).GetEnumerator();
             var isTiny = shard is { Bytes: <= MaxInlineBytes, Rows: <= MaxInlineRows };
             while (
                 isTiny

@@ -19,6 +19,9 @@ internal sealed class ReportSample(
     ProbabilisticLabels? weakLabels = null
 )
 {
+    /// <summary>Enough for 16 blocks, even if the split is one stretch of the dataset.</summary>
+    private const double MinCandidates = 16 * ShardRuns.BlockRows;
+
     private SplitMix64 _random = new((ulong)seed);
 
     // As in training, test rows that labeling functions labeled are left out if people labeled enough others.
@@ -35,13 +38,19 @@ internal sealed class ReportSample(
     /// <summary>The test rows to leave out; null to draw from all.</summary>
     public SeenShards? Learned { get; init; }
 
+    /// <summary>The fraction of the dataset's rows that <see cref="Draw"/> receives.</summary>
+    public double ReadFraction { get; set; } = 1;
+
+    /// <summary>The fraction of the dataset's blocks that holds enough rows to draw from.</summary>
+    public double NeededFraction => Math.Min(1, MinCandidates / Math.Max(1, EstimateTotal()));
+
     public List<long> RowNumbers { get; } = [];
 
     public List<ColumnBatch[]> Parts { get; } = [];
 
     public int[] Draw(DatasetBatch batch, List<DatasetColumn> columns, long first)
     {
-        _total ??= EstimateTotal();
+        _total ??= (long)(ReadFraction * EstimateTotal());
         var total = _total.Value;
         var source = columns.FindIndex(column => column.Name == _humanOnly?.Source);
         var query = columns.FindIndex(column => column.Name == Query);

@@ -214,7 +214,7 @@ public sealed class HonestValidationTests(CasesSilo silo)
 
         var second = await TrainAsync(
             $"{name}-2",
-            config + $"start_from: {name}@1\nrows: new\nreplay: 0"
+            config + $"start_from: {name}@1\nrows: new\nreplay: 0\nrefit: false"
         );
         var rollback = await OmlAsync(
             "work",

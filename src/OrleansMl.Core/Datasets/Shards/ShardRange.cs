@@ -9,6 +9,18 @@ namespace OrleansMl.Core.Datasets.Shards;
 /// <param name="Position">The index of the range's first row among the rows of all shards.</param>
 public sealed record ShardRange(int Index, DatasetShard Shard, long Skip, long Rows, long Position)
 {
+    /// <summary>Divides the range into consecutive ranges of at most a number of rows.</summary>
+    public IEnumerable<ShardRange> Cut(int maxRows)
+    {
+        for (var done = 0L; done < Rows; done += maxRows)
+            yield return this with
+            {
+                Skip = Skip + done,
+                Rows = Math.Min(maxRows, Rows - done),
+                Position = Position + done,
+            };
+    }
+
     /// <summary>Streams exactly these rows.</summary>
     /// <param name="paths">The local file of each shard.</param>
     public IEnumerable<DatasetBatch> Read(

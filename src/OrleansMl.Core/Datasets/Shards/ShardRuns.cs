@@ -7,6 +7,9 @@ namespace OrleansMl.Core.Datasets.Shards;
 /// <summary>Selects and changes rows by their origin. A merged shard holds the rows of several versions (ADR 0050).</summary>
 public static class ShardRuns
 {
+    /// <summary>The rows of a row group in an imported shard.</summary>
+    public const int BlockRows = 8_192;
+
     /// <summary>Returns the runs of all shards, in row order.</summary>
     public static IEnumerable<RowRun> GetRuns(this IEnumerable<DatasetShard> shards) =>
         shards.SelectMany(shard => shard.GetRuns());
@@ -53,6 +56,18 @@ public static class ShardRuns
                 ranges.Add(next);
         }
     }
+
+    /// <summary>Returns evenly spaced blocks that hold about a fraction of the rows; whole shards for a fraction of 1.</summary>
+    public static IEnumerable<ShardRange> SampleBlocks(
+        this IEnumerable<DatasetShard> shards,
+        double fraction
+    ) =>
+        fraction >= 1
+            ? shards.GetRanges()
+            : shards
+                .GetRanges()
+                .SelectMany(range => range.Cut(BlockRows))
+                .Where((_, i) => Math.Round((i + 1) * fraction) > Math.Round(i * fraction));
 
     /// <summary>
     /// Returns the shard with other runs, and with the row count and the versions that follow from them. Empty runs are dropped, and equal

@@ -9,29 +9,24 @@ namespace OrleansMl.Engines.Torch.Increments.Rows;
 /// <param name="Position">The index of the block's first row in the dataset.</param>
 internal sealed record RowBlock(int Shard, long Skip, int Rows, long Position)
 {
-    /// <summary>The size of a row group in a shard.</summary>
-    private const int MaxRows = 8_192;
-
     /// <summary>Divides a dataset into blocks, in its order. No block has both rows up to a version and later ones.</summary>
     public static List<RowBlock> Of(DatasetManifest dataset, int? since)
     {
         var ranges = dataset
             .Shards.GetRanges(run => run.SinceVersion > since)
             .Concat(dataset.Shards.GetRanges(run => since is null || run.SinceVersion <= since));
-        List<RowBlock> blocks = [];
-        foreach (var range in ranges.OrderBy(range => range.Position))
-        {
-            for (var done = 0L; done < range.Rows; done += MaxRows)
-                blocks.Add(
-                    new(
-                        range.Index,
-                        range.Skip + done,
-                        (int)Math.Min(MaxRows, range.Rows - done),
-                        range.Position + done
-                    )
-                );
-        }
-        return blocks;
+        return
+        [
+            .. ranges
+                .OrderBy(range => range.Position)
+                .SelectMany(range => range.Cut(ShardRuns.BlockRows))
+                .Select(block => new RowBlock(
+                    block.Index,
+                    block.Skip,
+                    (int)block.Rows,
+                    block.Position
+                )),
+        ];
     }
 
     /// <summary>Returns whether a row of the dataset is in the block.</summary>

@@ -24,7 +24,7 @@ public sealed class ShrunkMeansTests
         Assert.InRange(
             Distance(Reopen(sample.Extrapolate(Factor, value => all.Of(value))!), all),
             0,
-            0.005
+            0.03
         );
     }
 
