@@ -42,6 +42,8 @@ public sealed partial class EntranceTests
         ],
         ["passes on the rows of another entrance"] =
         [
+            "CompletedSource",
+            "FolderSource",
             "PartitionedSource",
             "ProtectedSource",
             "UnpivotedSource",

@@ -47,11 +47,15 @@ internal sealed class StaleRows
 
     private int FindFirst(ulong hash)
     {
-        var (low, high) = (0, _hashes.Length);
+        var low = 0;
+        var high = _hashes.Length;
         while (low < high)
         {
             var middle = low + ((high - low) / 2);
-            (low, high) = _hashes[middle] < hash ? (middle + 1, high) : (low, middle);
+            if (_hashes[middle] < hash)
+                low = middle + 1;
+            else
+                high = middle;
         }
         return low;
     }
