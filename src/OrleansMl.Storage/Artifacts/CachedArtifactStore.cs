@@ -43,6 +43,8 @@ internal sealed partial class CachedArtifactStore
         _loaded = new Lazy<Task>(LoadAsync);
     }
 
+    public bool IsShared => true;
+
     public async Task<ArtifactInfo> PutAsync(Stream content, CancellationToken cancellationToken)
     {
         await _loaded.Value;

@@ -137,6 +137,9 @@ internal sealed class ShardRun<TJob, TShard, TResult>(
         if (helped is not { } id || await cache.ReadAsync<TResult>(id, stop) is not { } result)
             return null;
 
+        if (artifacts.IsShared)
+            return new([id], result);
+
         try
         {
             foreach (var file in result.GetFiles().Append(id))

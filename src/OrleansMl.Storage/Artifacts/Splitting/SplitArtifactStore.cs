@@ -21,6 +21,8 @@ internal sealed class SplitArtifactStore(
     private readonly AssembledFiles _assembled = new(inner, local);
 
     /// <summary>The store of whole files and parts, on which garbage collection works.</summary>
+    public bool IsShared => inner is ILocalArtifacts { IsShared: true };
+
     public IArtifactStore Inner => inner;
 
     public string? Problem =>

@@ -1,0 +1,95 @@
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.TestingHost;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Work;
+using OrleansMl.Silo.Tests.Applications;
+using OrleansMl.Testing;
+
+namespace OrleansMl.Silo.Tests.Features;
+
+/// <summary>A silo of release 0.7.0 would serve only the first segment of a view.</summary>
+public sealed class UpgradeSegmentTests
+{
+    private static readonly DatasetColumn[] Schema =
+    [
+        new() { Name = "id", Kind = ColumnKind.Integer },
+    ];
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_view_has_one_file_until_the_upgrade_is_finished()
+    {
+        var upgrade = new OpenUpgrade();
+        var builder = new InProcessTestClusterBuilder(1).AddOrleansMl();
+        builder.ConfigureSilo((_, silo) => silo.Services.AddSingleton<IClusterUpgrade>(upgrade));
+        await using var cluster = builder.Build();
+        await cluster.DeployAsync(Cancel);
+        var services = cluster.Silos[0].ServiceProvider;
+        var grains = services.GetRequiredService<IGrainFactory>();
+        var view = grains.GetGrain<IFeatureViewGrain>("visits");
+
+        await AppendAsync(rows: 10_000, after: null);
+        await AppendAsync(rows: 10, after: 1);
+        await view.SaveAsync(
+            "{ dataset: visits, keys: [id], features: [{ name: n, aggregation: count }] }",
+            "test",
+            Cancel
+        );
+        Assert.Equal((Files: 1, Keys: 10_000, Rows: 10_010), await PublishAsync("during"));
+
+        await upgrade.FinishAsync(Cancel);
+        await AppendAsync(rows: 10, after: 2);
+        Assert.Equal((Files: 2, Keys: 10_000, Rows: 10_020), await PublishAsync("after"));
+
+        async Task AppendAsync(int rows, int? after)
+        {
+            var ids = new ColumnBatch
+            {
+                Integers = [.. Enumerable.Range(0, rows).Select(id => (long)id)],
+            };
+            var written = await services
+                .GetRequiredService<IDatasetShardWriter>()
+                .WriteAsync(Schema, new DatasetBatch(rows, new byte[rows], [ids]), Cancel);
+            var commit = new DatasetCommit
+            {
+                CommandId = $"after-{after ?? 0}",
+                AppendTo = after,
+                Schema = written.Schema,
+                NewShards = [written.Shard],
+                Splits = new SplitPolicy(),
+                Statistics = DatasetStatistics.Combine(
+                    (
+                        await grains.GetGrain<IDatasetGrain>("visits").GetVersionAsync(null, Cancel)
+                    )?.Statistics
+                        ?? [],
+                    written.Statistics,
+                    new StatisticsLimits()
+                ),
+            };
+            await grains.GetGrain<IDatasetGrain>("visits").CommitAsync(commit, Cancel);
+        }
+
+        async Task<(int Files, long Keys, long Rows)> PublishAsync(string id)
+        {
+            var task = grains.GetGrain<IWorkGrain>(id);
+            var state = await task.SubmitAsync(
+                new() { Kind = "features", Document = "views: [visits]" },
+                Cancel
+            );
+            while (!WorkStateMachine.HasEnded(state.Phase))
+                state = (await task.WaitAsync(state.Revision, Cancel))!;
+
+            var published = (await view.GetAsync(null, Cancel))!.Published!;
+            var files = await services
+                .GetRequiredService<IArtifactReferences>()
+                .ListAsync("feature/visits@", Cancel);
+            return (files.Count, published.Keys, published.Rows);
+        }
+    }
+}
