@@ -165,7 +165,9 @@ internal sealed class ColumnAccumulator(
                 MaximumText = isInteger ? Text(_maxInteger) : null,
                 Mean = known ? _origin + moments.Mean : null,
                 StandardDeviation = known ? moments.StandardDeviation : null,
-                Values = [.. ValueCounts.Sort(Values())],
+                Values = _truncated
+                    ? [.. ValueCounts.Sort(Values()).Take(limits.KeptWhenTruncated)]
+                    : ValueCounts.SortAll([.. Values()]),
                 ValuesTruncated = _truncated,
                 Quantiles = Quantiles(),
                 MinimumShape = _extents?.Minimum,

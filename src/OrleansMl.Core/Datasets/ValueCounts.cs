@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Datasets;
@@ -25,18 +27,44 @@ internal static class ValueCounts
     )
     {
         var changed = right.ToDictionary(value => value.Value, StringComparer.Ordinal);
-        var merged = new List<ValueCount>(left.Count + right.Count);
+        var kept = new List<ValueCount>(left.Count);
         foreach (var value in left)
         {
-            if (changed.TryGetValue(value.Value, out var added))
-                changed[value.Value] = value with { Count = value.Count + added.Count };
+            ref var added = ref CollectionsMarshal.GetValueRefOrNullRef(changed, value.Value);
+            if (Unsafe.IsNullRef(ref added))
+                kept.Add(value);
             else
-                merged.Add(value);
+                added = value with { Count = value.Count + added.Count };
         }
 
-        foreach (var value in Sort(changed.Values))
-            merged.Insert(~merged.BinarySearch(value, Order), value);
+        var merged = new List<ValueCount>(kept.Count + changed.Count);
+        var next = 0;
+        foreach (var value in SortAll([.. changed.Values]))
+        {
+            while (next < kept.Count && Order.Compare(kept[next], value) < 0)
+                merged.Add(kept[next++]);
+            merged.Add(value);
+        }
+        merged.AddRange(kept.Skip(next));
         return merged;
+    }
+
+    /// <summary>Sorts in place by <see cref="Order"/>: first by the counts alone, which needs no comparer, and then each tie.</summary>
+    public static ValueCount[] SortAll(ValueCount[] values)
+    {
+        var keys = Array.ConvertAll(values, value => -value.Count);
+        Array.Sort(keys, values);
+        for (var start = 0; start < values.Length; )
+        {
+            var ties = keys.AsSpan(start).IndexOfAnyExcept(keys[start]) is > 0 and var length
+                ? length
+                : values.Length - start;
+            values
+                .AsSpan(start, ties)
+                .Sort((left, right) => string.CompareOrdinal(left.Value, right.Value));
+            start += ties;
+        }
+        return values;
     }
 
     /// <summary>Marks a column with too many values as truncated, and keeps only a truncated column's top values.</summary>

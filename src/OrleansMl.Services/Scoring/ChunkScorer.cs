@@ -207,7 +207,11 @@ public sealed class ChunkScorer(
         return await ScoringCalls.OffPoolAsync(
             () =>
             {
-                var statistics = new DatasetStatistics(Plan.Schema, new StatisticsLimits());
+                var limits = new StatisticsLimits();
+                var statistics = new DatasetStatistics(
+                    Plan.Schema,
+                    job.Spec.Rows > job.Spec.ChunkRows ? limits.ForPart() : limits
+                );
                 foreach (var batch in scores)
                     statistics.Add(batch);
                 return statistics.ToStatistics();
