@@ -1,7 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Search;
-using OrleansMl.Core.Code;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -84,7 +83,7 @@ internal static class SearchSampling
             document.Training is null && treeBytes > available && AllowsOtherFamilies(document);
         if (isTooLarge)
             notes.Add(
-                $"Tree models were left out of the search, because they need about {ByteSize.Format(treeBytes)} for all rows, and a worker has {ByteSize.Format(available)} for data (Workers:MemoryLimitBytes)."
+                $"Tree models were left out of the search, because they need about {treeBytes >> 20:N0} MiB for all rows, and a worker has {available >> 20:N0} MiB for data (Workers:MemoryLimitBytes)."
             );
         return state with
         {

@@ -290,8 +290,9 @@ internal sealed class TableFiller
         Span<float> values
     )
     {
-        foreach (var member in group.Inputs)
+        for (var i = 0; i < group.Inputs.Count; i++)
         {
+            var member = group.Inputs[i];
             if (member.Transform is CategoryTransform category)
                 category.WriteForTrees(IndexOf(input, columns[input], row), values);
             else if (member.Transform is TokenTransform tokens)

@@ -3,7 +3,6 @@ using OrleansMl.Core.Code;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Engines.Torch.Acceleration;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
@@ -17,6 +16,9 @@ internal sealed class TablePlacement(
 {
     /// <summary>What a training in memory needs per row for the duplicate search, the epoch's order and the metrics.</summary>
     private const int WorkingBytesPerRow = 64;
+
+    /// <summary>What LightGBM holds per row, in addition to a byte per feature.</summary>
+    private const int TreeBytesPerRow = 64;
 
     /// <summary>What the order of new and replayed rows needs per row.</summary>
     private const int ReplayBytesPerRow = 24;
@@ -60,13 +62,11 @@ internal sealed class TablePlacement(
             return Spill;
         _isDecided = true;
 
-        // The sample's rows of all members but the first are no longer needed.
-        FreedMemory.Collect(_sampleBytes);
         var bytes = BytesOf(rows, probabilities);
         var size = $"The {rows:N0} rows of {job.Dataset.Id} take {ByteSize.Format(bytes)}";
         var isTooLarge = rows * Models.Max(RowBytes) > budget.TableBytes;
         var isTight =
-            bytes + (rows * (WorkingBytesPerRow + FittingBytesPerRow()))
+            bytes + (rows * (WorkingBytesPerRow + FittingBytesPerRow() + BinnedBytesPerRow()))
             > budget.AvailableBytes - _sampleBytes;
         if (!isTooLarge && (!isTight || plan.FoldsHoldAllRows))
         {
@@ -158,6 +158,11 @@ internal sealed class TablePlacement(
         )
             ? RowBytes(plan.Model)
         : 0;
+
+    private long BinnedBytesPerRow() =>
+        Models.Max(model =>
+            model.Trees is null ? 0 : TreeBytesPerRow + model.Inputs.Sum(input => input.Width)
+        );
 
     private static long RowBytes(ModelPlan model) =>
         model.Inputs.Sum(input =>

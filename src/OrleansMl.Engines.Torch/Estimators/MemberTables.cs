@@ -1,5 +1,6 @@
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Estimators;
@@ -21,15 +22,7 @@ internal sealed class MemberTables(
 
     public bool IsSampled => plan.CrossValidation?.MaxRows is not null;
 
-    public TrainingTables this[int member]
-    {
-        get
-        {
-            _samples = null;
-            _all ??= [.. Members.Select(each => load(each.Plan))];
-            return _all[member];
-        }
-    }
+    public TrainingTables this[int member] => (_all ??= LoadAll())[member];
 
     /// <summary>Returns the rows that a member's final model trains on.</summary>
     public SplitTable GetTrainingRows(int member) =>
@@ -43,5 +36,13 @@ internal sealed class MemberTables(
 
         _samples ??= [.. Members.Select(each => loadSample(each.Plan))];
         return _samples[member].TrainAndValidation();
+    }
+
+    private List<TrainingTables> LoadAll()
+    {
+        var sampleBytes = _samples?.Sum(sample => sample.Train.Bytes) ?? 0;
+        _samples = null;
+        FreedMemory.Collect(sampleBytes);
+        return [.. Members.Select(each => load(each.Plan))];
     }
 }

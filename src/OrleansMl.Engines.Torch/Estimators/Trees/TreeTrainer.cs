@@ -2,6 +2,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Trees;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Training;
 
@@ -19,6 +20,9 @@ internal sealed class TreeTrainer(
 {
     /// <summary>What LightGBM holds per bin of a column, at most: a boundary or a category.</summary>
     private const int BytesPerBin = 48;
+
+    /// <summary>For a smaller table, the garbage is not worth a collection.</summary>
+    private const long MinCollectedBytes = 48L << 20;
 
     private readonly HeadPrediction?[] _trainingPredictions = new HeadPrediction?[
         plan.Model.Heads.Count
@@ -59,6 +63,10 @@ internal sealed class TreeTrainer(
             : TargetEncoding.Apply(model, validationRows);
         _monitored =
             validationRows ?? (Monitored is null ? null : TargetEncoding.Apply(model, Monitored));
+
+        // LightGBM's bins cannot use the memory that loading and encoding the rows have left behind.
+        if (Fold is null && rows.Spill is null && rows.Bytes >= MinCollectedBytes)
+            FreedMemory.Collect(rows.Bytes);
 
         var parameters = TreeParameters.Of(
             plan.Model,
