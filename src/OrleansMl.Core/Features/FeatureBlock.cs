@@ -113,6 +113,11 @@ public readonly ref struct FeatureBlock
     /// <summary>Checks whether an event was available at a time and not yet replaced.</summary>
     public bool IsCurrent(int index, long at) => KnownOf(index) <= at && at < ReplacedAt(index);
 
+    internal FeatureLayout Layout => _layout;
+
+    /// <summary>Whether every event is current at every time.</summary>
+    internal bool IsAlwaysCurrent => !_layout.HasKnown && _corrections == 0;
+
     /// <summary>The number of retractions that the block keeps.</summary>
     internal int RetractionCount => Retractions.Length / KeyRevisions.RetractionSize;
 
@@ -270,16 +275,23 @@ public readonly ref struct FeatureBlock
     /// <summary>Narrows a search by galloping from the place that evenly spread events would give, which touches few cache lines.</summary>
     private (int Low, int High) Bracket(long at)
     {
-        var (first, last) = (TimeOf(0), TimeOf(Count - 1));
+        var first = TimeOf(0);
+        var last = TimeOf(Count - 1);
         if (at < first || at >= last)
             return at < first ? (0, 0) : (Count, Count);
 
         var low = (int)((double)(at - first) / (last - first) * (Count - 1));
         var high = low;
         for (var step = 1; TimeOf(low) > at; step *= 2)
-            (low, high) = (Math.Max(0, low - step), low);
+        {
+            high = low;
+            low = Math.Max(0, low - step);
+        }
         for (var step = 1; TimeOf(high) <= at; step *= 2)
-            (low, high) = (high, Math.Min(Count - 1, high + step));
+        {
+            low = high;
+            high = Math.Min(Count - 1, high + step);
+        }
         return (low + 1, high);
     }
 

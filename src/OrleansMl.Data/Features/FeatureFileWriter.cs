@@ -89,7 +89,8 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
         var places = new byte[_parts.Length * FeatureFiles.EntrySize];
         var keys = 0L;
         var count = 0L;
-        var (oldest, newest) = (long.MaxValue, long.MinValue);
+        var oldest = long.MaxValue;
+        var newest = long.MinValue;
         var events = new FeatureEvents(_layout, _byContent);
         var blocks = new ArrayBufferWriter<byte>();
         List<(ulong Hash, int At)> index = [];

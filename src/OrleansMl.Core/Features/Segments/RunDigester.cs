@@ -115,9 +115,13 @@ public sealed class RunDigester(FeatureViewPlan plan)
         if (_events.Count == 0)
             return [];
 
-        var (first, last) = (long.MaxValue, long.MinValue);
+        var first = long.MaxValue;
+        var last = long.MinValue;
         foreach (var (start, _) in _events)
-            (first, last) = (Math.Min(first, start), Math.Max(last, start));
+        {
+            first = Math.Min(first, start);
+            last = Math.Max(last, start);
+        }
         if (MayMoveEvents || plan.Reader.MaxAge is not { } maxAge)
             return [new(first, long.MaxValue)];
 

@@ -18,7 +18,10 @@ public sealed class SegmentLinker(IReadOnlyList<IFeatureFile> segments, FeatureV
     public SegmentOverlap Link(SourceRowConverter.EventCallback complete, CancellationToken stop)
     {
         var own = segments[^1];
-        var (keys, corrected, sameTime, hasCorrections) = (0L, 0L, 0L, false);
+        var keys = 0L;
+        var corrected = 0L;
+        var sameTime = 0L;
+        var hasCorrections = false;
         foreach (var (hash, position) in own.ListKeys())
         {
             stop.ThrowIfCancellationRequested();
@@ -33,7 +36,9 @@ public sealed class SegmentLinker(IReadOnlyList<IFeatureFile> segments, FeatureV
                 continue;
 
             _blocks.Add((own, position));
-            var (all, earlier, latest) = (Resolve(..), Resolve(..^1), Resolve(^1..));
+            var all = Resolve(..);
+            var earlier = Resolve(..^1);
+            var latest = Resolve(^1..);
             corrected += all.Corrected - earlier.Corrected - latest.Corrected;
             sameTime += all.SameTime - earlier.SameTime - latest.SameTime;
             if (!sharesId)

@@ -28,14 +28,16 @@ public static class SegmentTiers
         List<(Range Shards, long Rows)> segments = [];
         foreach (var (index, count) in rows.Index())
         {
-            var (start, size) = (index, count);
+            var start = index;
+            var size = count;
             while (
                 segments is [.., var last]
                 && last.Rows < Math.Max(MinRows, Ratio * size)
                 && last.Rows + size <= maxRows
             )
             {
-                (start, size) = (last.Shards.Start.Value, last.Rows + size);
+                start = last.Shards.Start.Value;
+                size += last.Rows;
                 segments.RemoveAt(segments.Count - 1);
             }
             segments.Add((start..(index + 1), size));

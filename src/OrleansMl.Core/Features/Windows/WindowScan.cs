@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using OrleansMl.Contracts.Datasets;
 
@@ -17,6 +18,12 @@ internal static class WindowScan
     {
         if (window.Take is FeatureAggregation.Last)
             return FindLast(events, at, start, end);
+
+        if (
+            events.IsAlwaysCurrent
+            && window is { Of: ColumnKind.Number, Take: not FeatureAggregation.Distinct }
+        )
+            return AggregateNumbers(events, window, start, end);
 
         HashSet<long>? numbers = null;
         HashSet<string>? texts = null;
@@ -63,5 +70,48 @@ internal static class WindowScan
                 return i;
         }
         return -1;
+    }
+
+    /// <summary>The common case, as one strided loop over the events' words.</summary>
+    private static long AggregateNumbers(
+        in FeatureBlock events,
+        in Window window,
+        int start,
+        int end
+    )
+    {
+        const int WordBits = 8 * sizeof(long);
+        var words = MemoryMarshal.Cast<byte, long>(events.EventsOf(start, end));
+        var stride = events.Layout.EventSize / sizeof(long);
+        var maskAt = (events.Layout.MissingAt / sizeof(long)) + (window.Value / WordBits);
+        var valueAt = (events.Layout.ValuesAt / sizeof(long)) + window.Value;
+        var missing = 1L << (window.Value % WordBits);
+        var isSum = window.Take is FeatureAggregation.Sum or FeatureAggregation.Mean;
+        var isExtreme = window.Take is FeatureAggregation.Min or FeatureAggregation.Max;
+        var sign = window.Take is FeatureAggregation.Min ? -1.0 : 1.0;
+
+        var count = 0L;
+        var sum = default(CompensatedSum);
+        var best = -1;
+        var extreme = 0.0;
+        for (int i = start, at = 0; i < end; i++, at += stride)
+        {
+            if ((words[at + maskAt] & missing) != 0)
+                continue;
+
+            count++;
+            var number = BitConverter.Int64BitsToDouble(words[at + valueAt]);
+            if (isSum)
+                sum = sum.Add(new(number));
+            else if (isExtreme && (best < 0 || sign * number > extreme))
+            {
+                best = i;
+                extreme = sign * number;
+            }
+        }
+
+        if (isSum)
+            return window.ResultOf(sum, count);
+        return isExtreme ? best : count;
     }
 }

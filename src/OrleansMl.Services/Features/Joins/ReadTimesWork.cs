@@ -33,18 +33,19 @@ internal sealed class ReadTimesWork(IDatasetReader reader, ILocalArtifacts artif
     // Without any time, the range is empty and overlaps only the events of static tables.
     private TimeInterval FindRange(string path, DatasetColumn[] columns)
     {
-        var (first, last) = (long.MaxValue, long.MinValue);
+        var first = long.MaxValue;
+        var last = long.MinValue;
         foreach (
             var batch in reader.ReadShard(path, columns, [.. columns.Select(column => column.Name)])
         )
         foreach (var times in batch.Columns)
             for (var row = 0; row < batch.Rows; row++)
             {
-                if (times.Missing?[row] != true)
-                    (first, last) = (
-                        Math.Min(first, times.Integers![row]),
-                        Math.Max(last, times.Integers[row])
-                    );
+                if (times.Missing?[row] == true)
+                    continue;
+
+                first = Math.Min(first, times.Integers![row]);
+                last = Math.Max(last, times.Integers[row]);
             }
         return new(first, last);
     }
