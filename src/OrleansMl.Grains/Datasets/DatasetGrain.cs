@@ -105,10 +105,7 @@ internal sealed partial class DatasetGrain(
                 : ReferenceAsync()
         );
 
-        // No later append would drop the statistics of the replaced rows.
-        if (commit is { AppendTo: null, Splits.Time: null } && state.LastVersion > 0)
-            await StatisticsCache.ClearAsync(references, Name, cancellationToken);
-
+        await StatisticsCache.DropReplacedAsync(references, Name, commit, cancellationToken);
         var pending = DatasetCommits.Begin(commit, manifest, packed);
         await _state.CommitAsync(state with { Pending = pending, IsCompact = isCompact });
         await CompletePendingAsync(cancellationToken);

@@ -13,12 +13,16 @@ internal sealed class StatisticsCache(ShardCache cache, IClusterUpgrade? upgrade
 {
     private const string Kind = "held-out-statistics";
 
-    /// <summary>Drops a dataset's entries.</summary>
-    public static Task ClearAsync(
+    /// <summary>Drops a dataset's entries if a commit replaces its rows, and no later append would drop them.</summary>
+    public static Task DropReplacedAsync(
         IArtifactReferences references,
         string dataset,
+        DatasetCommit commit,
         CancellationToken cancellationToken
-    ) => ShardCache.ClearAsync(references, $"dataset/{dataset}/{Kind}", cancellationToken);
+    ) =>
+        commit is { AppendTo: null, Splits.Time: null }
+            ? ShardCache.ClearAsync(references, $"dataset/{dataset}/{Kind}", cancellationToken)
+            : Task.CompletedTask;
 
     public async Task<ICachedStatistics?> OpenAsync(
         string dataset,

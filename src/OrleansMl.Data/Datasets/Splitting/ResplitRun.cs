@@ -266,7 +266,9 @@ internal sealed class ResplitRun
             .Where(i => changes[i].Moves && FindSplit(i, _policy) is null)
             .Sum(i => _shards[i].Rows);
         if (_policy.Group is null && rows > (long)MaxExpectedRewrites * _options.MaxRowsPerShard)
-            yield return $"moving the split boundaries rewrote {rows:N0} earlier rows, because they are not stored in time order. To make appends cheaper, import the rows again, sorted by '{_policy.Time}'";
+            yield return FormattableString.Invariant(
+                $"moving the split boundaries rewrote {rows:N0} earlier rows, because they are not stored in time order. To make appends cheaper, import the rows again, sorted by '{_policy.Time}'"
+            );
     }
 
     /// <param name="Moves">Whether a row changes its split.</param>
