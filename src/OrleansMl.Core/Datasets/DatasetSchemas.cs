@@ -67,10 +67,13 @@ public static class DatasetSchemas
     // A double represents integers exactly up to 2^53.
     private static DatasetColumn Widen(DatasetManifest parent, DatasetColumn column)
     {
+        // A part of an import has no statistics of the earlier rows. It fails here, and the import then reads all files in one pass.
         var largest = parent
             .Statistics.SelectMany(s => s.Columns)
             .Where(c => c.Column == column.Name)
-            .Max(c => Math.Max(Math.Abs(c.Minimum ?? 0), Math.Abs(c.Maximum ?? 0)));
+            .Select(c => Math.Max(Math.Abs(c.Minimum ?? 0), Math.Abs(c.Maximum ?? 0)))
+            .DefaultIfEmpty(double.PositiveInfinity)
+            .Max();
         return largest <= 1L << 53
             ? column with
             {
