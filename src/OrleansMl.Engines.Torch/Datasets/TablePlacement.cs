@@ -20,6 +20,9 @@ internal sealed class TablePlacement(
     /// <summary>What LightGBM holds per row, in addition to a byte per feature.</summary>
     private const int TreeBytesPerRow = 64;
 
+    /// <summary>What the folds of a sample use, as a multiple of its size. The libraries do not return all of it before the final fit.</summary>
+    private const int SampleCopies = 8;
+
     /// <summary>What the order of new and replayed rows needs per row.</summary>
     private const int ReplayBytesPerRow = 24;
 
@@ -29,7 +32,7 @@ internal sealed class TablePlacement(
     private readonly WorkerPulse _pulse = new(budget, observer);
     private readonly List<string> _notes = [];
     private bool _isDecided;
-    private long _sampleBytes;
+    private long _foldBytes;
     private DecodedImages? _decoded;
 
     /// <summary>Where the rows are stored; null if they are in memory, or before <see cref="Decide"/>.</summary>
@@ -45,10 +48,11 @@ internal sealed class TablePlacement(
     /// <exception cref="InvalidInputException">The sample does not fit.</exception>
     public void HoldSample(long rows, int probabilities)
     {
-        _sampleBytes = BytesOf(rows, probabilities);
-        if (_sampleBytes > budget.TableBytes)
+        _foldBytes = SampleCopies * rows * Models.Max(RowBytes);
+        var bytes = BytesOf(rows, probabilities);
+        if (bytes > budget.TableBytes)
             throw new InvalidInputException(
-                $"The sample of {rows:N0} rows takes {ByteSize.Format(_sampleBytes)}, but must fit in {100 * budget.DatasetShare:0.#}% of {budget}. Lower 'cross_validation.max_rows', or raise the memory limit."
+                $"The sample of {rows:N0} rows takes {ByteSize.Format(bytes)}, but must fit in {100 * budget.DatasetShare:0.#}% of {budget}. Lower 'cross_validation.max_rows', or raise the memory limit."
             );
     }
 
@@ -67,7 +71,7 @@ internal sealed class TablePlacement(
         var isTooLarge = rows * Models.Max(RowBytes) > budget.TableBytes;
         var isTight =
             bytes + (rows * (WorkingBytesPerRow + FittingBytesPerRow() + BinnedBytesPerRow()))
-            > budget.AvailableBytes - _sampleBytes;
+            > budget.AvailableBytes - _foldBytes;
         if (!isTooLarge && (!isTight || plan.FoldsHoldAllRows))
         {
             // For a table far below the limit, this would be noise in every run.

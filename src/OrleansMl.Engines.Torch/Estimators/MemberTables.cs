@@ -40,9 +40,11 @@ internal sealed class MemberTables(
 
     private List<TrainingTables> LoadAll()
     {
-        var sampleBytes = _samples?.Sum(sample => sample.Train.Bytes) ?? 0;
-        _samples = null;
-        FreedMemory.Collect(sampleBytes);
+        if (_samples is not null)
+        {
+            _samples = null;
+            FreedMemory.Release(long.MaxValue);
+        }
         return [.. Members.Select(each => load(each.Plan))];
     }
 }

@@ -123,7 +123,8 @@ internal sealed class TrialWork(
                 Rival = document.Rival,
             };
 
-            var progress = new TrialProgress(work, dataset.Rows, _services.Time, stop);
+            var rows = document.Sample?.Shard.Rows ?? dataset.Rows;
+            var progress = new TrialProgress(work, rows, _services.Time, stop);
             var worker = RunWorkerAsync(slot, job, progress, workerCancellation, stop);
             var outcome = (TrainingOutcome)await devices.GuardAsync(device, worker, stop);
             return await CreateResultAsync(work, outcome, progress.Checkpoint) with
