@@ -1,8 +1,9 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Services.Lineage;
 
 namespace OrleansMl.Services.Work.Shards;
 
@@ -44,7 +45,8 @@ public sealed class ShardCache(
 
     internal static string PrefixOf(string holder, string kind) => $"{Root}/{holder}/{kind}/";
 
-    internal static string HashOf(string key) => Derivations.HashOf(key)[..KeyLength];
+    internal static string HashOf(string key) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)))[..KeyLength];
 
     /// <summary>Lists the stored results by the hash of their key.</summary>
     internal async Task<ILookup<string, ArtifactId>> ListAsync(

@@ -30,7 +30,7 @@ public sealed class ShardLanes(TimeProvider time)
     /// <summary>Waits for a free lane, and runs a shard in it.</summary>
     internal async Task<T> RunAsync<T>(Func<Task<T>> run, CancellationToken cancellationToken)
     {
-        while (TryEnter() is { } released)
+        while (!TryEnter(out var released))
             await released.WaitAsync(cancellationToken);
 
         try
@@ -51,20 +51,21 @@ public sealed class ShardLanes(TimeProvider time)
     private static TaskCompletionSource NewSignal() =>
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private Task? TryEnter()
+    private bool TryEnter(out Task released)
     {
         lock (_lock)
         {
+            released = _released.Task;
             if (_hasPredicted)
                 _predictedAt = time.GetTimestamp();
             _hasPredicted = false;
 
             var isServing = _predictedAt is { } at && time.GetElapsedTime(at) < QuietPeriod;
             if (_running >= (isServing ? Math.Max(1, Count / 2) : Count))
-                return _released.Task;
+                return false;
 
             _running++;
-            return null;
+            return true;
         }
     }
 }

@@ -7,7 +7,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
-using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Work.Shards;
@@ -69,7 +68,7 @@ internal sealed partial class SharedQueues(
         var helper = grains.GetGrain<IWorkGrain>(
             projects.Qualify(
                 projects.OwnerOf(taskId),
-                $"{ShardHelperWork.Kind}-{Derivations.HashOf(queue, silo)[..IdLength]}"
+                $"{ShardHelperWork.Kind}-{ShardCache.HashOf(queue + silo)[..IdLength]}"
             )
         );
         try
