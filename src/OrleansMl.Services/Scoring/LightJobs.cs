@@ -21,10 +21,13 @@ public static class LightJobs
     /// <summary>Returns whether a model was trained on a few numbers and categories. An imported graph, which has dimensions, may be small but slow.</summary>
     internal static bool HasLightInputs(ModelSignature signature) =>
         signature.Inputs.Count <= MaxInputs
-        && signature.Inputs.All(input =>
-            input
-                is { Shape: [_] or [_, 1], Preprocessed: false, Dimensions: null }
-                    and ({ Normalized: false } or { Values.Count: > 0 })
+        && IsTabular(signature)
+        && signature.Inputs.All(input => input is { Normalized: false } or { Values.Count: > 0 });
+
+    /// <summary>Returns whether a model was trained on single values. Images, encoded texts and imported graphs take far longer per row.</summary>
+    internal static bool IsTabular(ModelSignature signature) =>
+        signature.Inputs.All(input =>
+            input is { Shape: [_] or [_, 1], Preprocessed: false, Dimensions: null }
         );
 
     /// <summary>Returns a power of two, so that the chunks divide a dataset's files evenly.</summary>

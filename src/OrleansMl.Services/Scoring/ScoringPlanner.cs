@@ -88,7 +88,7 @@ public sealed class ScoringPlanner(
         var width = plan
             .Read.Concat(plan.Schema)
             .Sum(column => 16 + (4L * column.Shape.Aggregate(1L, (a, b) => a * b)));
-        var isLight = await compute.IsLightJobAsync(model, rows, cancellationToken);
+        var isLight = rows >= LightJobs.MinRows && LightJobs.IsTabular(inputs.Signature);
         var fitting = (int)
             Math.Clamp(
                 ChunkBytes / width,

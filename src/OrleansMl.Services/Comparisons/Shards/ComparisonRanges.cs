@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Comparisons.Shards;
 
@@ -29,10 +30,7 @@ internal static class ComparisonRanges
                     .Aggregate(1.0, (all, size) => all * (size < 0 ? VariableSize : size))
             );
 
-        // Images, texts and imported graphs take far longer per row than decoding a row group again.
-        var isLight = models
-            .SelectMany(model => model.Signature.Inputs)
-            .All(input => input is { Shape: [_] or [_, 1], Preprocessed: false, Dimensions: null });
+        var isLight = models.All(model => LightJobs.IsTabular(model.Signature));
         var rows = Math.Clamp(
             MaxOutputValues / Math.Max(1, values),
             MinRows,
