@@ -29,7 +29,7 @@ public sealed class ShardJobsTests
             if (!isHelper)
                 await hanging.Task.WaitAsync(stop);
             else if (_log.Finished.Count == 5 && hanging.TrySetResult(number))
-                await Task.Delay(Timeout.Infinite, stop);
+                await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, stop);
         };
 
         var squares = await RunAsync(world, "job", "{ from: 1, count: 20 }");
