@@ -24,10 +24,8 @@ public sealed record DatasetLineage
     [Id(3)]
     public required string Job { get; init; }
 
-    /// <summary>
-    /// Whether scores were appended after rows had been left out or removed, so that a score's position may differ from its row's.
-    /// </summary>
+    /// <summary>The number of input rows that the model rejected, in this job and in those that it appended to.</summary>
     [Id(4)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool IsShifted { get; init; }
+    public long UnscoredRows { get; init; }
 }

@@ -182,13 +182,7 @@ public sealed class DatasetScoring(ShardJobs jobs)
                 Input = spec.Dataset!.Value,
                 Split = spec.Split,
                 Job = job.Id,
-                IsShifted =
-                    earlier is not null
-                    && (
-                        earlier.Lineage!.IsShifted
-                        || earlier.Rows != source.Rows - spec.Rows
-                        || notes?.UnansweredRows > 0
-                    ),
+                UnscoredRows = (earlier?.Lineage!.UnscoredRows ?? 0) + (notes?.UnansweredRows ?? 0),
             },
         };
     }

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Scoring;
 
 namespace OrleansMl.Services.Scoring;
 
@@ -18,6 +19,10 @@ internal static class ScoringIncrements
         if (request.Output is null)
             throw new InvalidInputException(
                 "rows: 'new' needs an 'output' dataset, which records the rows that have been scored. Add 'output'."
+            );
+        if (request.Output == request.Dataset)
+            throw new InvalidInputException(
+                $"output: expected another dataset than the scored one, got '{request.Output}'. The scores would replace its rows."
             );
         if (request.Split is not null)
             throw new InvalidInputException(
@@ -36,12 +41,11 @@ internal static class ScoringIncrements
     public static IReadOnlyList<ShardRange> RangesOf(DatasetManifest rows, int after) =>
         after == 0 ? rows.Shards.GetRanges() : rows.AddedAfter(after);
 
-    /// <param name="schema">The columns of the job's result.</param>
     /// <param name="scores">The output's latest version, if any.</param>
     public static ScoringIncrement Find(
         string model,
         DatasetManifest rows,
-        IReadOnlyList<DatasetColumn> schema,
+        ScoringPlan plan,
         DatasetManifest? scores
     )
     {
@@ -55,30 +59,31 @@ internal static class ScoringIncrements
             return All(
                 $"{scores.Id} does not hold the scores of '{model}' for all of '{rows.Id.Name}'"
             );
-        if (!scores.Schema.Select(Describe).SequenceEqual(schema.Select(Describe)))
+        if (!scores.Schema.Select(Describe).SequenceEqual(plan.Schema.Select(Describe)))
             return All($"{scores.Id} has other columns");
 
-        var added = CountRows(rows, scored.Input.Version);
-        if (added == rows.Rows)
-            return All($"none is left from {scored.Input}");
+        // Appending is right only if the scores stay in the order of their rows, by which an erasure finds them.
+        var covered = scores.Rows + scored.UnscoredRows;
+        var ranges = RangesOf(rows, scored.Input.Version);
+        var added = ranges.Sum(range => range.Rows);
+        if (covered != rows.Rows - added || ranges.Any(range => range.Position < covered))
+            return All($"rows of {scored.Input} have been removed, changed or restored");
 
         var note =
             added == 0
-                ? $"No rows were added after {scored.Input}, so {scores.Id} is current."
+                ? $"No rows were added after {scored.Input}, so nothing was scored."
                 : $"Scored the {Plurals.Count(added, "row")} added after {scored.Input}.";
-        var removed = scores.Rows - (rows.Rows - added);
         return new()
         {
             After = scored.Input.Version,
             AppendTo = scores.Id.Version,
-            Note =
-                removed > 0 && rows.Id.Version >= scored.Input.Version
-                    ? $"{note} The output keeps the scores of at least {Plurals.Count(removed, "row")} that {rows.Id} no longer has; a job without 'rows: new' drops them."
-                    : note,
+            Note = plan.Rows.FeatureSources is [_, ..]
+                ? $"{note} Earlier rows keep their scores, even if late events have changed their features."
+                : note,
         };
 
         ScoringIncrement All(string reason) =>
-            new() { Note = $"All rows of {rows.Id} are new, because {reason}." };
+            new() { Note = $"Scored all rows of {rows.Id}, because {reason}." };
     }
 
     private static (string, ColumnKind, string) Describe(DatasetColumn column) =>

@@ -171,7 +171,7 @@ public sealed class ScoringPlanner(
         var scores = await grains
             .GetGrain<IDatasetGrain>(request.Output!)
             .GetVersionAsync(version: null, cancellationToken);
-        return ScoringIncrements.Find(request.Model, rows, plan.Schema, scores);
+        return ScoringIncrements.Find(request.Model, rows, plan, scores);
     }
 
     private async Task RequireJoinableAsync(

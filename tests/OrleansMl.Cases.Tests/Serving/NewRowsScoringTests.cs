@@ -47,16 +47,16 @@ public sealed class NewRowsScoringTests(CasesSilo silo) : IClassFixture<CasesSil
             .Done()
             .Json.GetProperty("id")
             .GetString()!;
-        await OmlAsync("dataset", "block", doubtful, "--reason", "doubt");
-        await OmlAsync("dataset", "append", "nr-rows", Draw(random, 2));
-        Assert.Equal(2, await ScoreNewAsync());
-        await OmlAsync("dataset", "unblock", doubtful, "--reason", "fine");
         Assert.Equal(5, await ScoreNewAsync());
+        await AssertFreshAsync(_rows - 2);
 
-        await OmlAsync("job", "create", Write($"{{ {Job}, output: nr-fresh }}"), "--follow");
-        var fresh = await ExportAsync("nr-fresh");
-        Assert.Equal(1 + _rows - 2, fresh.Length);
-        Assert.Equal(fresh, await ExportAsync("nr-scores"));
+        // Removed and restored rows have all rows scored again.
+        await OmlAsync("dataset", "block", doubtful, "--reason", "doubt");
+        await OmlAsync("dataset", "append", "nr-rows", Draw(random, 5));
+        Assert.Equal(_rows - 7, await ScoreNewAsync());
+        await OmlAsync("dataset", "unblock", doubtful, "--reason", "fine");
+        Assert.Equal(_rows - 2, await ScoreNewAsync());
+        await AssertFreshAsync(_rows - 2);
 
         var changed = await OmlAsync(
             "job",
@@ -65,13 +65,27 @@ public sealed class NewRowsScoringTests(CasesSilo silo) : IClassFixture<CasesSil
             "--follow"
         );
         Assert.Matches(
-            "All rows of nr-rows@[0-9]+ are new, because nr-scores@[0-9]+ has other columns",
+            "Scored all rows of nr-rows@[0-9]+, because nr-scores@[0-9]+ has other columns",
             changed
         );
         Assert.Contains(
             "needs an 'output'",
             (await silo.Oml("job", "create", Write($"{{ {Job}, rows: new }}"))).Error
         );
+        Assert.Contains(
+            "expected another dataset",
+            (
+                await silo.Oml("job", "create", Write($"{{ {Job}, rows: new, output: nr-rows }}"))
+            ).Error
+        );
+    }
+
+    private async Task AssertFreshAsync(int rows)
+    {
+        await OmlAsync("job", "create", Write($"{{ {Job}, output: nr-fresh }}"), "--follow");
+        var fresh = await ExportAsync("nr-fresh");
+        Assert.Equal(1 + rows, fresh.Length);
+        Assert.Equal(fresh, await ExportAsync("nr-scores"));
     }
 
     private async Task<long> ScoreNewAsync()
@@ -93,14 +107,9 @@ public sealed class NewRowsScoringTests(CasesSilo silo) : IClassFixture<CasesSil
 
     private async Task<string[]> ExportAsync(string dataset)
     {
-        var path = silo.Scratch($"{dataset}.csv");
+        var path = silo.Scratch($"{Guid.NewGuid():N}.csv");
         await OmlAsync("dataset", "export", dataset, path);
-        return
-        [
-            .. (await File.ReadAllLinesAsync(path, TestContext.Current.CancellationToken)).Order(
-                StringComparer.Ordinal
-            ),
-        ];
+        return await File.ReadAllLinesAsync(path, TestContext.Current.CancellationToken);
     }
 
     private string Draw(Random random, int rows) =>

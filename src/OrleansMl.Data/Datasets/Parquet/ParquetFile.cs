@@ -68,7 +68,14 @@ internal sealed class ParquetFile : IDisposable
     public IReadOnlyDictionary<string, string> LeftOut => _leftOut;
 
     public static InvalidInputException Unreadable(string name, Exception e) =>
-        new($"{name}: the Parquet file is incomplete or corrupt ({e.Message}).", e);
+        new($"{name}: the Parquet file is incomplete or corrupt ({Describe(e)}).", e);
+
+    // ParquetSharp puts the mangled name of the C++ exception first.
+    private static string Describe(Exception e) =>
+        e is ParquetException
+        && e.Message.Split("(message: '", 2) is [_, [.. var message, '\'', ')']]
+            ? message.TrimEnd('.')
+            : e.Message;
 
     /// <summary>Checks whether the file caused an exception: a Parquet error, or a type that the library does not support.</summary>
     public static bool IsFromFile(Exception e) =>

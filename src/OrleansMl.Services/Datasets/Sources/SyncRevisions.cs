@@ -168,7 +168,7 @@ public sealed class SyncRevisions(
         if (removed > 0)
             yield return $"{level}removed {Plurals.Count(removed, "row")} that the source has deleted or changed";
         if (moved > 0)
-            yield return $"kept {Plurals.Count(moved, "row")} that the files which were read again still have";
+            yield return $"kept {Plurals.Count(moved, "row")} that rewritten files hold unchanged";
         if (content.Changes!.Renamed.Count > 0)
             yield return "followed a compaction without reading its files";
         if (excluded > 0)

@@ -275,7 +275,7 @@ internal sealed class DatasetErasure(
         )
             return [];
 
-        if (!scored.IsShifted && await GetAsync(scored.Input, cancellationToken) is { } input)
+        if (await GetAsync(scored.Input, cancellationToken) is { } input)
         {
             var (positions, rows) = await shards.LocateAsync(
                 input,

@@ -23,7 +23,7 @@ internal sealed partial class SharedQueues(
 )
 {
     private const int IdLength = 24;
-    private static readonly TimeSpan KeepFor = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan KeepFor = TimeSpan.FromMinutes(2);
 
     private readonly ConcurrentDictionary<string, Entry> _queues = [];
 
