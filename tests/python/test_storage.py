@@ -52,7 +52,9 @@ def test_appended_versions_keep_their_rows_when_their_neighbors_are_purged(silo)
         expected = pd.concat(rows(seed, 20) for seed in range(number))
         np.testing.assert_allclose(versions[number - 1].to_pandas()["x"], expected["x"])
     listed = silo.http("GET", "/api/v1/storage?project=default&kind=dataset&limit=10000")[1]["projects"][0]["resources"]
-    assert {"kind": "dataset", "name": "appended", "files": 12, "bytes": versions[11].raw["bytes"]} in listed
+    kept = [version for number, version in enumerate(versions, 1) if number not in (1, 9, 11, 13)]
+    files = {shard["artifact"]: shard["bytes"] for version in kept for shard in version.raw["shards"]}
+    assert {"kind": "dataset", "name": "appended", "files": len(files), "bytes": sum(files.values())} in listed
 
 
 def test_a_table_with_thousands_of_long_ids_imports_and_returns_all_their_counts(silo: Silo) -> None:
