@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Residency;
@@ -18,7 +19,8 @@ internal sealed class OutcomeRows(
     CycleTriggers cycles,
     Lazy<PeerReports> peers,
     TimeProvider time,
-    IOutcomeRowStore? rows = null
+    IOutcomeRowStore? rows = null,
+    ClusterLinks? links = null
 )
 {
     /// <summary>Replaces each outcome's key by its prediction. An outcome whose key is unknown keeps it.</summary>
@@ -163,19 +165,25 @@ internal sealed class OutcomeRows(
         CancellationToken cancellationToken
     ) => rows!.CountUnknownAsync(model, outcomes, cancellationToken);
 
-    /// <summary>Makes every silo store its predictions, and returns whether all did.</summary>
+    /// <summary>Makes every silo store its predictions, and returns whether all did that are not suspended.</summary>
     private async Task<bool> StoreEverywhereAsync(string model, CancellationToken cancellationToken)
     {
-        var others = peers.Value.Peers.Select(silo =>
-            peers.Value.QueryAsync(
+        var responses = Task.WhenAll(peers.Value.Peers.Select(StoreOnAsync));
+        var own = await predictions.TryFlushAsync(cancellationToken);
+        return (await responses).All(isDone => isDone) && !own.Contains(model);
+
+        async Task<bool> StoreOnAsync(SiloAddress silo)
+        {
+            var failed = await peers.Value.QueryAsync(
                 silo,
                 service => service.StorePredictionsAsync(cancellationToken),
                 cancellationToken
-            )
-        );
-        var responses = Task.WhenAll(others);
-        var own = await predictions.TryFlushAsync(cancellationToken);
-        return (await responses).Append(own).All(failed => failed?.Contains(model) == false);
+            );
+
+            // A suspended silo cannot store for as long as its outage lasts, and the caller's grains must not wait for that.
+            return failed?.Contains(model) == false
+                || links?.Status.Suspended.Contains(silo) == true;
+        }
     }
 
     private static string? FindProblem(
