@@ -115,6 +115,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<TrainabilityReader>();
         services.TryAddSingleton<DataResolver>();
         services.TryAddSingleton<SubmissionDefaults>();
+        services.TryAddSingleton<TaskViews>();
         services.TryAddSingleton<RunSubmission>();
         services.AddSingleton<RunEvents>();
         services.AddStorageMaintenance().AddSingleton<StorageUsageReader>();

@@ -111,6 +111,7 @@ public static class GrainsSiloBuilderExtensions
         services.TryAddSingleton<TrainingEncoders>();
         services.TryAddSingleton<DataResolver>();
         services.TryAddSingleton<SubmissionDefaults>();
+        services.TryAddSingleton<TaskViews>();
         services.TryAddSingleton<RunSubmission>();
         services.AddSingleton<RunPromotions>();
         services.TryAddSingleton<OnlineContinuations>();

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Datasets;
 
@@ -8,6 +9,9 @@ internal static class EventTimes
     // 1980 to 2200 in seconds. The range spans less than a factor of 1,000, so a number fits at most one unit, and 20250401 fits none.
     private const decimal EarliestUnixTime = 315_532_800;
     private const decimal LatestUnixTime = 7_258_118_400;
+
+    // The end of the year 9999.
+    private const decimal MaxSeconds = 253_402_300_800;
 
     private static readonly decimal[] UnitsPerSecond = [1, 1_000, 1_000_000, 1_000_000_000];
 
@@ -20,11 +24,61 @@ internal static class EventTimes
         if (!decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var unix))
             return null;
 
+        return FindUnitsPerSecond(unix) is { } units ? ToMicroseconds(unix, units) : null;
+    }
+
+    /// <summary>Returns a column of dates or numbers as dates. A number that is no Unix time counts as seconds, which keeps the order of steps.</summary>
+    public static ColumnBatch ToDates(DatasetColumn column, ColumnBatch values)
+    {
+        if (column.Kind is ColumnKind.Date)
+            return values;
+
+        var dates = ColumnBatch.Of(
+            ColumnKind.Date,
+            values.Numbers?.Length ?? values.Integers!.Length
+        );
+        for (var row = 0; row < dates.Integers!.Length; row++)
+        {
+            decimal? number = values.Numbers is { } numbers
+                ? (Math.Abs(numbers[row]) < long.MaxValue ? (decimal)numbers[row] : null)
+                : (values.Missing?[row] == true ? null : values.Integers![row]);
+            if (
+                number is { } unix
+                && FindUnitsPerSecond(unix) is var units
+                && (units is not null || Math.Abs(unix) < MaxSeconds)
+            )
+                dates.Integers[row] = ToMicroseconds(unix, units ?? 1);
+            else
+                dates.SetMissing(row);
+        }
+
+        return dates;
+    }
+
+    /// <summary>Returns the unit of a table's column of times. Dates are microseconds.</summary>
+    public static decimal FindUnitsPerSecond(DatasetManifest? table, DatasetColumn column)
+    {
+        if (column.Kind is ColumnKind.Date)
+            return TimeSpan.MicrosecondsPerSecond;
+
+        var newest = table
+            ?.Statistics.SelectMany(split => split.Columns)
+            .Where(statistics => statistics.Column == column.Name)
+            .Max(statistics => statistics.Maximum);
+        return newest is > 0 and < long.MaxValue ? FindUnitsPerSecond((decimal)newest) ?? 1 : 1;
+    }
+
+    private static decimal? FindUnitsPerSecond(decimal unix)
+    {
         foreach (var units in UnitsPerSecond)
         {
-            if (unix / units is >= EarliestUnixTime and < LatestUnixTime and var seconds)
-                return (long)(seconds * 1_000_000);
+            if (unix >= EarliestUnixTime * units && unix < LatestUnixTime * units)
+                return units;
         }
+
         return null;
     }
+
+    private static long ToMicroseconds(decimal time, decimal unitsPerSecond) =>
+        (long)(time * (TimeSpan.MicrosecondsPerSecond / unitsPerSecond));
 }

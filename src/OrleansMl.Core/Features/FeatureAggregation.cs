@@ -23,4 +23,7 @@ public enum FeatureAggregation
 
     /// <summary>The number of distinct values.</summary>
     Distinct,
+
+    /// <summary>The values with their event times, as a JSON array.</summary>
+    History,
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Features;
@@ -34,6 +35,20 @@ public static class FeatureColumns
                 $"Column '{name}' of {table} holds {Describe(other.Kind)}; expected timestamps. Import it with --column {name}=date."
             ),
         };
+
+    /// <summary>Finds a column of event times, which <see cref="EventTimes.ToDates"/> reads.</summary>
+    /// <param name="allowsNumbers">Whether the column may hold Unix times.</param>
+    /// <inheritdoc cref="Date"/>
+    public static DatasetColumn Time(
+        string table,
+        IReadOnlyList<DatasetColumn> schema,
+        string name,
+        bool allowsNumbers
+    ) =>
+        allowsNumbers
+        && Find(table, schema, name) is { Kind: ColumnKind.Integer or ColumnKind.Number } numbers
+            ? numbers
+            : Date(table, schema, name);
 
     /// <summary>Finds an entity key column.</summary>
     /// <exception cref="InvalidInputException">The column does not exist or its kind cannot be a key.</exception>

@@ -33,7 +33,7 @@ public sealed record FeatureDocument
 
     /// <summary>The aggregation.</summary>
     [Key(
-        "How the rows of one entity are aggregated. The aggregation 'last' takes the value from the newest row.",
+        "How the rows of one entity are aggregated. The aggregation 'last' takes the value from the newest row, and 'history' lists the values with their times.",
         Name = "aggregation",
         Alias = "take"
     )]

@@ -23,6 +23,10 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
     /// <summary>Whether the view is a static lookup table: its events have the time 0, and every read sees all of them.</summary>
     public bool IsStatic { get; init; }
 
+    /// <summary>Whether a value changes only through new events, and not as time passes.</summary>
+    public bool IsTimeless { get; } =
+        validFor is null && features.All(feature => feature is { Over: null, Gap: 0 });
+
     /// <summary>The least age of an event that any feature uses, in microseconds.</summary>
     internal long MinAge => _minGap;
 
@@ -72,7 +76,7 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
         return (ofView.Status, ofView.Time);
     }
 
-    /// <summary>Reads the features of a key that has no events: counts are 0, and everything else is missing.</summary>
+    /// <summary>Reads the features of a key that has no events: counts are 0, histories are empty, and everything else is missing.</summary>
     public void ReadUnseen<TSink>(ReadOnlySpan<int> requested, ref TSink sink)
         where TSink : IFeatureSink
     {
@@ -188,6 +192,15 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
                 window.ExpiryAge is { } expiry ? events.CountOccurredBy(moment.At - expiry) : 0,
                 events.CountOccurredBy(moment.At - window.MinimumAge)
             );
+        if (feature.Take is FeatureAggregation.History)
+        {
+            sink.Text(
+                place,
+                WindowHistory.Write(events, window, moment.At, bounds.Start, bounds.End)
+            );
+            return;
+        }
+
         var result = Evaluate(events, window, moment.At, bounds.Start, bounds.End, timelines);
 
         var number = BitConverter.Int64BitsToDouble(result);
@@ -213,6 +226,8 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
     {
         if (feature.Take is FeatureAggregation.Count or FeatureAggregation.Distinct)
             sink.Integer(place, 0);
+        else if (feature.Take is FeatureAggregation.History)
+            sink.Text(place, WindowHistory.Empty);
         else
             sink.Missing(place);
     }

@@ -136,6 +136,17 @@ public sealed record FeatureViewDocument : IUsesResources
     [Form(typeof(DurationRule))]
     public TimeSpan? StaleAfter { get; init; }
 
+    /// <summary>Whether reads wait for the topic's acknowledged events.</summary>
+    [Key(
+        "Whether an online read includes every event that the topic has acknowledged, on any silo. It costs one database query, which concurrent reads share. An event without a time is then dated by its publication.",
+        Unset = "false"
+    )]
+    public bool? Consistent { get; init; }
+
+    /// <summary>Whether a feature lists a history.</summary>
+    [JsonIgnore]
+    public bool HasHistory => Features.Any(feature => feature.Take is FeatureAggregation.History);
+
     /// <summary>The source's kind and name. Released clients parse this format, so it must not change.</summary>
     public string Source =>
         Topic is not null ? $"topic {Topic}"
@@ -213,6 +224,12 @@ public sealed record FeatureViewDocument : IUsesResources
                 "dataset",
                 "a view with a topic cannot use a fixed dataset version, because the topic's events are appended to the latest one. Specify the dataset without a version."
             );
+        if (view is { Consistent: true, Topic: null })
+            reading.ReportKey(
+                "consistent",
+                "this setting only applies to a view with a topic. Add 'topic', or remove the setting."
+            );
+
         if (!computed)
             CheckTable(view, reading);
         foreach (

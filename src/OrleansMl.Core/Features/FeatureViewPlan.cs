@@ -68,7 +68,12 @@ public sealed record FeatureViewPlan
         FeatureColumns.RequirePublished(table, schema, view);
         var time = view.IsStatic
             ? null
-            : FeatureColumns.Date(table, schema, view.Time ?? FeatureColumns.Published);
+            : FeatureColumns.Time(
+                table,
+                schema,
+                view.Time ?? FeatureColumns.Published,
+                view.HasHistory
+            );
         var knownName = view.Known ?? (view.Topic is null ? null : FeatureColumns.Published);
         var known =
             knownName is null || knownName == time?.Name
@@ -142,6 +147,9 @@ public sealed record FeatureViewPlan
             IsAvailableAtEventTime =
                 view.Known is not null
                 && view.Known == time?.Name
+                && !view
+                    .Features.DefaultIfEmpty()
+                    .All(feature => feature?.Take is FeatureAggregation.History)
                 && (view.Topic is null || view.Known != FeatureColumns.Published),
             HasTopic = view.Topic is not null,
             Identity = identity,
@@ -205,8 +213,17 @@ public sealed record FeatureViewPlan
             throw new InvalidInputException(
                 $"features: the feature '{feature.Name}' cannot compute the {feature.Take.ToString().ToLowerInvariant()} of strings. This aggregation needs numbers or dates."
             );
+        if (
+            feature.Take is FeatureAggregation.History
+            && of is not (ColumnKind.Text or ColumnKind.Integer)
+        )
+            throw new InvalidInputException(
+                $"features: the feature '{feature.Name}' cannot list the history of {FeatureColumns.Describe(of)}. This aggregation needs strings or integers."
+            );
+
         var kind = feature.Take switch
         {
+            FeatureAggregation.History => ColumnKind.Text,
             FeatureAggregation.Count or FeatureAggregation.Distinct => ColumnKind.Integer,
             FeatureAggregation.Sum or FeatureAggregation.Mean => ColumnKind.Number,
             _ => of,

@@ -109,6 +109,7 @@ public sealed class SourceRowConverter : IDisposable
         ];
         ColumnBatch[] keys = [.. _keyPlaces.Select(place => columns[place])];
         ColumnBatch[] identity = [.. _idPlaces.Select(place => columns[place])];
+        var times = _time < 0 ? null : EventTimes.ToDates(_plan.Time!, columns[_time]);
         var where = _where < 0 ? null : computed![_where];
 
         for (var row = 0; row < rows; row++)
@@ -120,13 +121,13 @@ public sealed class SourceRowConverter : IDisposable
                 continue;
 
             var key = _keys.Of(keys, row);
-            if (key.IsEmpty || (_time >= 0 && IsMissing(_time, row)))
+            if (key.IsEmpty || times?.Missing?[row] == true)
             {
                 Skipped = Skipped.Add(key.IsEmpty ? new(WithoutKey: 1) : new(WithoutTime: 1));
                 continue;
             }
 
-            var time = _time < 0 ? 0 : columns[_time].Integers![row];
+            var time = times is null ? 0 : times.Integers![row];
             var known =
                 _known < 0 || IsMissing(_known, row) ? time : columns[_known].Integers![row];
             take(

@@ -43,7 +43,7 @@ public static class TopicSchema
     }
 
     /// <summary>
-    /// Returns a dataset's columns, widened for these events: an integer column becomes text if it is a key or an event id and gets
+    /// Returns a dataset's columns, widened for these events: an integer column becomes text if it holds keys, event ids or the values of a history, and gets
     /// another value, and otherwise a number column if it gets a fraction.
     /// </summary>
     public static IReadOnlyList<DatasetColumn> Widen(
@@ -77,7 +77,11 @@ public static class TopicSchema
     }
 
     private static bool Identifies(FeatureViewDocument view, string column) =>
-        view.Keys.Contains(column) || view.EventId.Contains(column);
+        view.Keys.Contains(column)
+        || view.EventId.Contains(column)
+        || view.Features.Any(feature =>
+            feature.Take is FeatureAggregation.History && feature.Value == column
+        );
 
     private static IEnumerable<JsonElement> ValuesOf(
         DatasetColumn column,

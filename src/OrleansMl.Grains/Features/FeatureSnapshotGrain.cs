@@ -11,6 +11,7 @@ using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Features;
 using OrleansMl.Services.Features.Segments;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Work.Shards;
 using static System.FormattableString;
 
@@ -230,7 +231,16 @@ internal sealed partial class FeatureSnapshotGrain(
                 var newEvents =
                     end.Next.Sum()
                     - (TopicPosition.TryParse(view.Next ?? "", out var next) ? next.Next.Sum() : 0);
-                return newEvents >= MaxBufferedEvents || (newEvents > 0 && age >= MaxBufferTime);
+                if (newEvents >= MaxBufferedEvents || (newEvents > 0 && age >= MaxBufferTime))
+                    return true;
+
+                // A version that only adds events has nothing that the silos have not buffered.
+                return await GrainFactory
+                        .GetGrain<IDatasetGrain>(dataset)
+                        .DescribeVersionAsync(null, CancellationToken.None)
+                        is { } latest
+                    && latest.Id != view.Table
+                    && latest.Source != TopicTables.SourceOf(topic);
             }
             var existing = await GrainFactory
                 .GetGrain<IDatasetGrain>(dataset)

@@ -104,7 +104,7 @@ public sealed partial class FeatureStore(
     internal ValueTask<ServedFeatures> GetAsync(CancellationToken cancellationToken) =>
         _current is { } current ? new(current) : new(BeginAsync(cancellationToken));
 
-    /// <summary>Gets the served snapshot, first catching up with the cluster if it lacks the requested views.</summary>
+    /// <summary>Gets the served snapshot, first catching up with the cluster if it lacks the requested views, and with the topics of consistent ones.</summary>
     internal async ValueTask<ServedFeatures> GetAsync(
         IReadOnlyList<string> features,
         CancellationToken cancellationToken
@@ -115,7 +115,14 @@ public sealed partial class FeatureStore(
             served = await CatchUpAsync(cancellationToken);
 
         served.RequireSources(projects, features);
-        return served;
+        if (await served.ReadAcknowledgedAsync(features, cancellationToken))
+            return served;
+
+        return served == _current
+            ? throw new UnavailableException(
+                "This silo is stopping, and reads no more events. Try again."
+            )
+            : await GetAsync(features, cancellationToken);
     }
 
     /// <inheritdoc/>

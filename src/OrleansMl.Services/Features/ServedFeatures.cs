@@ -14,6 +14,7 @@ internal sealed class ServedFeatures
     private const int MaxCharacters = 16_384;
 
     private readonly IProjects _projects;
+    private readonly bool _hasConsistentViews;
     private readonly Dictionary<string, ServedView> _views = [];
     private readonly ConcurrentDictionary<string, FeatureReading> _readings = [];
 
@@ -22,6 +23,7 @@ internal sealed class ServedFeatures
         Number = number;
         Views = views;
         _projects = projects;
+        _hasConsistentViews = views.Any(view => view.ConsistentRoot is not null);
         foreach (var view in views.OrderBy(view => view.Published.Version))
         {
             _views[view.Published.Id] = view;
@@ -66,6 +68,28 @@ internal sealed class ServedFeatures
             )
                 return false;
         }
+        return true;
+    }
+
+    /// <summary>Reads the acknowledged events of those referenced views that are consistent.</summary>
+    /// <returns>False if a newer snapshot has replaced one of them.</returns>
+    public async ValueTask<bool> ReadAcknowledgedAsync(
+        IReadOnlyList<string> references,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!_hasConsistentViews)
+            return true;
+
+        var roots = references
+            .Select(reference => _views.GetValueOrDefault(reference.Split(':')[0])?.ConsistentRoot)
+            .OfType<ServedView>();
+        foreach (var root in roots.Distinct())
+        {
+            if (!await root.Tail!.CatchUpAsync(cancellationToken))
+                return false;
+        }
+
         return true;
     }
 

@@ -27,6 +27,12 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
     /// <summary>The source view of a derived view.</summary>
     public ServedView? Of { get; init; }
 
+    /// <summary>The view at the bottom, if its reads must include every acknowledged event; otherwise null.</summary>
+    public ServedView? ConsistentRoot =>
+        Of is null
+            ? (Tail is not null && View.Document.Consistent is true ? this : null)
+            : Of.ConsistentRoot;
+
     /// <summary>Compiles the view's expressions.</summary>
     public Func<IRowProgram>? Prepare { get; init; }
 

@@ -79,6 +79,9 @@ public sealed class TopicTables(
         }
     }
 
+    /// <summary>Returns the source of the dataset versions that append a topic's events.</summary>
+    internal static string SourceOf(string topic) => $"events of topic {topic}";
+
     /// <summary>Appends the next events. Returns false if there are none left.</summary>
     private async Task<bool> AddAsync(
         IDatasetGrain dataset,
@@ -127,10 +130,10 @@ public sealed class TopicTables(
         var rows = new DatasetBatch(
             read.Count,
             new byte[read.Count],
-            parsed.ToColumns(schema, values)
+            parsed.ToColumns(schema, values, view, latest)
         );
         var written = await writer.WriteAsync(schema, rows, cancellationToken);
-        var source = $"events of topic {topic}";
+        var source = SourceOf(topic);
         // Merge into the last shard, so that a low-volume topic does not produce many small files.
         var last =
             latest?.Source == source && latest.Shards[^1].Rows < FileEvents

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
@@ -21,6 +22,13 @@ internal sealed partial class TopicTail : IDisposable
 
     // Polling interval, for notifications lost with a database connection.
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(5);
+
+    // Held while the topic is read. It has no wait handle to dispose, and readers may still arrive after Dispose.
+#pragma warning disable CA2213
+    private readonly SemaphoreSlim _reading = new(1);
+#pragma warning restore CA2213
+
     private readonly ConcurrentDictionary<byte[], Entry> _keys = new(Utf8Names.Comparer);
     private readonly CancellationTokenSource _stop = new();
     private readonly ResolvedFeatureView _view;
@@ -36,6 +44,9 @@ internal sealed partial class TopicTail : IDisposable
     private TopicPosition _next;
     private bool _needsWiderColumns;
     private bool _isRepublishing;
+    private bool _hasEnded;
+    private long _lastBegun;
+    private long _lastFinished;
 
     public TopicTail(
         ResolvedFeatureView view,
@@ -65,13 +76,29 @@ internal sealed partial class TopicTail : IDisposable
     /// <summary>Catches up with the topic, then follows it in the background.</summary>
     public async Task BeginAsync(CancellationToken cancellationToken)
     {
-        var end = await _events.ResolveAsync(_topic, "latest", cancellationToken);
-        while (_next.Next.Zip(end.Next).Any(pair => pair.First < pair.Second))
-        {
-            if (!await ReadAsync(cancellationToken))
-                break;
-        }
+        await ReadToEndAsync(cancellationToken);
         _ = FollowAsync();
+    }
+
+    /// <summary>Reads every event that was acknowledged before the call. Concurrent calls share one read.</summary>
+    /// <returns>False if a newer publication has replaced this tail.</returns>
+    /// <exception cref="UnavailableException">The topic cannot be read now.</exception>
+    public async Task<bool> CatchUpAsync(CancellationToken cancellationToken)
+    {
+        var begunBefore = Volatile.Read(ref _lastBegun);
+        try
+        {
+            // A caller that gives up must not cancel a read that others wait for.
+            return await ReadUnlessSharedAsync(begunBefore)
+                .WaitAsync(CatchUpTimeout, _time, cancellationToken);
+        }
+        catch (TimeoutException error)
+        {
+            throw new UnavailableException(
+                $"The feature view {_view.Id} must include the newest events of topic '{_topic}', but the database did not respond. Try again.",
+                error
+            );
+        }
     }
 
     /// <summary>Gets a key's events if it has new ones. Otherwise the file has them all.</summary>
@@ -111,6 +138,56 @@ internal sealed partial class TopicTail : IDisposable
         }
     }
 
+    private async Task<bool> ReadUnlessSharedAsync(long begunBefore)
+    {
+        if (!await _reading.WaitAsync(CatchUpTimeout, CancellationToken.None))
+            throw new TimeoutException();
+
+        try
+        {
+            if (_hasEnded || _lastFinished > begunBefore)
+                return !_hasEnded;
+
+            var number = Interlocked.Increment(ref _lastBegun);
+            await ReadToEndAsync(CancellationToken.None);
+            _lastFinished = number;
+            return true;
+        }
+        catch (NotFoundException)
+        {
+            // A deleted topic acknowledges nothing.
+            return true;
+        }
+        finally
+        {
+            _reading.Release();
+        }
+    }
+
+    private async Task ReadToEndAsync(CancellationToken cancellationToken)
+    {
+        var end = await _events.ResolveAsync(_topic, "latest", cancellationToken);
+        while (_next.Next.Zip(end.Next).Any(pair => pair.First < pair.Second))
+        {
+            var from = _next;
+            if (!await ReadAsync(cancellationToken) && from.Next.SequenceEqual(_next.Next))
+                break;
+        }
+    }
+
+    private async Task<bool> ReadInTurnAsync(CancellationToken cancellationToken)
+    {
+        await _reading.WaitAsync(cancellationToken);
+        try
+        {
+            return await ReadAsync(cancellationToken);
+        }
+        finally
+        {
+            _reading.Release();
+        }
+    }
+
     private async Task FollowAsync()
     {
         var stop = _stop.Token;
@@ -124,7 +201,7 @@ internal sealed partial class TopicTail : IDisposable
                     _isRepublishing = true;
                 }
                 var signal = _signals.NextAsync(_topic);
-                if (!await ReadAsync(stop))
+                if (!await ReadInTurnAsync(stop))
                     await TimedWait.ForAsync(signal, PollInterval, _time, stop);
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -138,7 +215,10 @@ internal sealed partial class TopicTail : IDisposable
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
+        await _reading.WaitAsync(CancellationToken.None);
+        _hasEnded = true;
         _rows.Dispose();
+        _reading.Release();
     }
 
     private async Task<bool> ReadAsync(CancellationToken cancellationToken)
@@ -164,7 +244,11 @@ internal sealed partial class TopicTail : IDisposable
         var table = _view.Table!;
         if (TopicSchema.Widen(table, parsed.Rows, _view.Document).SequenceEqual(table.Schema))
         {
-            _rows.Read(parsed.ToColumns(_view.Plan!.Columns, new JsonColumns()), events.Count, Add);
+            _rows.Read(
+                parsed.ToColumns(_view.Plan!.Columns, new JsonColumns(), _view.Document, table),
+                events.Count,
+                Add
+            );
             return;
         }
 

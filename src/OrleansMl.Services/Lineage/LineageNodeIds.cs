@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Services.Lineage;
 
@@ -123,14 +124,13 @@ public static class LineageNodeIds
         if (lineage.Parent is { } parent)
             inputs.Add(Of(parent));
         inputs.AddRange((lineage.Encoders ?? []).Select(Of));
+        var views = version
+            .Signature.Inputs.Select(input => input.Feature?.View)
+            .OfType<string>()
+            .Distinct()
+            .Select(OfView);
         if (lineage.Bundle is not null)
-            inputs.AddRange(
-                version
-                    .Signature.Inputs.Select(input => input.Feature?.View)
-                    .OfType<string>()
-                    .Distinct()
-                    .Select(OfView)
-            );
+            inputs.AddRange(views);
         var operation =
             lineage.Run is not null ? "training"
             : lineage.Parent is not null ? "rounds"
@@ -143,7 +143,10 @@ public static class LineageNodeIds
             Hash = lineage.Run is null
                 ? Derivations.HashOf([operation, $"{version.Onnx}", .. inputs])
                 : HashOfTraining(lineage.Config ?? "", lineage.DataDecides, inputs),
-            Inputs = inputs,
+            // Other versions depend on their views through the rows that were joined with them.
+            Inputs = TaskRegistry.Of(version.Signature).HasOwnView
+                ? [.. inputs.Union(views)]
+                : inputs,
             By = lineage.Run is { } run ? $"run/{run}" : version.RegisteredBy,
             Text = Cut(lineage.Source ?? ""),
             At = version.CreatedAt,

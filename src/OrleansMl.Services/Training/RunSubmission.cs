@@ -38,6 +38,7 @@ namespace OrleansMl.Services.Training;
 /// <param name="projects">Determines which resources a run may use.</param>
 /// <param name="storage">Enforces the storage quota.</param>
 /// <param name="defaults">Completes the configuration before it is planned.</param>
+/// <param name="views">Provides the feature view of a task that has its own.</param>
 /// <param name="events">The event log for online training, or null if there is none.</param>
 /// <param name="availability">Present in an application's silo, which may be built without the worker.</param>
 public sealed class RunSubmission(
@@ -50,6 +51,7 @@ public sealed class RunSubmission(
     IProjects projects,
     ProjectStorage storage,
     SubmissionDefaults defaults,
+    TaskViews views,
     IEventLog? events = null,
     ITrainingAvailability? availability = null
 )
@@ -113,6 +115,13 @@ public sealed class RunSubmission(
             return await grain.SubmitAsync(existing.Spec, cancellationToken);
 
         config = await ResolveStartAsync(config, requireModel, cancellationToken);
+        var pinned = await views.PinAsync(
+            config,
+            by,
+            valid => CreateSpecAsync(valid, cancellationToken),
+            cancellationToken
+        );
+        config = Reparse(config, pinned, requireModel);
         var (spec, _, notes) = await CreateSpecAsync(config, cancellationToken);
         if (options.Sanity && spec is not { Topic: null, Privacy: null })
             throw new InvalidInputException(
@@ -130,7 +139,8 @@ public sealed class RunSubmission(
         if (
             options.Reuse
             && spec.Topic is null
-            && await FindReusableRunAsync(spec, cancellationToken) is { } earlier
+            && await new ReusableRuns(grains, derivations).FindAsync(spec, cancellationToken)
+                is { } earlier
         )
             return earlier with
             {
@@ -147,7 +157,11 @@ public sealed class RunSubmission(
         {
             SubmittedBy = by,
             SubmittedConfig =
-                config is { Refit: true } or { Rows: TrainingRowScope.New } && config.Source != yaml
+                config
+                    is { Refit: true }
+                        or { Rows: TrainingRowScope.New }
+                        or { Task.HasOwnView: true }
+                && config.Source != yaml
                     ? yaml
                     : null,
             Priority = options.Priority,
@@ -184,51 +198,6 @@ public sealed class RunSubmission(
             ),
         ];
         return [.. warnings.OfType<string>()];
-    }
-
-    private async Task<TrainingRunSnapshot?> FindReusableRunAsync(
-        TrainingRunSpec spec,
-        CancellationToken cancellationToken
-    )
-    {
-        if (await FindIdenticalRunAsync(spec, cancellationToken) is { } run)
-            return run;
-
-        var respelled = DatasetSpelling.Toggle(spec.Config, spec.Data?.Source ?? spec.Dataset);
-        return await FindIdenticalRunAsync(spec with { Config = respelled }, cancellationToken);
-    }
-
-    private async Task<TrainingRunSnapshot?> FindIdenticalRunAsync(
-        TrainingRunSpec spec,
-        CancellationToken cancellationToken
-    )
-    {
-        var hash = LineageNodeIds.HashOfTraining(
-            spec.Config,
-            spec.DataDecides,
-            [
-                LineageNodeIds.Of(spec.Dataset),
-                .. spec.Start is { } start ? [LineageNodeIds.Of(start.Version)] : (string[])[],
-                .. (spec.Encoders ?? [])
-                    .Select(encoder => LineageNodeIds.Of(encoder.Version))
-                    .Distinct(),
-            ]
-        );
-
-        var derivation = await derivations.FindAsync(hash, cancellationToken);
-        if (derivation is not { By: ['r', 'u', 'n', '/', .. var runId] })
-            return null;
-
-        // Another run may have taken the ID of a purged one.
-        var run = await grains.GetGrain<ITrainingRunGrain>(runId).GetAsync(cancellationToken);
-        if (run?.Spec.Config != spec.Config || run.Spec.Dataset != spec.Dataset)
-            return null;
-
-        // An erasure changes a version's rows, but not its number.
-        var rows = await grains
-            .GetGrain<IDatasetGrain>(spec.Dataset.Name)
-            .DescribeVersionAsync(spec.Dataset.Version, cancellationToken);
-        return run.SubmittedAt < rows?.ErasedAt ? null : run;
     }
 
     /// <summary>Lists the resources that a configuration uses. It is parsed when they are enumerated.</summary>
@@ -324,8 +293,15 @@ public sealed class RunSubmission(
     )
     {
         var yaml = await new StartConfigs(grains, starts).ResolveAsync(config, cancellationToken);
-        return yaml == config.Source ? config : Parse(yaml, requireModel);
+        config = Reparse(config, yaml, requireModel);
+        return Reparse(config, await views.PreviewAsync(config, cancellationToken), requireModel);
     }
+
+    private TrainingConfig Reparse(
+        TrainingConfig config,
+        string yaml,
+        Action<string> requireModel
+    ) => yaml == config.Source ? config : Parse(yaml, requireModel);
 
     private TrainingConfig Parse(string yaml, Action<string> requireModel)
     {

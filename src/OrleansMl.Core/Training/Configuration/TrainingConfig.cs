@@ -381,6 +381,8 @@ public sealed record TrainingConfig : IUsesResources
             yield return ResourceUse.Store(ResourceKind.Dataset, GetJoinedDatasetName());
         foreach (var selection in Features)
             yield return ResourceUse.Read(ResourceKind.FeatureView, selection.View);
+        foreach (var use in Task?.FindView(this)?.GetUses(this) ?? [])
+            yield return use;
     }
 
     /// <summary>Returns the name of the dataset that receives the rows joined with <see cref="Features"/>.</summary>

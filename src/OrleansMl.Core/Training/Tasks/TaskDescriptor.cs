@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Configuration;
@@ -43,6 +44,9 @@ public abstract class TaskDescriptor
     /// <summary>Whether the final model is always trained on the validation rows too.</summary>
     public virtual bool FitsValidationRows => false;
 
+    /// <summary>Whether versions look inputs up in a feature view that is not joined to their training rows; see <see cref="FindView"/>.</summary>
+    public virtual bool HasOwnView => false;
+
     /// <summary>Returns whether a rule may compare two versions only after they are scored again on the same rows.</summary>
     public virtual bool NeedsRescoring(
         IReadOnlyList<Evaluation> candidate,
@@ -51,6 +55,13 @@ public abstract class TaskDescriptor
 
     /// <summary>Returns whether a change in the distribution of an input or output counts as drift.</summary>
     internal virtual bool CanDrift(ModelSignature signature, TensorSignature tensor) => true;
+
+    /// <summary>Returns the task's own feature view, which a submission saves and publishes; null if it has none.</summary>
+    internal virtual TaskView? FindView(TrainingConfig config) => null;
+
+    /// <summary>Returns a request with what the model's serving policy adds to it.</summary>
+    internal virtual InferenceRequest ApplyPolicy(ServingPolicy policy, InferenceRequest request) =>
+        request;
 
     /// <summary>Creates the evaluator of a version that has this task.</summary>
     internal abstract TaskEvaluator CreateEvaluator(ModelSignature signature);

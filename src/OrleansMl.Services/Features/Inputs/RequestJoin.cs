@@ -19,6 +19,8 @@ internal sealed class RequestJoin(
     long now
 )
 {
+    private static readonly long EndOfTime = DatasetDates.Of(DateTime.MaxValue);
+
     private readonly List<(TensorSignature Input, bool[] Missing)> _filled = [];
     private ColumnBatch? _times;
     private int _timedRows;
@@ -52,7 +54,7 @@ internal sealed class RequestJoin(
         var found = OnlineViewReader.Read(
             view,
             [.. inputs.Select(input => input.Feature!)],
-            new LookupRows(rows, keys, _times, ownTimes)
+            new LookupRows(rows, keys, ReadsAhead(view) ? IncludeFuture(_times) : _times, ownTimes)
         );
         foreach (var (input, values) in inputs.Zip(found))
             Fill(input, view, values, rows);
@@ -159,6 +161,16 @@ internal sealed class RequestJoin(
     }
 
     private static string ColumnOf(TensorSignature input) => input.Column ?? input.Name;
+
+    // An acknowledged event must count even if its producer's clock is ahead of this silo's.
+    private static bool ReadsAhead(ServedView view) =>
+        view.ConsistentRoot?.View.Plan!.Reader.IsTimeless is true;
+
+    private ColumnBatch IncludeFuture(ColumnBatch times) =>
+        new()
+        {
+            Integers = Array.ConvertAll(times.Integers!, time => time == now ? EndOfTime : time),
+        };
 
     private ColumnBatch ReadTimes(int rows)
     {

@@ -38,12 +38,16 @@ internal sealed class TableJoin : IFeatureJoin
         CancellationToken cancellationToken
     )
     {
-        var times = Time is { } time ? columns[time] : LookupRows.At(Now, rows);
+        var times = Time is { } time
+            ? EventTimes.ToDates(Read[time], columns[time])
+            : LookupRows.At(Now, rows);
         var values = Present.ToDictionary(column => column.Key, column => columns[column.Value]);
         foreach (var lookup in Lookups)
         {
             var keys = lookup.Keys.Select(place => Texts(Read[place], columns[place], rows));
-            var ownTimes = lookup.OwnTime is { } ownTime ? columns[ownTime] : null;
+            var ownTimes = lookup.OwnTime is { } ownTime
+                ? EventTimes.ToDates(Read[ownTime], columns[ownTime])
+                : null;
             var found = await lookup.Reader.ReadAsync(
                 new LookupRows(rows, [.. keys], times, ownTimes),
                 cancellationToken

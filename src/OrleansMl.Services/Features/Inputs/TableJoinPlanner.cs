@@ -32,6 +32,9 @@ internal sealed class TableJoinPlanner(
     private readonly Dictionary<string, int> _present = [];
     private readonly Dictionary<string, int> _keys = [];
 
+    // A view's time column that holds Unix times. The rows' column of that name may then hold them too.
+    private DatasetColumn? _numericTime;
+
     /// <summary>Plans the join; null if no input is looked up in a view. It opens nothing yet.</summary>
     /// <exception cref="InvalidInputException">The table lacks a key column, or its time column does not hold dates.</exception>
     public async Task<TableJoin?> PlanAsync(CancellationToken cancellationToken)
@@ -115,6 +118,7 @@ internal sealed class TableJoinPlanner(
 
         var served = await FindOnlineAsync(origin.View, cancellationToken);
         var view = served?.View ?? await FindOfflineAsync(origin.View, cancellationToken);
+        _numericTime ??= view.Plan?.Time is { Kind: not ColumnKind.Date } time ? time : null;
         List<DatasetColumn> found = [.. wanted.Select(feature => ColumnOf(feature, view))];
         _features.AddRange(found.Select(Filled));
         _lookups.Add(
@@ -204,13 +208,18 @@ internal sealed class TableJoinPlanner(
     {
         if (name is null || Find(name) is not { } column)
             return null;
+        var allowsNumbers = name == _numericTime?.Name;
+        if (!table.IsFile)
+            return Add(FeatureColumns.Time(table.Name, table.Schema, column.Name, allowsNumbers));
+
         return Add(
-            table.IsFile
-                ? column with
-                {
-                    Kind = ColumnKind.Date,
-                }
-                : FeatureColumns.Date(table.Name, table.Schema, column.Name)
+            column with
+            {
+                Kind =
+                    allowsNumbers && column.Kind is not ColumnKind.Date
+                        ? _numericTime!.Kind
+                        : ColumnKind.Date,
+            }
         );
     }
 

@@ -14,16 +14,22 @@ internal sealed class ParsedEvents(IReadOnlyList<LoggedEvent> events) : IDisposa
     [.. events.Select(logged => JsonColumns.Parse(logged.Message.Data))];
 
     /// <summary>Converts the events to columns; <paramref name="reader"/> counts the values that do not fit.</summary>
+    /// <param name="table">The table that the events are added to; null if they are its first rows.</param>
     public IReadOnlyList<ColumnBatch> ToColumns(
         IReadOnlyList<DatasetColumn> schema,
-        JsonColumns reader
+        JsonColumns reader,
+        FeatureViewDocument view,
+        DatasetManifest? table
     ) =>
         [
             .. schema.Select(column =>
             {
                 var values = reader.Read(column, Rows);
-                if (column.Name == FeatureColumns.Published)
-                    FillPublicationTimes(values);
+                if (
+                    column.Name == FeatureColumns.Published
+                    || (view.Consistent is true && column.Name == view.Time)
+                )
+                    FillPublicationTimes(values, EventTimes.FindUnitsPerSecond(table, column));
                 return values;
             }),
         ];
@@ -35,14 +41,21 @@ internal sealed class ParsedEvents(IReadOnlyList<LoggedEvent> events) : IDisposa
     }
 
     // A backfill can state in each event when it was first published.
-    private void FillPublicationTimes(ColumnBatch values)
+    private void FillPublicationTimes(ColumnBatch values, decimal unitsPerSecond)
     {
         for (var row = 0; row < events.Count; row++)
         {
-            if (!values.Missing![row])
+            if (values.Numbers is { } numbers ? !double.IsNaN(numbers[row]) : !values.Missing![row])
                 continue;
-            values.Missing[row] = false;
-            values.Integers![row] = DatasetDates.Of(events[row].PublishedAt.UtcDateTime);
+
+            var time =
+                DatasetDates.Of(events[row].PublishedAt.UtcDateTime)
+                * unitsPerSecond
+                / TimeSpan.MicrosecondsPerSecond;
+            if (values.Numbers is not null)
+                values.Numbers[row] = (double)time;
+            else
+                (values.Integers![row], values.Missing![row]) = ((long)time, false);
         }
     }
 }
