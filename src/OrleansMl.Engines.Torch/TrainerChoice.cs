@@ -11,6 +11,7 @@ using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Online;
 using OrleansMl.Core.Training.Tasks.Anomalies;
 using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Core.Training.Tasks.Recommendations;
 using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Checks;
 using OrleansMl.Engines.Torch.Datasets;
@@ -26,6 +27,7 @@ using OrleansMl.Engines.Torch.Solvers;
 using OrleansMl.Engines.Torch.Solvers.KernelRidge;
 using OrleansMl.Engines.Torch.Tasks.Anomalies;
 using OrleansMl.Engines.Torch.Tasks.Forecasts;
+using OrleansMl.Engines.Torch.Tasks.Recommendations;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Engines.Torch.Training.Recording;
 using OrleansMl.Engines.Torch.Training.Steps;
@@ -69,6 +71,8 @@ internal sealed class TrainerChoice(
                 return new ForecastTrainer(context, Plan, tables);
             case AnomalyPlan:
                 return new AnomalyTrainer(context, Plan, tables);
+            case RecommendationPlan:
+                return new RecommenderTrainer(context, Plan, tables.Loader.Reader);
             case { } task when !task.IsBoostedTrees():
                 throw new NotSupportedException(
                     $"No trainer is registered for {task.GetType().Name}."

@@ -42,8 +42,8 @@ internal sealed record ComparedOutput(
     /// <summary>The constant prediction of the version's baseline; null when it stores none.</summary>
     private PredictedValue? Baseline { get; init; }
 
-    /// <summary>The column with each row's query; null unless the task ranks rows.</summary>
-    public string? QueryColumn { get; init; }
+    /// <summary>How the rows are scored together; null if each row is scored alone.</summary>
+    public RowContext? Context { get; init; }
 
     /// <summary>The evaluator of a named task or a multi-label output; null: the prediction's kind selects one.</summary>
     public TaskEvaluator? Evaluator { get; init; }
@@ -63,9 +63,17 @@ internal sealed record ComparedOutput(
         var requested = ConfiguredOutputsOf(version);
         var task = TaskRegistry.Of(signature);
 
+        var context = task.FindRowContext(signature, requested.ElementAtOrDefault(0));
         if (requested is [{ Query: { } query }] && schema.All(column => column.Name != query))
             throw new InvalidInputException(
                 $"{version.Id} ranks the rows of each '{query}', but the dataset has no such column."
+            );
+        if (
+            context?.Columns.Except(schema.Select(column => column.Name)).FirstOrDefault() is
+            { } missing
+        )
+            throw new InvalidInputException(
+                $"{version.Id} needs the column '{missing}' to score a row, but the dataset has no such column."
             );
 
         // A fine-tuned graph's original output may have the name of an unrelated column.
@@ -106,7 +114,7 @@ internal sealed record ComparedOutput(
                     Evaluator = task is { IsNamed: true, ReadsHistory: false }
                         ? task.CreateEvaluator(signature)
                         : null,
-                    QueryColumn = task.FindQueryColumn(signature, requested.ElementAtOrDefault(0)),
+                    Context = context,
                     PositiveClass = PositiveClasses.FindRecorded(version, pair.Output.Name),
                 }.WithBaseline(TrainedOutputs.Find(version, pair.Output.Name))
             ),

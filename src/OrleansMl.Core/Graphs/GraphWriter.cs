@@ -52,13 +52,12 @@ public sealed class GraphWriter(GraphProto graph)
     }
 
     /// <summary>Adds weights, row-major, under their own name.</summary>
-    public string Weights(string name, IReadOnlyList<long> shape, ReadOnlySpan<float> values)
-    {
-        var tensor = Tensor(shape, DataType.Float, values);
-        tensor.Name = name;
-        graph.Initializer.Add(tensor);
-        return name;
-    }
+    public string Weights(string name, IReadOnlyList<long> shape, ReadOnlySpan<float> values) =>
+        Named(name, Tensor(shape, DataType.Float, values));
+
+    /// <summary>Adds a table of 32-bit indexes, row-major, under its own name.</summary>
+    public string Indexes(string name, IReadOnlyList<long> shape, ReadOnlySpan<int> values) =>
+        Named(name, Tensor(shape, DataType.Int32, values));
 
     /// <summary>Adds a constant of floats; an empty shape makes it a scalar.</summary>
     public string Floats(IReadOnlyList<long> shape, params ReadOnlySpan<float> values) =>
@@ -199,6 +198,13 @@ public sealed class GraphWriter(GraphProto graph)
         node.Name = $"{_prefix}{operation.OpType}_{graph.Node.Count}";
         node.Output.AddRange(outputs);
         graph.Node.Add(node);
+    }
+
+    private string Named(string name, TensorProto tensor)
+    {
+        tensor.Name = name;
+        graph.Initializer.Add(tensor);
+        return name;
     }
 
     /// <summary>Adds an unnamed tensor as a constant.</summary>

@@ -28,9 +28,10 @@ internal sealed partial class OnnxInferenceSession(
     private readonly RunOptions? _shrinking;
     private readonly string[] _outputs = [.. signature.Outputs.Select(o => o.Name)];
     private readonly NativeNames _names = new(session);
-    private readonly Preprocessor? _preprocessor = PreprocessedSignature.Read(session)
-        is { } preprocessing
-        ? new(preprocessing, session, maxOutputBytes, device?.MaxRows ?? 0)
+    private readonly IPreprocessor? _preprocessor =
+        CodecPreprocessor.Read(session) is { } codec ? new CodecPreprocessor(codec, maxOutputBytes)
+        : PreprocessedSignature.Read(session) is { } preprocessing
+            ? new Preprocessor(preprocessing, session, maxOutputBytes, device?.MaxRows ?? 0)
         : null;
     private readonly int _required = signature.Inputs.Count(input => !input.Optional);
 

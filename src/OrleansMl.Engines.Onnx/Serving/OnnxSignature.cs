@@ -31,6 +31,11 @@ internal static class OnnxSignature
                 ),
             ],
         };
+        if (CodecPreprocessor.Read(session) is { } codec)
+        {
+            CheckDeclared(codec.DescribeGraph(), graph);
+            return codec.DescribeCalls();
+        }
         return PreprocessedSignature.Read(session) is { } preprocessing
             ? PreprocessedSignature.Apply(graph, preprocessing)
             : graph;

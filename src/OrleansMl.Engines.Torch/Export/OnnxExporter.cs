@@ -7,6 +7,7 @@ using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Pretrained;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Engines.Torch.Export.Trees;
 using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;
 
@@ -104,8 +105,10 @@ internal static class OnnxExporter
         };
         model.OpsetImport.Add(new OperatorSetIdProto { Domain = "", Version = Opset });
         var hasTrees = models.Any(trained => trained.Trees.Count > 0);
+        var codec = plan.Heads[0].Task?.CreateCodec(plan.Heads[0]);
         if (
             hasTrees
+            || codec is not null
             || models
                 .SelectMany(trained => trained.Plan.Inputs)
                 .Any(i =>
@@ -128,15 +131,21 @@ internal static class OnnxExporter
                 new OperatorSetIdProto { Domain = TextExporter.Domain, Version = 1 }
             );
 
-        var signature = PlanSignature.Of(plan);
+        var signature = codec?.DescribeGraph() ?? PlanSignature.Of(plan);
+        if (codec is not null)
+            model.MetadataProps.Add(
+                new StringStringEntryProto { Key = TaskCodec.MetadataKey, Value = codec.ToJson() }
+            );
         WriteInputs(model, plan);
         // A task may take inputs that are not features.
         model.Graph.Input.AddRange(
             signature
                 .Inputs.ExceptBy(plan.Inputs.Select(input => input.Name), input => input.Name)
-                .Select(input => ValueInfo(input))
+                .Select(input => ValueInfo(input, nameBatch: codec is null))
         );
-        model.Graph.Output.AddRange(signature.Outputs.Select(tensor => ValueInfo(tensor)));
+        model.Graph.Output.AddRange(
+            signature.Outputs.Select(tensor => ValueInfo(tensor, nameBatch: codec is null))
+        );
         var graph = new GraphWriter(model.Graph);
         var heads = new HeadExporter(graph, plan.Heads);
         if (models[0].WriteTask is { } writeTask)

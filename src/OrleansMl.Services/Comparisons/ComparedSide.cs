@@ -94,11 +94,13 @@ internal sealed record ComparedSide(
                 )
             )
             {
-                var query = output.QueryColumn is { } name
-                    ? ComparedOutput.TextOf(null, columns[name], row)
-                    : null;
-                var ranked = query is null ? value : value with { Unit = query };
-                if (output.Score(ranked, columns[output.Truth.Name], row) is not { } prediction)
+                var placed = output.Context is { } context
+                    ? context.Apply(value, name => columns[name], row)
+                    : value;
+                if (
+                    placed is null
+                    || output.Score(placed, columns[output.Truth.Name], row) is not { } prediction
+                )
                     continue;
 
                 scored[row] = prediction;

@@ -47,7 +47,7 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>The timestamp column for point-in-time joins.</summary>
     [Key(
-        "The dataset column with each row's timestamp. The point-in-time join uses it to look up features that change over time.",
+        "The dataset column with each row's timestamp. The point-in-time join uses it to look up features that change over time, and a recommender to order events.",
         Unset = "none"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
@@ -59,9 +59,12 @@ public sealed record TrainingConfig : IUsesResources
     public IReadOnlyList<FeatureSelection> Features { get; init; } = [];
 
     /// <summary>The input features: <see cref="Inputs"/>, or all columns but <see cref="InputsExcept"/>.</summary>
-    [Key("The model's inputs: every suitable column, or an explicit list.")]
+    [Key(
+        "The model's inputs: every suitable column, or an explicit list.",
+        Unset = "required, except for a recommender"
+    )]
     [Form(typeof(InputsRule))]
-    public required InputsConfig InputFeatures { get; init; }
+    public InputsConfig InputFeatures { get; init; } = new() { Except = null };
 
     /// <summary>The output features; at least one.</summary>
     [Key("What the model predicts.", Name = "output_features")]

@@ -13,6 +13,14 @@ internal static class TrainingConfigRules
 {
     public static void Check(TrainingConfig config, DocumentParseContext reading)
     {
+        if (
+            config.Task?.HasInputFeatures is not false
+            && !reading.Places.ContainsKey("input_features")
+        )
+            reading.ReportKey(
+                "",
+                "the key 'input_features' is missing: expected 'all' for every suitable column, or a list of features."
+            );
         CheckNames(config, reading);
         for (var i = 0; i < config.Inputs.Count; i++)
             CheckInput(config.Inputs[i], $"input_features[{i}]", reading);

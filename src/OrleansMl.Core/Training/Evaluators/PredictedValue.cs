@@ -54,6 +54,14 @@ public sealed record PredictedValue
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Spans { get; init; }
 
+    /// <summary>The first items of a list of recommendations.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Items { get; init; }
+
+    /// <summary>The time of the row, if it divides a <see cref="Unit"/> into queries. The caller sets it.</summary>
+    [JsonIgnore]
+    public double? Time { get; init; }
+
     /// <summary>The tags of a multi-label output, which only comparisons read.</summary>
     internal IReadOnlyList<string>? Tags { get; init; }
 

@@ -29,6 +29,15 @@ public abstract class TaskEvaluator
     /// <summary>The ground truth of one row, as words that follow "expected"; null if the task cannot be scored from served predictions.</summary>
     public virtual string? ExpectedTruth => null;
 
+    /// <summary>What confidence intervals assume, as words that follow "they".</summary>
+    internal virtual string IntervalMethod =>
+        Unit switch
+        {
+            EvaluationUnit.Query => "treat queries as independent",
+            EvaluationUnit.Series => "treat series as independent",
+            _ => "assume independent rows",
+        };
+
     /// <summary>Returns a version's evaluator. With several outputs, it is that of the first.</summary>
     public static TaskEvaluator Of(ModelSignature signature) =>
         TaskRegistry.Of(signature).CreateEvaluator(signature);

@@ -116,12 +116,7 @@ public sealed class UnitScores(TaskEvaluator evaluator)
                     High = Math.Min(metric.Max, score + margin),
                 },
             },
-            IntervalMethod = evaluator.Unit switch
-            {
-                EvaluationUnit.Query => "treat queries as independent",
-                EvaluationUnit.Series => "treat series as independent",
-                _ => "assume independent rows",
-            },
+            IntervalMethod = evaluator.IntervalMethod,
         };
     }
 

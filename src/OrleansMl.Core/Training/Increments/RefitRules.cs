@@ -22,7 +22,8 @@ internal static class RefitRules
         PlanReading reading
     )
     {
-        var isRequested = config.Refit ?? config.HalfLife is not null;
+        var isRequested =
+            config.Refit ?? (config.HalfLife is not null || config.Task?.HasOwnUpdates is true);
         var obstacle = FindObstacle(config, start);
         if (isRequested && obstacle is not null)
             reading.ReportKey("", config.Refit is null ? "half_life" : "refit", obstacle);
@@ -169,7 +170,7 @@ internal static class RefitRules
             { Rows: TrainingRowScope.All, CrossValidation: not null } => "cross_validation",
             _ when start?.Graph is not null => "an imported model",
             { Rows: TrainingRowScope.All, StartFrom: not null } => "a warm start on all rows",
-            { Task: { } task } => $"the output type {task.Key}",
+            { Task: { HasOwnUpdates: false } task } => $"the output type {task.Key}",
             { LearnsRepresentation: true } => "self-supervised training",
             { TrainsEncoders: true } => "a trainable encoder",
             _ when config.Inputs.Any(IsPixels) => "image inputs without a frozen encoder",

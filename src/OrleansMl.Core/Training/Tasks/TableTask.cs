@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
@@ -49,6 +50,16 @@ public abstract class TableTask : TaskDescriptor
         if (config.ModelType is not ModelType.Trees)
             reading.ReportKey("model_type", $"'type: {Key}' trains trees; remove this setting.");
 
+        if (HasOwnUpdates && config.Refit is false)
+            reading.ReportKey(
+                "refit",
+                $"'type: {Key}' always learns the rows that scored it; remove this setting."
+            );
+        if (HasOwnUpdates && config is { StartFrom: not null, Rows: TrainingRowScope.All })
+            reading.ReportKey(
+                "start_from",
+                $"'type: {Key}' continues a version only on new rows; add 'rows: new', or remove this setting."
+            );
         foreach (var key in Unsupported.Where(reading.Places.ContainsKey))
             reading.ReportKey(key, $"this setting does not apply to 'type: {Key}'; remove it.");
     }
@@ -60,6 +71,21 @@ public abstract class TableTask : TaskDescriptor
         DocumentParseContext reading
     )
     {
+        if (HasOwnUpdates && config.DefaultsRevision < DefaultsRevisions.Updates)
+            reading.ReportKey(
+                $"{Path}.type",
+                $"'type: {Key}' is not available until the cluster's upgrade is finished ('oml upgrade finish')."
+            );
+        if (
+            HasOwnUpdates
+            && start is not null
+            && start.Plan.Heads.All(head => head.Task?.Descriptor != this)
+        )
+            reading.ReportKey(
+                "",
+                "start_from",
+                $"expected a version of 'type: {Key}', but {start.Version} has another type."
+            );
         if (dataset.Policy is not null)
             reading.ReportKey(
                 $"{Path}.type",
@@ -73,6 +99,24 @@ public abstract class TableTask : TaskDescriptor
         if (!reading.Places.ContainsKey($"{Path}.{key}"))
             reading.ReportKey(Path, "type", $"'type: {Key}' needs the key '{key}': {meaning}.");
     }
+
+    /// <summary>Returns why a column is missing or of the wrong kind, or null.</summary>
+    /// <param name="kind">The kind to suggest for the import.</param>
+    private protected static string? FindColumnProblem(
+        DatasetManifest dataset,
+        string name,
+        ColumnKind[] kinds,
+        string expected,
+        string kind
+    ) =>
+        dataset.Schema.FirstOrDefault(column => column.Name == name) switch
+        {
+            null =>
+                $"{dataset.Id} has no column '{name}'{NearestName.Hint(name, [.. dataset.Schema.Select(each => each.Name)])}",
+            var column when !kinds.Contains(column.Kind) =>
+                $"expected {expected} in '{name}', got {DatasetSchemas.Describe(column)}. Import the dataset with --column {name}={kind}.",
+            _ => null,
+        };
 
     /// <summary>Resolves <c>input_features: all</c> without some columns.</summary>
     private protected static (

@@ -47,6 +47,12 @@ public abstract class TaskDescriptor
     /// <summary>Whether versions look inputs up in a feature view that is not joined to their training rows; see <see cref="FindView"/>.</summary>
     public virtual bool HasOwnView => false;
 
+    /// <summary>Whether a configuration must have <c>input_features</c>.</summary>
+    internal virtual bool HasInputFeatures => true;
+
+    /// <summary>Whether the task's trainer always scores one fit and serves a refit, and continues a version with <c>rows: new</c>.</summary>
+    internal virtual bool HasOwnUpdates => false;
+
     /// <summary>Returns whether a rule may compare two versions only after they are scored again on the same rows.</summary>
     public virtual bool NeedsRescoring(
         IReadOnlyList<Evaluation> candidate,
@@ -69,12 +75,13 @@ public abstract class TaskDescriptor
     /// <summary>Returns whether a signature that names no task, such as an imported one, has this task's inputs and outputs.</summary>
     internal virtual bool Recognizes(ModelSignature signature) => false;
 
-    /// <summary>Returns the column with each row's query; null unless the task ranks rows.</summary>
+    /// <summary>Returns how a dataset's rows are scored together; null if each row is scored alone.</summary>
     /// <param name="output">Null for an imported version.</param>
-    internal virtual string? FindQueryColumn(
+    /// <exception cref="Contracts.InvalidInputException">The version cannot be scored on a dataset.</exception>
+    internal virtual RowContext? FindRowContext(
         ModelSignature signature,
         OutputFeatureConfig? output
-    ) => output?.Query;
+    ) => output?.Query is { } query ? new(query) : null;
 
     /// <summary>Returns how many future steps have metrics of their own.</summary>
     internal virtual int CountSteps(ModelSignature signature) => 0;

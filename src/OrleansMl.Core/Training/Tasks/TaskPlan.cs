@@ -4,6 +4,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Tasks.Anomalies;
 using OrleansMl.Core.Training.Tasks.Forecasts;
 using OrleansMl.Core.Training.Tasks.Rankings;
+using OrleansMl.Core.Training.Tasks.Recommendations;
 
 namespace OrleansMl.Core.Training.Tasks;
 
@@ -11,6 +12,7 @@ namespace OrleansMl.Core.Training.Tasks;
 [JsonDerivedType(typeof(RankingPlan), "ranking")]
 [JsonDerivedType(typeof(ForecastPlan), "forecast")]
 [JsonDerivedType(typeof(AnomalyPlan), "anomaly")]
+[JsonDerivedType(typeof(RecommendationPlan), "recommendation")]
 public abstract record TaskPlan
 {
     /// <summary>The task.</summary>
@@ -24,6 +26,9 @@ public abstract record TaskPlan
 
     /// <summary>Returns the column whose rows are scored together; null if each row is scored alone.</summary>
     public virtual string? GroupColumn() => null;
+
+    /// <summary>Returns the translation between requests and the graph; null if the graph has the signature's inputs and outputs.</summary>
+    public virtual TaskCodec? CreateCodec(HeadPlan head) => null;
 
     /// <summary>Returns the signature that callers see, given the inputs of the plan's features.</summary>
     internal abstract ModelSignature Describe(HeadPlan head, IReadOnlyList<TensorSignature> inputs);

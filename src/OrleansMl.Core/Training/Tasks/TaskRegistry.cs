@@ -10,6 +10,7 @@ using OrleansMl.Core.Training.Tasks.Forecasts;
 using OrleansMl.Core.Training.Tasks.LanguageModels;
 using OrleansMl.Core.Training.Tasks.OwnLosses;
 using OrleansMl.Core.Training.Tasks.Rankings;
+using OrleansMl.Core.Training.Tasks.Recommendations;
 using OrleansMl.Core.Training.Tasks.Regression;
 using OrleansMl.Core.Training.Tasks.Rerankers;
 using OrleansMl.Core.Training.Tasks.Segmentation;
@@ -35,6 +36,7 @@ public static class TaskRegistry
         new RankingTask(),
         new ForecastTask(),
         new AnomalyTask(),
+        new RecommendationTask(),
     ];
 
     /// <summary>The metrics that only named tasks have.</summary>

@@ -59,7 +59,10 @@ internal static class StartRules
                 "start_from",
                 $"{start.Version} is a kernel model, which cannot be fine-tuned; remove start_from to train it again on all rows."
             );
-        else if (start.Plan.Heads is [{ Task: { } task }])
+        else if (
+            start.Plan.Heads is [{ Task: { } task }]
+            && !(task.Descriptor.HasOwnUpdates && task.Descriptor == config.Task)
+        )
             reading.ReportKey(
                 "",
                 "start_from",

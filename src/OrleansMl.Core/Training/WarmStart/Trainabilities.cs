@@ -26,7 +26,11 @@ public static class Trainabilities
         if (plan.IsKernel())
             return None("it is a kernel model, which can only be updated with 'rows: new'");
         if (plan.Heads is [{ Task: { } task }])
-            return None($"a model of type {task.Descriptor.Key} is always trained from scratch");
+            return None(
+                task.Descriptor.HasOwnUpdates
+                    ? $"a model of type {task.Descriptor.Key} can only be updated with 'rows: new'"
+                    : $"a model of type {task.Descriptor.Key} is always trained from scratch"
+            );
         if (plan.Trees is null && LogLinks.AreIn(plan))
             return None(
                 "it is a linear model with a Poisson or Tweedie loss, which can only be updated with 'rows: new'"

@@ -12,7 +12,7 @@ using OrleansMl.Engines.Onnx.Serving.Postprocessing;
 namespace OrleansMl.Engines.Onnx.Serving.Preprocessing;
 
 /// <summary>Runs a graph on image files and texts, a bounded number of rows at a time.</summary>
-internal sealed class Preprocessor
+internal sealed class Preprocessor : IPreprocessor
 {
     private const int MaxPixelValues = 4 * 224 * 224 * 3;
 
@@ -87,14 +87,8 @@ internal sealed class Preprocessor
         ];
     }
 
-    /// <summary>The graph's outputs that postprocessing replaces. They are not in the signature, but the check of an export asks for them.</summary>
     public IReadOnlyList<TensorSignature> Scores { get; }
 
-    /// <summary>Returns the outputs in the request's row order.</summary>
-    /// <param name="inputs">The request's inputs.</param>
-    /// <param name="outputs">The requested outputs.</param>
-    /// <param name="run">Runs the graph on its own inputs, and returns the named outputs.</param>
-    /// <param name="scale">Multiplies the size of each run.</param>
     public InferenceTensor[] Run(
         IReadOnlyList<InferenceTensor> inputs,
         IReadOnlyList<TensorSignature> outputs,
@@ -279,7 +273,7 @@ internal sealed class Preprocessor
         ];
     }
 
-    private static int CountRows(IReadOnlyList<InferenceTensor> inputs)
+    internal static int CountRows(IReadOnlyList<InferenceTensor> inputs)
     {
         if (inputs.Any(input => input.Shape.Count == 0 || input.Shape[0] != inputs[0].Shape[0]))
             throw new InvalidInputException(

@@ -73,7 +73,7 @@ internal sealed class ComparisonTally(
             .. RowKey.ColumnsOf(dataset, model),
             .. sides
                 .SelectMany(side => side.Outputs)
-                .SelectMany(output => new[] { output.Truth.Name, output.QueryColumn }),
+                .SelectMany(output => (output.Context?.Columns ?? []).Append(output.Truth.Name)),
         ];
         List<DatasetColumn> read =
         [

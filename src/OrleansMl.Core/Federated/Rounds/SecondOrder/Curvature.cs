@@ -1,3 +1,5 @@
+using OrleansMl.Core.Numerics;
+
 namespace OrleansMl.Core.Federated.Rounds.SecondOrder;
 
 /// <summary>
@@ -120,7 +122,7 @@ internal sealed class Curvature(
                     : numbers[a].Slopes[i] * RankCovariance(a, b) * numbers[b].Slopes[j];
 
         var places = features.ConvertAll(feature => blocks[feature.number].First + feature.i);
-        var solution = Matrices.Solve(hessian, [.. places.Select(place => gradient[place])]);
+        var solution = SolveSystem(hessian, [.. places.Select(place => gradient[place])]);
         foreach (var (place, value) in places.Zip(solution))
             step[place] = value;
 
@@ -171,4 +173,10 @@ internal sealed class Curvature(
         var slopes = Array.ConvertAll(withRank, value => value / variance);
         return (covariance, slopes, Matrices.Dot(weights, own), variance);
     }
+
+    private static double[] SolveSystem(double[,] matrix, double[] right) =>
+        Matrices.Solve(matrix, right)
+        ?? throw new InvalidDataException(
+            "The devices' sums are not those of the job's training graph, so the round was discarded."
+        );
 }

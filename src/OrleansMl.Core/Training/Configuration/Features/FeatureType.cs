@@ -61,4 +61,7 @@ public enum FeatureType
 
     /// <summary>How unusual a row is, learned without labels. Outputs only.</summary>
     Anomaly,
+
+    /// <summary>The items that a user takes next. Outputs only.</summary>
+    Recommendation,
 }

@@ -1,7 +1,9 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Tasks.Forecasts;
 using OrleansMl.Core.Training.Tasks.Forecasts.Calendars;
+using OrleansMl.Core.Training.Tasks.Recommendations;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
@@ -12,7 +14,7 @@ public sealed record OutputFeatureConfig
 
     /// <summary>The type of the target, or the task.</summary>
     [Key(
-        "The type of the target. For self-supervised learning on images, use the type 'representation'. 'loss' minimizes the imported graph's output of this name, 'causal_lm' trains a language model on a text column, 'token_classification' learns a column of spans, 'semantic_segmentation' a column of masks, 'reranking' the relevance of a second text to a first, and 'text_embedding' a column of matching texts. 'ranking' orders the rows of each query, 'forecast' continues time series, and 'anomaly' finds unusual rows."
+        "The type of the target. For self-supervised learning on images, use the type 'representation'. 'loss' minimizes the imported graph's output of this name, 'causal_lm' trains a language model on a text column, 'token_classification' learns a column of spans, 'semantic_segmentation' a column of masks, 'reranking' the relevance of a second text to a first, and 'text_embedding' a column of matching texts. 'ranking' orders the rows of each query, 'forecast' continues time series, 'anomaly' finds unusual rows, and 'recommendation' lists the values of an item column that a user takes next."
     )]
     [Words(
         "category",
@@ -30,7 +32,8 @@ public sealed record OutputFeatureConfig
         "text_embedding",
         "ranking",
         "forecast",
-        "anomaly"
+        "anomaly",
+        "recommendation"
     )]
     public required FeatureType Type { get; init; }
 
@@ -168,6 +171,49 @@ public sealed record OutputFeatureConfig
     )]
     [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
     public string? Query { get; init; }
+
+    /// <summary>Recommendation: the user column.</summary>
+    [Key(
+        "The column that identifies a user or a session.",
+        For = "recommendation",
+        Unset = "required"
+    )]
+    [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
+    public string? User { get; init; }
+
+    [Key(
+        "Whether a list may include items that the user has already taken.",
+        For = "recommendation",
+        Unset = "true if at least 1% of the events are repeats"
+    )]
+    public bool? Repeats { get; init; }
+
+    [Key(
+        "The rows that count as interest. The others only count as seen.",
+        For = "recommendation",
+        Unset = "all rows"
+    )]
+    public InterestCondition? Interest { get; init; }
+
+    [Key(
+        "The topic with new events. They have the dataset's columns, and count in the user's next request.",
+        For = "recommendation",
+        Unset = "none"
+    )]
+    [Text(DocumentTexts.Resource, ResourceName.MaxLength, DocumentTexts.ResourcePattern)]
+    public string? Topic { get; init; }
+
+    [Key(
+        "The version of the feature view with the users' events.",
+        For = "recommendation",
+        Unset = "the view MODEL-history, which the run creates"
+    )]
+    [Text(
+        "a feature view and its version, such as shop-history@1",
+        ResourceName.MaxLength + 12,
+        "^[a-z0-9][a-z0-9._-]{0,99}@[1-9][0-9]{0,8}$"
+    )]
+    public string? History { get; init; }
 
     /// <summary>Forecast: the time columns.</summary>
     [Key(

@@ -193,18 +193,8 @@ internal sealed class ForecastTask : TableTask
 
         void CheckColumn(string key, string name, ColumnKind[] kinds, string expected, string kind)
         {
-            if (dataset.Schema.FirstOrDefault(column => column.Name == name) is not { } column)
-                reading.ReportKey(
-                    Path,
-                    key,
-                    $"{dataset.Id} has no column '{name}'{NearestName.Hint(name, [.. dataset.Schema.Select(each => each.Name)])}"
-                );
-            else if (!kinds.Contains(column.Kind))
-                reading.ReportKey(
-                    Path,
-                    key,
-                    $"expected {expected} in '{name}', got {DatasetSchemas.Describe(column)}. Import the dataset with --column {name}={kind}."
-                );
+            if (FindColumnProblem(dataset, name, kinds, expected, kind) is { } problem)
+                reading.ReportKey(Path, key, problem);
         }
     }
 

@@ -29,10 +29,10 @@ internal sealed class RerankingTask : GraphTask
             }
         && !PredictedValues.HasClasses(signature);
 
-    internal override string? FindQueryColumn(
+    internal override RowContext FindRowContext(
         ModelSignature signature,
         OutputFeatureConfig? output
-    ) => signature.Inputs[0].Column ?? signature.Inputs[0].Name;
+    ) => new(signature.Inputs[0].Column ?? signature.Inputs[0].Name);
 
     internal override TaskEvaluator CreateEvaluator(ModelSignature signature) =>
         new RerankingEvaluator();

@@ -1,7 +1,7 @@
-namespace OrleansMl.Core.Federated.Rounds.SecondOrder;
+namespace OrleansMl.Core.Numerics;
 
 /// <summary>Linear algebra in a fixed order of scalar operations, because vectorized sums differ between CPUs and a round must not (invariant 6).</summary>
-internal static class Matrices
+public static class Matrices
 {
     /// <summary>The fraction of the largest diagonal element that is added to all, at first, if rounding has made a matrix indefinite.</summary>
     private const double FirstRidge = 1e-9;
@@ -25,9 +25,8 @@ internal static class Matrices
         return product;
     }
 
-    /// <summary>Solves a symmetric system by Cholesky's method.</summary>
-    /// <exception cref="InvalidDataException">The matrix is far from positive definite.</exception>
-    public static double[] Solve(double[,] matrix, double[] right)
+    /// <summary>Solves a symmetric system by Cholesky's method, from its lower triangle. Returns null if the matrix is far from positive definite.</summary>
+    public static double[]? Solve(double[,] matrix, double[] right)
     {
         var largest = Enumerable.Range(0, right.Length).Max(i => Math.Abs(matrix[i, i]));
         var ridge = 0.0;
@@ -38,9 +37,7 @@ internal static class Matrices
             ridge = Math.Max(FirstRidge * largest, RidgeGrowth * ridge);
         }
 
-        throw new InvalidDataException(
-            "The devices' sums are not those of the job's training graph, so the round was discarded."
-        );
+        return null;
     }
 
     private static double[][]? Factor(double[,] matrix, double ridge)

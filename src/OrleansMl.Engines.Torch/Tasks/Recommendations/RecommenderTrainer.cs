@@ -1,0 +1,277 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Tasks.Recommendations;
+using OrleansMl.Engines.Torch.Training;
+using OrleansMl.Updates.Safetensors;
+
+namespace OrleansMl.Engines.Torch.Tasks.Recommendations;
+
+/// <summary>
+/// Counts the older events and fits the weights on newer ones, scores that fit on the newest, and serves the counts of all events. An update
+/// keeps the weights, and adds the new events to its start version's counts. Both are reproducible, so there are no checkpoints.
+/// </summary>
+internal sealed class RecommenderTrainer(
+    AttemptContext context,
+    TrainingPlan plan,
+    IDatasetReader reader
+) : ITrainingAttempt
+{
+    private const int Steps = 4;
+    private const int FitQueries = 3_000;
+    private const int TestQueries = 10_000;
+
+    /// <summary>Updates run every few minutes, so they are scored on fewer queries.</summary>
+    private const int TestQueriesOfUpdate = 2_000;
+
+    private const int GoldenQueries = 8;
+    private const double MinRepeatRate = 0.01;
+
+    /// <summary>The weights and the half-life are fitted again when the dataset has grown by this factor.</summary>
+    private const int MaxGrowth = 2;
+
+    private readonly TrainingClock _clock = new(context.Time, 0);
+    private readonly HeadPlan _head = plan.Model.Heads[0];
+    private readonly RecommendationPlan _plan = (RecommendationPlan)plan.Model.Heads[0].Task!;
+    private readonly DatasetManifest _dataset = context.Job.Dataset;
+    private readonly List<string> _notes = [];
+    private Recommender _served = null!;
+    private RecommenderScores _scores = null!;
+    private List<Query> _queries = [];
+    private int _step;
+
+    public TrainingProgress Progress =>
+        new()
+        {
+            Step = _step,
+            TotalSteps = Steps,
+            Epoch = 1,
+            Epochs = 1,
+        };
+
+    public double Seconds => _clock.Seconds;
+
+    public IReadOnlyList<string> Notes => _notes;
+
+    public IReadOnlyList<TrainingWarning> Warnings => [];
+
+    public ModelPlan Model { get; private set; } = plan.Model;
+
+    public bool Run()
+    {
+        if (!TryUpdate())
+            Train();
+        return true;
+    }
+
+    public IReadOnlyList<Evaluation> Evaluate()
+    {
+        var evaluations = _scores.ToEvaluations();
+        var points = evaluations.Select(evaluation => new MetricPoint
+        {
+            Step = _step,
+            Epoch = 1,
+            Series = evaluation.Split,
+            ElapsedSeconds = Seconds,
+            Values = evaluation.Metrics,
+        });
+        context.Observer.OnProgress(Progress, [.. points]);
+        return evaluations;
+    }
+
+    public void Write(ModelFiles files)
+    {
+        RecommenderFiles.Write(files, Model, _served, _queries.Take(GoldenQueries));
+        var (arrays, metadata) = _scores.ToPredictions().ToArrays([]);
+        new SafetensorsFile(arrays, metadata).Write(files.JudgedPath);
+    }
+
+    public void Dispose() { }
+
+    private void Train()
+    {
+        var events = new InteractionReader(context, reader, _head, Beat).ReadAll();
+        var timeline = new Timeline(events);
+        timeline.Split();
+        var isOrdered = timeline.HalfLife > 0;
+        var counter = new ItemCounter(events, timeline.HalfLife, Beat);
+        Advance();
+
+        var weights = new WeightFit(
+            counter.Count(Stage.Training, Math.Min(timeline.ValidationFrom, timeline.Now))
+        );
+        Query.Sample(events, Stage.Validation, FitQueries, needsHistory: true).ForEach(weights.Add);
+        var fit = new RecommenderFit
+        {
+            Weights = weights.Solve(Beat),
+            Repeats = _plan.Repeats ?? timeline.RepeatRate >= MinRepeatRate,
+            HalfLife = timeline.HalfLife,
+            Now = timeline.Now,
+            Rows = _dataset.Rows,
+            FittedRows = _dataset.Rows,
+            ErasedAt = _dataset.ErasedAt,
+        };
+        Advance();
+
+        var judged = new Recommender(
+            counter.Count(Stage.Validation, Math.Min(timeline.TestFrom, timeline.Now)),
+            fit.Weights
+        );
+        var baseline = isOrdered
+            ? RankByRecentEvents(events, judged.Terms.Counts)
+            : judged.Anonymous;
+        Judge(
+            judged,
+            baseline,
+            fit,
+            Query.Sample(events, Stage.Test, TestQueries, needsHistory: !isOrdered)
+        );
+        Serve(counter.Count(Stage.Test, timeline.Now), fit);
+
+        _notes.Add(
+            _queries.Count == 0
+                ? "The events are too few to hold any out, so the model has no scores."
+            : isOrdered
+                ? $"The run ignores the dataset's splits, and tests on the newest tenth of the events, from {Format(timeline.TestFrom)} on. The served model has learned those too."
+            : "The events have no order in time, so the run holds out a tenth of the users, and predicts a part of each one's items from the others. The served model has learned them too. If the rows have a timestamp, name its column under 'time'."
+        );
+        if (_plan.Repeats is null)
+            _notes.Add(
+                $"{100 * timeline.RepeatRate:0.#}% of the events are repeats, so lists {(fit.Repeats ? "allow repeats" : "leave out the user's own items")}. To change that, set 'repeats'."
+            );
+        DescribeRows(events, timeline);
+    }
+
+    /// <summary>Returns false if the run must count all events.</summary>
+    private bool TryUpdate()
+    {
+        if (plan.Continuation is not { Since: { } since, Start: var start })
+            return false;
+
+        var earlier = ((RecommendationPlan)start.Plan.Heads[0].Task!).Fit!;
+        var added = start.NewRowsOf(_dataset);
+        var obstacle =
+            earlier.ErasedAt != _dataset.ErasedAt || earlier.Rows + added != _dataset.Rows
+                ? "rows were removed from the dataset"
+            : earlier.HalfLife == 0 ? "the earlier events have no order in time"
+            : _dataset.Rows > MaxGrowth * earlier.FittedRows
+                ? "the dataset has doubled since the weights were fitted"
+            : null;
+        if (obstacle is not null)
+            return Recount(obstacle);
+
+        var counts = RecommenderFiles.Read((WarmStartInput)context.Job.Start!, earlier.Now);
+        var events = new InteractionReader(context, reader, _head, Beat).ReadSince(
+            since,
+            counts.Items
+        );
+        var timeline = new Timeline(events);
+        if (!timeline.TrySplitUpdate(earlier.HalfLife, earlier.Now))
+            return Recount("the new events are much later than the earlier ones");
+
+        var fit = earlier with
+        {
+            Repeats = _plan.Repeats ?? earlier.Repeats,
+            Now = timeline.Now,
+            Rows = _dataset.Rows,
+        };
+        var counter = new ItemCounter(events, fit.HalfLife, Beat);
+        Advance();
+
+        var judged = new Recommender(
+            counter.Add(
+                counts.Reindex(events.Items),
+                Stage.Training,
+                Math.Min(timeline.TestFrom, fit.Now)
+            ),
+            fit.Weights
+        );
+        Advance();
+        Judge(
+            judged,
+            judged.Anonymous,
+            fit,
+            Query.Sample(events, Stage.Test, TestQueriesOfUpdate, needsHistory: false)
+        );
+        Serve(counter.Add(judged.Terms.Counts, Stage.Test, fit.Now), fit);
+
+        var newItems = _served.Terms.Counts.Items.Length - counts.Items.Length;
+        _notes.Add(
+            $"The update counted {Plurals.Count(added, "new row")}, with {Plurals.Count(newItems, "new item")}. The scores describe the counts without the newer half of them."
+        );
+        DescribeRows(events, timeline);
+        return true;
+    }
+
+    private bool Recount(string reason)
+    {
+        _notes.Add($"The update counts all events and fits the weights again, because {reason}.");
+        return false;
+    }
+
+    private void Judge(
+        Recommender judged,
+        ItemRanking baseline,
+        RecommenderFit fit,
+        List<Query> queries
+    )
+    {
+        _queries = queries;
+        _scores = new(_head, judged, baseline, fit.Repeats);
+        foreach (var query in queries)
+        {
+            context.Observer.Stop.ThrowIfCancellationRequested();
+            _scores.Add(query);
+        }
+        Advance();
+    }
+
+    private void Serve(ItemCounts counts, RecommenderFit fit)
+    {
+        _served = new(counts.WithoutUnknownItems(), fit.Weights);
+        Model = Model with { Heads = [_head with { Task = _plan with { Fit = fit } }] };
+        Advance();
+    }
+
+    private static ItemRanking RankByRecentEvents(Interactions events, ItemCounts counts)
+    {
+        var recent = new float[counts.Items.Length];
+        foreach (var each in events.All)
+            recent[each.Item] += each is { IsInterest: true, Stage: Stage.Validation } ? 1 : 0;
+        return new(counts, item => recent[item]);
+    }
+
+    private void DescribeRows(Interactions events, Timeline timeline)
+    {
+        if (events.IncompleteRows > 0)
+            _notes.Add(
+                $"{Plurals.Count(events.IncompleteRows, "row")} without a user, an item or a time {(events.IncompleteRows == 1 ? "was" : "were")} left out."
+            );
+        if (timeline.Outlier is { } outlier)
+            _notes.Add(
+                $"The time {Format(outlier)} lies far after the others. For popularity, later events count as if they were at {Format(timeline.Now)}. Check the column '{_plan.Time}'."
+            );
+    }
+
+    private string Format(double time) =>
+        _dataset.Schema.First(column => column.Name == _plan.Time).Kind is ColumnKind.Date
+            ? DatasetDates.Format((long)time)
+            : $"{time:0.###}";
+
+    private void Advance()
+    {
+        _step++;
+        context.Observer.OnProgress(Progress, []);
+    }
+
+    private void Beat()
+    {
+        context.Observer.Stop.ThrowIfCancellationRequested();
+        context.Observer.OnActivity();
+    }
+}
