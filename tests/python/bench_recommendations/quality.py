@@ -40,7 +40,7 @@ def read_movielens(folder: Path) -> pd.DataFrame:
 
 def read_groceries(folder: Path) -> pd.DataFrame:
     rows = pd.read_csv(folder / "Groceries_dataset.csv")
-    return rows.assign(time=to_seconds(rows.Date, "%d-%m-%Y"))[["Member_number", "itemDescription", "time"]]
+    return rows.assign(time=to_seconds(rows.Date))[["Member_number", "itemDescription", "time"]]
 
 
 def read_views(folder: Path) -> pd.DataFrame:
@@ -58,8 +58,8 @@ TABLES = {
 }
 
 
-def to_seconds(dates: pd.Series, form: str | None = None) -> pd.Series:
-    return pd.to_datetime(dates, format=form).dt.as_unit("s").astype("int64")
+def to_seconds(dates: pd.Series) -> pd.Series:
+    return pd.to_datetime(dates).dt.as_unit("s").astype("int64")
 
 
 def fit_peers(training: pd.DataFrame, items: int) -> dict[str, Callable[[pd.DataFrame], np.ndarray]]:
