@@ -30,6 +30,7 @@ KINDS = {
     "ranking": Kind("`ranking`", "ndcg_at_10"),
     "anomaly": Kind("`anomaly`", "roc_auc"),
     "forecast": Kind("`forecast`"),
+    "recommendation": Kind("`recommendation`"),
     "loss": Kind("own `loss`", "loss"),
     "causal_lm": Kind("`causal_lm`", "loss"),
     "token_classification": Kind("`token_classification`", "entity_f1"),
@@ -84,17 +85,18 @@ LIMITS = [
         "A subscription waits for a model of that name, and its status says so.",
     ),
     Limit(
-        ["forecast", "online", "federated", "learner"],
+        ["forecast", "recommendation", "online", "federated", "learner"],
         ["search", "folds"],
         "cross.validation|unknown key|defines a learner",
-        "There are no folds, which searches need too. A forecast is backtested, online runs and learners score each "
-        "event before they learn it, and devices keep their rows.",
+        "There are no folds, which searches need too. A forecast is backtested, a recommender is tested on its newest "
+        "events, online runs and learners score each event before they learn it, and devices keep their rows.",
     ),
     Limit(
-        ["forecast", "federated"],
+        ["forecast", "recommendation", "federated"],
         ["feature_views"],
         "features: this setting does not apply|unknown key 'features'",
-        "A forecast reads its history and its `known` columns, and a device reads its own rows.",
+        "A forecast reads its history and its `known` columns, a recommender its own view of the histories, and a device "
+        "its own rows.",
     ),
     Limit(["photos", "semantic_segmentation"], ["feature_views"], "holds images", "A feature view cannot hold images."),
     Limit(
@@ -106,16 +108,23 @@ LIMITS = [
     ),
     Limit(["forecast"], ["explain"], "history of a series", "A forecast depends on its series' history."),
     Limit(
-        ["token_classification", "semantic_segmentation"],
+        ["token_classification", "semantic_segmentation", "recommendation"],
         ["explain"],
         "no numeric output",
-        "Spans and masks are not numbers.",
+        "Spans, masks and lists of items are not numbers.",
     ),
     Limit(
         ["causal_lm", "text_embedding"],
         ["typed"],
         "do not match a label",
         "A prediction holds one label or number. Use `IInferenceClient` for tensors.",
+    ),
+    Limit(
+        ["recommendation"],
+        ["report"],
+        "has learned all of its rows",
+        "A recommender has learned all of its rows. Use its run's scores, or evaluate it on newer events.",
+        "no scores",
     ),
 ]
 

@@ -144,8 +144,8 @@ class ModelProbes:
         if self.task == "loss":
             quality["loss"] = quality.rmse**2
 
-        # A forecast's rows lie after its test rows. ROC AUC comes from a histogram.
-        tolerance = 0.5 if self.task == "forecast" else 0.01
+        # A forecast's rows lie after its test rows, and a recommender has learned them. ROC AUC comes from a histogram.
+        tolerance = {"forecast": 0.5, "recommendation": 0.2}.get(self.task, 0.01)
         assert quality[self.metric] == pytest.approx(self.score, rel=tolerance)
 
     def search(self):
@@ -264,6 +264,17 @@ class ModelProbes:
         outputs = pd.DataFrame([prediction["outputs"] for prediction in predictions])
         assert_same(outputs[self.output][0], self.expected)
         assert any(np.any(row) for row in outputs[f"explanation_{next(iter(self.instance))}"])
+
+
+class RecommenderProbes(ModelProbes):
+    """The served model has learned its test rows, and a table's rows get their histories from the model's view."""
+
+    def report(self):
+        report = self.client.model_report(f"{self.name}@1", again=True)
+        raise Rejected(json.dumps(report.raw))
+
+    def feature_views(self):
+        self.client.train(self.brief_config() | {"features": ["stored"]}, wait=False)
 
 
 class FederatedProbes(ModelProbes):

@@ -67,6 +67,22 @@ def sales(random, _folder):
     return rows.assign(region=np.where(store % 4, "north", "south"), y=(60 + store + 5 * (day % 7) + noise).round(2))
 
 
+def purchases(random, _folder):
+    """Users keep to their group's items, except in the south at the end. The newest tenth of the rows is the test."""
+    user = random.integers(0, 200, 1600)
+    is_test = np.arange(len(user)) >= 1440
+    group = np.where(is_test & (user % 4 == 0), user + 1, user) % 5
+    return pd.DataFrame(
+        {
+            "split": np.where(is_test, "test", "train"),
+            "region": np.where(user % 4, "north", "south"),
+            "customer": user,
+            "day": pd.date_range("2025-01-01", periods=len(user), freq="h"),
+            "y": [f"{'abcde'[each]}{random.integers(12)}" for each in group],
+        }
+    )
+
+
 def reviews(random, folder):
     rows = classes(random, folder)
     return rows.assign(text=np.where(rows.x > 0, "fine ", "poor ") + words(random, "abc", len(rows)))
@@ -137,6 +153,7 @@ TEXT = {"text": "text"}
 TREES = {"model_type": "trees", "trees": {"num_iterations": 10, "learning_rate": 0.3, "min_data_in_leaf": 5}}
 LINEAR = {"combiner": {"hidden": []}, "trainer": {"epochs": 5, "optimizer": {"learning_rate": 0.02}}}
 FORECAST = {"type": "forecast", "time": "day", "series": ["store"], "horizon": 7, "methods": ["theta"]}
+RECOMMENDER = {"type": "recommendation", "user": "customer"}
 PHOTO = {"type": "image", "preprocessing": {"height": 4}, "encoder": {"type": "flatten"}}
 RECIPES = {
     "classification": Recipe(classes, {"type": "category"}, "accuracy", keys=TREES),
@@ -149,6 +166,7 @@ RECIPES = {
     "ranking": Recipe(grades, {"type": "ranking", "query": "user"}, "ndcg_at_10", keys={"trees": TREES["trees"]}),
     "anomaly": Recipe(outliers, {"type": "anomaly", "rate": 0.2}, "roc_auc", keys={"trees": {"num_iterations": 20}}),
     "forecast": Recipe(sales, FORECAST, "mase", {"day": None, "store": None}),
+    "recommendation": Recipe(purchases, RECOMMENDER, "ndcg_at_10", {"customer": None}, {"time": "day"}),
     "loss": Recipe(numbers, {"type": "loss", "name": "loss"}, "loss", {"x": None}, tuned("line", 0.001)),
     "causal_lm": Recipe(phrases, {"type": "causal_lm"}, "perplexity", {}, tuned("llama", 0.001)),
     "token_classification": Recipe(entities, {"type": "token_classification"}, "entity_f1", TEXT, tuned("encoder")),
@@ -213,24 +231,37 @@ def widen(file):
 
 
 def configure(name, recipe, rows):
+    config = {"model": name, "dataset": name, "output_features": [{"name": "y"} | recipe.output]} | recipe.keys
+    if recipe.output is RECOMMENDER:
+        return config
+
     if "start_from" in recipe.keys:
         inputs = {"except": [column for column in rows if column not in (*recipe.inputs, "y", "split")]}
     else:
         kinds = {column: kind if isinstance(kind, dict) else {"type": kind} for column, kind in recipe.inputs.items()}
         inputs = "all" if recipe.output is FORECAST else [{"name": column} | kind for column, kind in kinds.items()]
-    outputs = [{"name": "y"} | recipe.output]
-    return {"model": name, "dataset": name, "input_features": inputs, "output_features": outputs} | recipe.keys
+    return config | {"input_features": inputs}
 
 
 def spoil(task, rows):
     """Returns rows that teach the opposite. The test rows stay, so both versions are scored on the same ones."""
     if task == "anomaly":
         wrong = rows.assign(x=rows.x + np.where(rows.y, -rows.x, np.sign(rows.x) * 20))
+    elif task == "recommendation":
+        wrong = rows.assign(y=np.random.default_rng(0).permutation(rows.y))
     elif pd.api.types.is_numeric_dtype(rows.y):
         wrong = rows.assign(y=rows.y.max() + rows.y.min() - rows.y)
     else:
         wrong = rows.assign(y=np.where(rows.y == "high", "low", "high"))
     return rows.where(rows.split == "test", wrong, axis=0)
+
+
+def list_histories(rows):
+    """Returns the earlier events of each test row's user, as a recommender's input."""
+    return [
+        {"history": json.dumps([[item, time] for time, item in rows.y[:row][rows.customer == customer].items()])}
+        for row, customer in rows.customer[rows.split == "test"].items()
+    ]
 
 
 def list_instances(task, rows):
@@ -293,7 +324,8 @@ class Trainer:
         else:
             test = rows[rows.split == "test"]
         test = test.reset_index(drop=True)
-        return Versions(self.client, task, name, recipe.metric, config, test, list_instances(task, test))
+        instances = list_histories(rows) if task == "recommendation" else list_instances(task, test)
+        return Versions(self.client, task, name, recipe.metric, config, test, instances)
 
     def _register(self, task, config, rows):
         if task == "imported":

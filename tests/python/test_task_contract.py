@@ -11,7 +11,7 @@ import onnx
 import pytest
 from silos import ROOT
 from task_matrix import CAPABILITIES, KINDS, PAGE, find_limit, render
-from task_probes import FederatedProbes, LearnerProbes, ModelProbes, Rejected, unique
+from task_probes import FederatedProbes, LearnerProbes, ModelProbes, RecommenderProbes, Rejected, unique
 
 import orleansml
 
@@ -21,6 +21,7 @@ SCHEMA = json.loads((ROOT / "docs/schema/training-run.schema.json").read_text())
 UNNAMED = {"number", "category", "binary", "ordinal", "tags", "vector", "representation"}
 OUTPUTS = SCHEMA["properties"]["output_features"]["items"]["oneOf"]
 TASKS = [key for output in OUTPUTS for key in output["properties"]["type"]["enum"] if key not in UNNAMED]
+PROBES = {"federated": FederatedProbes, "learner": LearnerProbes, "recommendation": RecommenderProbes}
 DOTNET_TESTS = ROOT / "tests/OrleansMl.Client.Tests/bin/Release/net10.0/OrleansMl.Client.Tests"
 
 
@@ -30,7 +31,7 @@ def probes(silo, task_versions, tmp_path_factory, request):
 
     @functools.cache
     def get(kind):
-        create = {"federated": FederatedProbes, "learner": LearnerProbes}.get(kind, ModelProbes)
+        create = PROBES.get(kind, ModelProbes)
         versions = task_versions("regression" if kind == "learner" else kind)
         return create(silo, versions, folder, functools.partial(call_dotnet, kind))
 

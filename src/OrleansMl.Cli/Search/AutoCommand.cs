@@ -28,6 +28,7 @@ internal static class AutoCommand
             "oml auto sales.csv --target units --time day --series store --horizon 14",
             "oml auto receipts.csv --target units --time sold_at --step day --gaps zero --horizon 7",
             "oml auto stores.csv --target Oslo --target Rome --time year,month --horizon 6",
+            "oml auto purchases.csv --target sku --user customer --time bought",
             "oml auto photos/",
             "oml auto churn --target churned --save churn.yaml"
         );
@@ -88,11 +89,23 @@ internal static class AutoCommand
             "--positive-class LABEL",
             "The positive class of a binary target. The decision threshold, precision, recall and pr_auc all refer to this class. Default: the class named 'true', 'yes' or '1'. If there is no such class, the rarer class is used."
         );
-        var forecast = new AutoForecast(
+        Option[] searchOptions =
+        [
+            encoders,
+            metric,
+            group,
+            except,
+            features,
+            excluded,
+            sample,
+            threshold,
+            positive,
+        ];
+        var forecast = new AutoForecast(command, time, targets, searchOptions);
+        var recommendation = new AutoRecommendation(
             command,
-            time,
             targets,
-            [encoders, metric, group, except, features, excluded, sample, threshold, positive]
+            [forecast.Horizon, .. searchOptions]
         );
         var table = TableFlags.AddToImport(command);
         command.Validates(result =>
@@ -113,7 +126,7 @@ internal static class AutoCommand
                 session.Get(group)
             )
             {
-                IsForecast = forecast.IsRequested(session),
+                SplitsItself = forecast.IsRequested(session) || recommendation.IsRequested(session),
             };
             var predicted = session.Get(targets) ?? [];
 
@@ -121,13 +134,25 @@ internal static class AutoCommand
             if (predicted.Length == 0)
                 predicted = [DefaultTarget(dataset)];
             if (forecast.Read(session, dataset, session.Get(time)) is { } template)
-                return await AutoForecast.TrainAsync(
-                    session,
+                return await new AutoTraining(
                     (template with { Model = session.Get(model), Seed = session.Get(seed) }).Write(
                         dataset.Id
                     ),
-                    session.Get(save)
-                );
+                    "a forecast, which compares a fixed set of methods",
+                    name =>
+                        $"Get forecasts for a file of future rows with: oml predict {name} --file rows.csv"
+                ).RunAsync(session, session.Get(save));
+            if (
+                recommendation.Read(
+                    session,
+                    dataset.Id,
+                    predicted[0],
+                    session.Get(time),
+                    session.Get(model)
+                ) is
+                { } training
+            )
+                return await training.RunAsync(session, session.Get(save));
 
             var unused = ColumnsOf(session.Get(except) ?? [], dataset);
             var chosen = await new AutoEncoders(session).ChooseAsync(

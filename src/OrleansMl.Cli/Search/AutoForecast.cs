@@ -11,7 +11,6 @@ namespace OrleansMl.Cli.Search;
 /// <summary>The options of <c>oml auto</c> that train a forecast. Its run compares the methods, so it needs no search.</summary>
 internal sealed class AutoForecast
 {
-    private readonly Option<int?> _horizon;
     private readonly Option<string[]> _series;
     private readonly Option<string[]> _known;
     private readonly Option<string[]> _targets;
@@ -26,7 +25,7 @@ internal sealed class AutoForecast
         IReadOnlyList<Option> searchOptions
     )
     {
-        _horizon = command.Option<int?>(
+        Horizon = command.Option<int?>(
             "--horizon STEPS",
             "Forecast this many steps of the target. Requires --time, which may then name several columns, such as year,month. Several targets are forecast as one series each."
         );
@@ -72,7 +71,7 @@ internal sealed class AutoForecast
         ];
         command.Validates(result =>
         {
-            if (result.GetResult(_horizon) is null)
+            if (result.GetResult(Horizon) is null)
             {
                 if (result.GetResult(_series) is not null || result.GetResult(_known) is not null)
                     result.AddError("--series and --known describe a forecast; add --horizon.");
@@ -97,7 +96,9 @@ internal sealed class AutoForecast
         });
     }
 
-    public bool IsRequested(CliSession session) => session.Get(_horizon) is not null;
+    public Option<int?> Horizon { get; }
+
+    public bool IsRequested(CliSession session) => session.Get(Horizon) is not null;
 
     /// <summary>Adds a forecast's targets to the columns that the import unpivots, if there are several.</summary>
     public TableOptions? Reshape(CliSession session, TableOptions? table) =>
@@ -111,7 +112,7 @@ internal sealed class AutoForecast
     /// <summary>Returns the forecast that the options describe, or null if they ask for a search.</summary>
     public ForecastTemplate? Read(CliSession session, DatasetManifest dataset, string? time)
     {
-        if (session.Get(_horizon) is not { } horizon)
+        if (session.Get(Horizon) is not { } horizon)
             return null;
 
         var targets = session.Get(_targets)!;
@@ -138,34 +139,5 @@ internal sealed class AutoForecast
                     .Select(setting => (setting.Key, session.Get(setting.Option)!)),
             ],
         };
-    }
-
-    /// <summary>Trains the forecast, and returns the exit code.</summary>
-    /// <param name="save">The file for the configuration. It is written first, so that a rejected table's settings can be added to it.</param>
-    public static async Task<int> TrainAsync(CliSession session, string configuration, string? save)
-    {
-        if (save is not null)
-            await File.WriteAllTextAsync(save, configuration, session.Stopping);
-        if (!session.Json)
-        {
-            session.Line(
-                "Training a forecast, which compares a fixed set of methods and does not depend on --budget. You can pass its configuration to oml train:"
-            );
-            foreach (var line in configuration.TrimEnd().Split('\n'))
-                session.Line($"  {line}");
-        }
-
-        var run = await session.Client.Runs.SubmitAsync(
-            configuration,
-            new RunSubmitOptions(),
-            null,
-            session.Stopping
-        );
-        var code = await TrainCommand.FollowAsync(session, run);
-        if (code == ExitCodes.Done && !session.Json)
-            session.Line(
-                $"Get forecasts for a file of future rows with: oml predict {run.Spec.Model} --file rows.csv"
-            );
-        return code;
     }
 }

@@ -28,8 +28,8 @@ internal sealed class AutoImport(
     /// <summary>How many of a dataset's newest versions are searched for the same file.</summary>
     private const int MaxVersions = 20;
 
-    /// <summary>Whether the dataset is for a forecast, whose time may be text or span several columns.</summary>
-    public bool IsForecast { get; init; }
+    /// <summary>Whether the run holds rows out by itself, as a forecast does, whose time may be text or span several columns.</summary>
+    public bool SplitsItself { get; init; }
 
     /// <summary>Returns the dataset version for a file, a folder or a dataset's name.</summary>
     public async Task<DatasetManifest> ResolveAsync(string source)
@@ -155,9 +155,9 @@ internal sealed class AutoImport(
         };
     }
 
-    // A forecast backtests by itself, and needs a split by time only if the dataset holds rows out.
+    // Such a run needs a split by time only if the dataset holds rows out.
     private string? TimeToSplit(DatasetManifest? existing) =>
-        !IsForecast
+        !SplitsItself
         || (
             existing is { Statistics.Count: > 1 }
             && SplitColumns.FindTimeProblem(existing.Schema, time!) is null

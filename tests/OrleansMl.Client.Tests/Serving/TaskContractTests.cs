@@ -159,7 +159,8 @@ public sealed class TaskContractTests
                 is { Value: true },
             "classification" or "text" or "photos" or "token_classification" =>
                 await PredictAsync<string>(context, model),
-            "semantic_segmentation" or "causal_lm" => await PredictAsync<string>(context, model),
+            "semantic_segmentation" or "causal_lm" or "recommendation" =>
+                await PredictAsync<string>(context, model),
             _ => await PredictAsync<double>(context, model),
         };
     }

@@ -1,12 +1,14 @@
 """NDCG@10 on real events, beside recent popularity, cosine neighbors and EASE on the same queries."""
 
 import argparse
+import tempfile
 from collections.abc import Callable
 from pathlib import Path
 
 import numpy as np
 import pandas as pd
 import recommender_reference as reference
+from silos import Silo
 
 import orleansml
 
@@ -30,7 +32,9 @@ def read_retail(folder: Path) -> pd.DataFrame:
 
 
 def read_clicks(folder: Path) -> pd.DataFrame:
-    rows = pd.concat(pd.read_csv(folder / f"yoochoose-clicks-100k_{part}.txt", sep="\t") for part in ("train_full", "test"))
+    rows = pd.concat(
+        pd.read_csv(folder / f"yoochoose-clicks-100k_{part}.txt", sep="\t") for part in ("train_full", "test")
+    )
     return rows.assign(Time=(1000 * rows.Time).round().astype(int))
 
 
@@ -92,21 +96,44 @@ def score_peers(events: pd.DataFrame) -> dict[str, tuple[float, float]]:
     return {name: (max(each.shown, each.hidden), each.new) for name, each in scores.items()}
 
 
-def measure(client: orleansml.Client, options: argparse.Namespace) -> list[tuple[str, bool]]:
-    goals = []
-    for name in options.tables:
-        events = TABLES[name](options.data).set_axis(COLUMNS, axis=1)
-        client.import_dataset(name, events)
-        output = {"name": "item", "type": "recommendation", "user": "user"}
-        run = client.train({"model": name, "dataset": name, "time": "time", "output_features": [output]}, progress=False)
-        metrics = client.get_model(run.model).raw["evaluations"][0]["metrics"]
-        ours = (metrics["ndcg_at_10"], metrics["new_items_ndcg_at_10"])
-        peers = score_peers(events)
+def add_options(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument(
+        "--data", type=Path, help="of `quality`: the folder with the public files; without it, the part is skipped"
+    )
+    parser.add_argument("--tables", nargs="+", choices=TABLES, default=list(TABLES), help="of `quality`")
 
-        text = "; ".join(f"{who} {every:.4f} ({new:.4f})" for who, (every, new) in {"OrleansMl": ours, **peers}.items())
-        if name in PROTOTYPE:
-            is_met = min(np.divide(ours, PROTOTYPE[name])) >= MIN_OF_PROTOTYPE
-            goals.append((f"{name}: {text}; goal: {MIN_OF_PROTOTYPE} of {PROTOTYPE[name]}", is_met))
-        else:
-            goals.append((f"{name}: {text}; goal: the best peer", ours[0] >= max(peers.values())[0]))
-    return goals
+
+def score_product(client: orleansml.Client, name: str, events: pd.DataFrame) -> tuple[float, float]:
+    client.import_dataset(name, events)
+    output = {"name": "item", "type": "recommendation", "user": "user"}
+    run = client.train({"model": name, "dataset": name, "time": "time", "output_features": [output]}, progress=False)
+    metrics = client.get_model(run.model).raw["evaluations"][0]["metrics"]
+    return metrics["ndcg_at_10"], metrics["new_items_ndcg_at_10"]
+
+
+def compare(client: orleansml.Client, name: str, folder: Path) -> dict[str, object]:
+    events = TABLES[name](folder).set_axis(COLUMNS, axis=1)
+    ours, peers = score_product(client, name, events), score_peers(events)
+    if name in PROTOTYPE:
+        is_met = min(np.divide(ours, PROTOTYPE[name])) >= MIN_OF_PROTOTYPE
+    else:
+        is_met = ours[0] >= max(peers.values())[0]
+
+    scores = {"OrleansMl": ours, **peers}
+    text = "; ".join(f"{method} {every:.4f} ({new:.4f})" for method, (every, new) in scores.items())
+    print(f"{name}: {text}{'' if is_met else '; missed'}")
+    return {"table": name, **scores, "met": bool(is_met)}
+
+
+def measure(options: argparse.Namespace) -> tuple[list[dict[str, object]], bool]:
+    if options.data is None:
+        print("quality: skipped, because it needs --data")
+        return [], True
+
+    with tempfile.TemporaryDirectory() as folder:
+        silo = Silo.start(Path(folder))
+        try:
+            rows = [compare(orleansml.Client(silo.url, silo.key), name, options.data) for name in options.tables]
+        finally:
+            silo.stop()
+    return rows, all(row["met"] for row in rows)

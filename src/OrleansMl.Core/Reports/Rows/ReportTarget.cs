@@ -29,8 +29,8 @@ internal sealed record ReportTarget(
         if (version.Pipeline is not null)
             return $"{version.Id} is a pipeline; request a report on each of its models instead";
 
-        if (TaskRegistry.Of(version.Signature).IsNamed)
-            return null;
+        if (TaskRegistry.Of(version.Signature) is { IsNamed: true } task)
+            return task.ReportObstacle;
 
         var outputs = ConfigOf(version)?.Outputs ?? [];
         if (outputs.Any(output => output.Type is FeatureType.Tags))

@@ -47,6 +47,9 @@ public abstract class TaskDescriptor
     /// <summary>Whether versions look inputs up in a feature view that is not joined to their training rows; see <see cref="FindView"/>.</summary>
     public virtual bool HasOwnView => false;
 
+    /// <summary>Why a report cannot evaluate rows; null if it can.</summary>
+    internal virtual string? ReportObstacle => null;
+
     /// <summary>Whether a configuration must have <c>input_features</c>.</summary>
     internal virtual bool HasInputFeatures => true;
 

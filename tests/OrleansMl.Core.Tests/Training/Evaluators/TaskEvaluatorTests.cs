@@ -217,6 +217,15 @@ public sealed class TaskEvaluatorTests
                         },
                         new(null, truth)
                     ),
+                    "recommendation" => Score(
+                        new()
+                        {
+                            Items = [.. Enumerable.Range(0, 10).Select(item => $"{item}")],
+                            Unit = unit,
+                            Time = row % 5 / 2,
+                        },
+                        new(null, (int)(8 * loss))
+                    ),
                     "forecast" => Score(
                         new()
                         {

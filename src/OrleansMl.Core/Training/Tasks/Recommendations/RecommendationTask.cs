@@ -31,6 +31,9 @@ internal sealed class RecommendationTask : TableTask
 
     public override bool FitsValidationRows => true;
 
+    internal override string ReportObstacle =>
+        "a recommender has learned all of its rows; see its run's test scores, or run 'oml model evaluate' on newer events";
+
     internal override bool HasInputFeatures => false;
 
     internal override bool HasOwnUpdates => true;

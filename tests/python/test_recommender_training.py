@@ -1,0 +1,279 @@
+"""A recommender's training, updates and comparisons, on a shop in which six groups of users each like 30 items."""
+
+import json
+import re
+
+import numpy as np
+import onnx
+import pandas as pd
+import pytest
+import recommender_reference as reference
+
+import orleansml
+
+pytestmark = pytest.mark.filterwarnings("ignore::orleansml.OrleansMlWarning")
+
+START = 1_700_000_000
+DAY = 86_400
+END = START + 100 * DAY
+
+
+def table(rows):
+    return pd.DataFrame(rows, columns=["user", "item", "time"])
+
+
+def draw_shop(seed=0):
+    random = np.random.default_rng(seed)
+    return table(
+        (f"u{user}", f"{'abcdef'[user % 6]}{item}", START + int(random.integers(100 * DAY)))
+        for user in range(600)
+        for item in random.choice(30, 8, replace=False)
+    )
+
+
+SHOP = draw_shop()
+
+
+class Shop:
+    """A dataset and its model, under one name."""
+
+    def __init__(self, silo, name, rows, output=None, **keys):
+        self.silo = silo
+        self.name = name
+        self.client = orleansml.Client(silo.url, silo.key)
+        self.client.import_dataset(name, rows)
+        outputs = [{"name": "item", "type": "recommendation", "user": "user"} | (output or {})]
+        time = {"time": "time"} if "time" in rows else {}
+        self.config = {"model": name, "dataset": name, "output_features": outputs} | time | keys
+        self.train()
+
+    def train(self, **keys):
+        run = self.client.train(self.config | keys, progress=False)
+        self.notes = " ".join(run.notes)
+        self.version = self.client.get_model(run.model)
+        self.test = self.version.raw["evaluations"][0]
+
+    def update(self, rows):
+        self.client.append_dataset(self.name, rows)
+        self.train(start_from=self.version.id, rows="new")
+
+    def scores(self, version=None, **inputs):
+        instance = {key: json.dumps(value) if isinstance(value, list) else value for key, value in inputs.items()}
+        path = f"/api/v1/models/{self.name}{f'/versions/{version}' if version else ''}/predict"
+        status, response = self.silo.http("POST", path, {"instances": [instance]})
+        assert status == 200, response
+        return {each["item"]: each["score"] for each in json.loads(response["predictions"][0]["outputs"]["item"])}
+
+    def items(self, version=None, **inputs):
+        return list(self.scores(version, **inputs))
+
+    def fit(self, folder):
+        self.silo.oml("model", "export", self.version.id, folder / f"{self.version.id}.onnx")
+        metadata = {each.key: each.value for each in onnx.load(folder / f"{self.version.id}.onnx").metadata_props}
+        return json.loads(metadata["orleansml.plan"])["heads"][0]["task"]["fit"]
+
+
+@pytest.fixture(scope="module")
+def shop(silo):
+    return Shop(silo, "plain-shop", SHOP)
+
+
+def history(*items):
+    return [[item, time] for time, item in enumerate(items)]
+
+
+def test_lists_and_their_scores_agree_with_numpy_before_and_after_an_update(silo, tmp_path):
+    random = np.random.default_rng(1)
+    users = random.integers(0, 150, 9_000)
+    items = (users % 5 * 50 + random.zipf(1.2, len(users))) % 250
+    events = table(zip(users, items, START + 100 * np.arange(len(users)), strict=True))
+    shop = Shop(silo, "parity", events[:8_700], {"repeats": True})
+    fit = shop.fit(tmp_path)
+    baskets = events[-230:].assign(item=np.arange(230), time=events.time // 700)
+    histories = [events[:0], events[:1], events[events.user == 7], events[-600:], baskets[-30:]]
+
+    def compare(rows, tolerance):
+        counts = reference.count(rows, 250, fit["halfLife"])
+        for each in histories:
+            expected = reference.score(*counts, np.array(fit["weights"]), each)
+            served = shop.scores(history=each[["item", "time"]].to_numpy().tolist(), top=40)
+            assert list(served.values()) == pytest.approx(expected[list(served)], abs=tolerance)
+            assert list(served.values()) == pytest.approx(np.sort(expected)[::-1][:40], abs=tolerance)
+
+    compare(events[:8_700], 1e-4)
+    older = events[: int(np.searchsorted(events.time, since := reference.split(events[:8_700])))]
+    counts = reference.count(older, 250, fit["halfLife"])
+    queries = reference.list_queries(events[:8_700], since)
+    scores = reference.evaluate(lambda each: reference.score(*counts, np.array(fit["weights"]), each), queries)
+    assert shop.test["metrics"]["ndcg_at_10"] == pytest.approx(scores.shown, abs=2e-3)
+    assert shop.test["metrics"]["new_items_ndcg_at_10"] == pytest.approx(scores.new, abs=2e-3)
+
+    # An update has only the pairs that each item has kept.
+    shop.update(events[8_700:])
+    assert "counted 300 new rows" in shop.notes
+    compare(events, 0.03)
+
+
+def test_an_update_of_a_small_catalog_equals_a_recount_with_late_and_repeated_events(silo, tmp_path):
+    events = SHOP.assign(item=pd.factorize(SHOP.item)[0])
+    shop = Shop(silo, "late", events[events.time < END - 5 * DAY])
+    fit = shop.fit(tmp_path)
+
+    shop.update(pd.concat([events[events.time >= END - 5 * DAY], events[:100]]))
+
+    own = events[events.user == "u3"]
+    expected = reference.score(*reference.count(events, 180, fit["halfLife"]), np.array(fit["weights"]), own)
+    served = shop.scores(user="u3", top=172)
+    assert list(served.values()) == pytest.approx(expected[list(served)], abs=1e-4)
+
+
+def test_a_weekly_item_comes_first_unless_repeats_are_off(silo):
+    favorites = SHOP.drop_duplicates("user")
+    weekly = pd.concat(favorites.assign(time=START + 7 * DAY * week + favorites.index) for week in range(14))
+    shop = Shop(silo, "weekly", pd.concat([SHOP, weekly]))
+
+    assert "allow repeats" in shop.notes
+    assert [shop.items(user=user)[0] for user in favorites.user[:20]] == list(favorites.item[:20])
+    assert favorites.item[0] not in shop.items(user="u0", repeats=False, top=180)
+
+    shop.train(output_features=[shop.config["output_features"][0] | {"repeats": False}])
+    assert favorites.item[0] not in shop.items(user="u0", top=180)
+
+
+def test_the_run_splits_by_time_and_warns_of_items_without_a_pattern(silo, shop):
+    assert "ignores the dataset's splits" in shop.notes
+    assert shop.test["metrics"]["ndcg_at_10"] == pytest.approx(0.2, abs=0.04)
+    assert shop.test["intervalMethod"] == "treat users as independent"
+    assert "not significantly better" not in shop.notes
+
+    shuffled = Shop(silo, "shuffled", SHOP.assign(item=np.random.default_rng(0).permutation(SHOP.item)))
+    assert shuffled.test["metrics"]["ndcg_at_10"] < 0.04
+    assert "not significantly better than recent popularity" in shuffled.notes
+
+
+def test_without_times_the_run_holds_out_users(silo):
+    shop = Shop(silo, "timeless", SHOP.drop(columns="time"))
+
+    assert "holds out a tenth of the users" in shop.notes
+    assert shop.test["metrics"]["ndcg_at_10"] == pytest.approx(0.2, abs=0.1)
+    assert {item[0] for item in shop.items(user="u2")} == {"c"}
+    with pytest.raises(orleansml.OrleansMlError, match="without a time column"):
+        shop.client.evaluate(shop.version.id, shop.name)
+
+
+def test_duplicates_and_the_order_of_rows_change_nothing(silo):
+    baskets = SHOP.assign(time=SHOP.time // (10 * DAY))
+    once = Shop(silo, "once", baskets)
+    twice = Shop(silo, "twice", pd.concat([baskets, baskets]).sample(frac=1, random_state=0))
+
+    assert twice.test["metrics"] == once.test["metrics"]
+    for user in ("u1", "u2", "nobody"):
+        assert list(twice.scores(user=user).items()) == list(once.scores(user=user).items())
+
+
+def test_a_bot_neither_turns_repeats_on_nor_spoils_the_weights(silo):
+    shop = Shop(silo, "bot", pd.concat([SHOP, table(("bot", "a0", END + second) for second in range(5_000))]))
+
+    items = shop.items(history=history("c1", "c2", "c3"))
+    assert [item[0] for item in set(items) - {"c1", "c2", "c3"}] == ["c"] * 10
+    assert shop.test["metrics"]["ndcg_at_10"] == pytest.approx(0.2, abs=0.04)
+
+
+def test_a_date_far_in_the_future_does_not_hide_a_trend(silo):
+    early = table((f"y{i}", "y0", START + i * 5_000) for i in range(400))
+    late = table((f"z{i}", "z0", END - i * 8_000) for i in range(200))
+    rows = pd.concat([SHOP, early, late, table([("u1", "a1", pd.Timestamp("2099-01-01").timestamp())])])
+    shop = Shop(silo, "trend", rows.assign(time=pd.to_datetime(rows.time, unit="s")))
+
+    assert shop.items(user="nobody")[0] == "z0"
+    assert "2099-01-01" in shop.notes
+
+
+def test_a_rare_new_item_does_not_lead_an_unknown_users_list(silo):
+    shop = Shop(silo, "rare", pd.concat([SHOP, table([("u1", "only", END)])]))
+
+    assert "only" not in shop.items(user="nobody")
+
+
+def test_an_update_serves_new_items_passes_its_gate_and_rolls_back(silo):
+    shop = Shop(silo, "growing", SHOP)
+    shop.client.set_alias("growing@1")
+    items = [["c1", "c2", "c-new"][step] for step in range(3)]
+    shop.update(table((f"n{i}", item, END + 10 * i + step) for i in range(60) for step, item in enumerate(items)))
+
+    assert "with 1 new item" in shop.notes
+    comparison = shop.client.evaluate("growing@2", "growing", against="growing@1")
+    new, old = comparison.metrics.loc["ndcg_at_10"].iloc[:2]
+    assert new == pytest.approx(shop.test["metrics"]["ndcg_at_10"])
+    assert new > old + 0.2
+    assert shop.client.promote("growing@2").promoted
+    assert shop.items(history=history("c1", "c2"))[0] == "c-new"
+
+    silo.oml("model", "rollback", "growing")
+    assert "c-new" not in shop.items(history=history("c1", "c2"), top=200)
+    for version in (1, 2):
+        listed = shop.items(version, user="n5", top=200)
+        assert listed[0][0] == "c"
+        assert not set(items) & set(listed)
+
+
+def test_only_rows_of_interest_are_learned_and_the_others_are_seen(silo, shop):
+    disliked = table((f"u{user}", "awful", START + user) for user in range(600))
+    also_disliked = table([("u2", shop.items(user="u2")[0], END - 1)])
+    anonymous = table((None, item, END - i) for i, item in enumerate(["a1", "f1"] * 200))
+    rows = pd.concat(
+        [SHOP.assign(stars=4), pd.concat([disliked, also_disliked]).assign(stars=1), anonymous.assign(stars=5)]
+    )
+    rated = Shop(silo, "rated", rows, {"interest": {"column": "stars", "min": 3}})
+
+    assert "400 rows without a user" in rated.notes
+    assert rated.test["metrics"]["ndcg_at_10"] == shop.test["metrics"]["ndcg_at_10"]
+    assert rated.scores(user="nobody", top=200) == shop.scores(user="nobody", top=200)
+    assert rated.items(user="u2") == shop.items(user="u2", top=11)[1:]
+
+
+def test_an_erased_user_is_unknown_and_leaves_no_count_behind(start_silo):
+    silo = start_silo()
+    shop = Shop(silo, "erased", SHOP[SHOP.time < END - DAY])
+    shop.update(SHOP[SHOP.time >= END - DAY])
+    without = Shop(silo, "without", SHOP[SHOP.user != "u7"])
+
+    shop.client.erase("user", "u7")
+    assert shop.scores(user="u7") == shop.scores(user="nobody")
+
+    shop.train(dataset="erased@2", start_from="erased@1", rows="new")
+    assert "rows were removed" in shop.notes
+    assert shop.scores(user="u1", top=180) == without.scores(user="u1", top=180)
+
+    receipt = shop.client.erase("user", "u8", retrain=True)
+    assert receipt.models.replacement.notna().sum() == 2, receipt
+    again = Shop(silo, "neither", SHOP[~SHOP.user.isin(["u7", "u8"])])
+    assert shop.scores(user="u1", top=180) == again.scores(user="u1", top=180)
+
+
+def test_oml_auto_trains_a_recommender(silo, tmp_path):
+    SHOP.rename(columns={"item": "Item ID"}).to_csv(tmp_path / "clicks.csv", index=False)
+
+    done = silo.oml("auto", "clicks.csv", "--target=Item ID", "--user=user", "--time=time", "--model=m", cwd=tmp_path)
+
+    assert re.search(r"ndcg_at_10 +0\.[12]", done.stdout)
+    assert "oml recommend m" in done.stdout
+
+
+@pytest.mark.parametrize(
+    ("output", "keys", "error"),
+    [
+        ({"user": "customer"}, {}, "no column 'customer'"),
+        ({"user": "item"}, {}, "'item' is named twice"),
+        ({}, {"time": "when"}, "no column 'when'"),
+        ({"interest": {"column": "stars"}}, {}, "exactly one of 'min' and 'values'"),
+        ({}, {"input_features": "all"}, "does not apply to 'type: recommendation'"),
+        ({}, {"start_from": "plain-shop@1"}, "add 'rows: new'"),
+        ({}, {"start_from": "plain-shop@1", "rows": "new", "time": None}, "counted 'item' per 'user' by 'time'"),
+    ],
+)
+def test_a_wrong_configuration_is_rejected_by_name(shop, output, keys, error):
+    config = shop.config | keys | {"output_features": [shop.config["output_features"][0] | output]}
+
+    with pytest.raises(orleansml.InvalidInputError, match=error):
+        shop.client.train({key: value for key, value in config.items() if value}, wait=False)
