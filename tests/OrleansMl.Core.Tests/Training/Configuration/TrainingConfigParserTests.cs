@@ -238,7 +238,7 @@ public sealed class TrainingConfigParserTests
                 "line 4, column 30: input_features[0]: unknown key 'encodr'; did you mean 'encoder'?",
                 "line 5, column 53: input_features[1].encoder: unknown key 'chanels'; did you mean 'channels'?",
                 "line 5, column 76: input_features[1].encoder.hidden[0]: expected an integer from 1 to 65,536, got '1000000000'.",
-                "line 7, column 22: output_features[0].type: expected one of category, ordinal, tags, binary, number, vector, representation, loss, causal_lm, token_classification, semantic_segmentation, reranking, text_embedding, ranking, forecast, anomaly, got 'numbr'; did you mean 'number'?",
+                "line 7, column 22: output_features[0].type: expected one of category, ordinal, tags, binary, number, vector, representation, loss, causal_lm, token_classification, semantic_segmentation, reranking, text_embedding, ranking, forecast, anomaly, recommendation, got 'numbr'; did you mean 'number'?",
                 "line 9, column 22: trainer.optimizer.type: expected one of sgd, adam, adamw, newton, got 'adamm'; did you mean 'adam'?",
                 "line 10, column 3: trainer: unknown key 'batchsize'; did you mean 'batch_size'?",
                 "line 11, column 11: trainer.epochs: expected an integer from 1 to 10,000, got 'many'.",
