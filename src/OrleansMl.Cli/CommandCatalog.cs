@@ -75,6 +75,7 @@ internal static class CommandCatalog
                     () => ModelCommand.Build(EvaluateCommand.Build(), FeedbackCommand.Build()),
                     "Import, evaluate, promote, monitor and export models"
                 ),
+                new("recommend", RecommendCommand.Build, "The best items for a user"),
                 new("pipeline", PipelineCommand.Build, "Several models served under one name"),
                 new("job", JobCommand.Build, "Batch scoring"),
                 new("schedule", ScheduleCommand.Build, "Batch scoring at set times"),

@@ -83,6 +83,7 @@ public static class GatewayEndpoints
         PredictEndpoints.Map(app);
         ShapEndpoints.Map(app);
         ForecastEndpoints.Map(app);
+        RecommendEndpoints.Map(app);
         RankEndpoints.Map(app);
         InvocationEndpoints.Map(app);
         EmbeddingEndpoints.Map(app);

@@ -66,6 +66,7 @@ using OrleansMl.Services.Serving.Explanations;
 using OrleansMl.Services.Serving.Forecasts;
 using OrleansMl.Services.Serving.Pipelines;
 using OrleansMl.Services.Serving.Prediction;
+using OrleansMl.Services.Serving.Recommendations;
 using OrleansMl.Services.Serving.Residency;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Serving.Sequences;
@@ -302,6 +303,7 @@ public static class GrainsSiloBuilderExtensions
             p.GetRequiredService<SeriesHistories>
         ));
         services.AddSingleton<ForecastService>();
+        services.AddSingleton<RecommendationService>();
         services.AddSingleton<TreeExplainer>();
         services.AddSingleton<InputSplitters>();
         services.AddSingleton<ModelExplainer>();

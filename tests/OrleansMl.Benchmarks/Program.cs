@@ -78,6 +78,7 @@ return await BenchCommand.RunAsync(
         ["serving-peer"] = ServingPeer.Run,
         [BareServer.Name] = BareServer.Run,
         [BaselineApp.Name] = BaselineApp.Run,
+        [RecommenderApp.Name] = RecommenderApp.Run,
         ["serving-load"] = LoadGenerator.Run,
         [StreamingChild.Name] = StreamingChild.Run,
         [RobustChild.Name] = RobustChild.Run,

@@ -70,6 +70,7 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
         await CheckMissingIntegrationsAsync(other);
         await victim.WaitForAsync("GET /ready", "200 ");
         await other.WaitForAsync("GET /ready", "200 ");
+        await CheckRecommendationsAsync(victim, other);
         await DeliverAsync(other);
         Assert.Equal(Orders, await LearnAsync(other));
         await other.WaitForAsync("GET /ml/api/v1/models/late-orders/watch", "accuracy");
@@ -104,6 +105,27 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
         var response = await silo.WaitForAsync("POST /train", "\"heldRows\"");
         var status = JsonElement.Parse(response[Ok.Length..]);
         return status.GetProperty("rows").GetInt32() + status.GetProperty("heldRows").GetInt32();
+    }
+
+    private static async Task CheckRecommendationsAsync(ShopSilo first, ShopSilo second)
+    {
+        Assert.Equal("200 ", await first.SendAsync("POST /customers/ada/purchases/book-1"));
+
+        var response = await second.SendAsync("GET /customers/ada/recommendations");
+
+        var items = JsonElement
+            .Parse(response[Ok.Length..])
+            .GetProperty("items")
+            .EnumerateArray()
+            .Select(item => $"{item}")
+            .ToList();
+        Assert.Equal(
+            10,
+            items.Count(item =>
+                item.StartsWith("book-", StringComparison.Ordinal) && item != "book-1"
+            )
+        );
+        Assert.Contains(items[0], await first.SendAsync("GET /items/book-1/similar"));
     }
 
     private static async Task CheckSignInAsync(ShopSilo silo)

@@ -112,6 +112,21 @@ app.MapGet(
     (int id, IGrainFactory grains) => grains.GetGrain<IOrderGrain>(id).LocateAsync()
 );
 
+var orleansMl = app.Services.GetRequiredService<OrleansMlContext>();
+var purchases = orleansMl.Topic<Purchase>(Names.Purchases);
+var nextItems = orleansMl.Recommender<string, string>(Names.Recommender);
+
+// Once the topic has acknowledged a purchase, it counts in the customer's next list on every silo.
+app.MapPost(
+    "/customers/{customer}/purchases/{sku}",
+    (string customer, string sku) => purchases.PublishAsync(new(customer, sku, DateTime.UtcNow))
+);
+app.MapGet(
+    "/customers/{customer}/recommendations",
+    (string customer) => nextItems.RecommendAsync(customer)
+);
+app.MapGet("/items/{sku}/similar", (string sku) => nextItems.FindSimilarAsync(sku));
+
 // The load balancer sends orders only to silos whose Order class has a model.
 var isReady = false;
 app.MapGet("/ready", () => Results.StatusCode(isReady ? 200 : 503)).AllowAnonymous();
@@ -121,5 +136,13 @@ await using (var scope = app.Services.CreateAsyncScope())
 
 await app.StartAsync();
 await app.Services.GetRequiredService<IPredictor<Order, bool>>().WaitUntilReadyAsync();
+await using (var scope = app.Services.CreateAsyncScope())
+    await orleansMl.TrainRecommenderAsync(
+        scope.ServiceProvider.GetRequiredService<ShopDb>().Purchases.AsNoTracking(),
+        purchase => purchase.Customer,
+        purchase => purchase.Sku,
+        Names.Recommender,
+        new() { Time = purchase => purchase.BoughtAt, Topic = Names.Purchases }
+    );
 isReady = true;
 await app.WaitForShutdownAsync();

@@ -5,10 +5,14 @@ namespace Shop;
 public sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options)
 {
     private static readonly string[] Zips = ["01067", "10115", "20095", "80331"];
+    private static readonly string[] Departments = ["book", "game", "tool"];
+    private static readonly DateTime Opening = new(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
     public DbSet<Order> Orders => Set<Order>();
 
-    /// <summary>Fills an empty database with generated orders.</summary>
+    public DbSet<Purchase> Purchases => Set<Purchase>();
+
+    /// <summary>Fills an empty database with generated orders and purchases.</summary>
     public async Task SeedAsync()
     {
         if (!await Database.EnsureCreatedAsync())
@@ -25,15 +29,25 @@ public sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options
                 WeightKg = random.Next(1, 200) / 10m,
                 DistanceKm = random.Next(5, 800),
                 Express = random.Next(4) == 0,
-                OrderedAt = new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc).AddHours(
-                    random.Next(8_000)
-                ),
+                OrderedAt = Opening.AddHours(random.Next(8_000)),
             };
             var delay =
                 order.DistanceKm
                 + (order.Carrier is Carrier.Ant ? 200 : 0)
                 - (order.Express ? 150 : 0);
             Orders.Add(order with { Late = delay + random.Next(-150, 150) > 500 });
+        }
+
+        // Each customer buys in one department.
+        for (var customer = 0; customer < 300; customer++)
+        {
+            foreach (var item in Enumerable.Range(0, 30).OrderBy(_ => random.Next()).Take(8))
+            {
+                var sku = $"{Departments[customer % Departments.Length]}-{item}";
+                Purchases.Add(
+                    new($"customer-{customer}", sku, Opening.AddHours(random.Next(8_000)))
+                );
+            }
         }
 
         await SaveChangesAsync();

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Contracts.Serving.Rankings;
+using OrleansMl.Contracts.Serving.Recommendations;
 
 namespace OrleansMl.Client.Serving;
 
@@ -55,6 +56,12 @@ public interface IModelClient
         ForecastRequest request,
         CancellationToken cancellationToken = default
     ) => throw new NotSupportedException($"{GetType().Name} does not support forecasts.");
+
+    /// <inheritdoc cref="ModelClient.RecommendAsync"/>
+    Task<RecommendationResponse> RecommendAsync(
+        RecommendationRequest request,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support recommendations.");
 
     /// <inheritdoc cref="ModelClient.RankAsync"/>
     Task<RankResponse> RankAsync(

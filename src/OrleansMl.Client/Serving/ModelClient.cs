@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Contracts.Serving.Rankings;
+using OrleansMl.Contracts.Serving.Recommendations;
 using static System.FormattableString;
 
 namespace OrleansMl.Client.Serving;
@@ -247,6 +248,18 @@ public sealed partial class ModelClient : IModelClient
         Path("api/v1/models")
             .Add("forecast")
             .PostAsync<SeriesForecast>(GatewayContent.Json(request), cancellationToken);
+
+    /// <summary>Returns the best items for a user, a history or both.</summary>
+    /// <param name="request">The user or the history, and the filters.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="OrleansMlException">The model is not a recommender, or the request is invalid (<c>invalid_input</c>).</exception>
+    public Task<RecommendationResponse> RecommendAsync(
+        RecommendationRequest request,
+        CancellationToken cancellationToken = default
+    ) =>
+        Path("api/v1/models")
+            .Add("recommend")
+            .PostAsync<RecommendationResponse>(GatewayContent.Json(request), cancellationToken);
 
     /// <summary>Orders candidates by the model's scores. Features are looked up by the keys in the context and the candidates.</summary>
     /// <param name="context">The values that all candidates share.</param>

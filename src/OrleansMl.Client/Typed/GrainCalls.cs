@@ -9,6 +9,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Contracts.Serving.Learners;
+using OrleansMl.Contracts.Serving.Recommendations;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
@@ -139,6 +140,20 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
                 grains
                     .GetGrain<IForecastGrain>(model)
                     .ForecastAsync(reference ?? "", request, token),
+            token
+        );
+
+    public virtual Task<RecommendationResponse> RecommendAsync(
+        string model,
+        string? reference,
+        RecommendationRequest request,
+        CancellationToken token
+    ) =>
+        CallAsync(
+            () =>
+                grains
+                    .GetGrain<IRecommendationGrain>(model)
+                    .RecommendAsync(reference ?? "", request, token),
             token
         );
 

@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Forecasts;
+using OrleansMl.Contracts.Serving.Recommendations;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
@@ -117,6 +118,13 @@ internal sealed class HttpCalls(IOrleansMlClient client) : IClusterCalls
         ForecastRequest request,
         CancellationToken token
     ) => client.Model(model, reference).ForecastAsync(request, token);
+
+    public Task<RecommendationResponse> RecommendAsync(
+        string model,
+        string? reference,
+        RecommendationRequest request,
+        CancellationToken token
+    ) => client.Model(model, reference).RecommendAsync(request, token);
 
     public Task<WorkSnapshot> SubmitSearchAsync(
         string task,

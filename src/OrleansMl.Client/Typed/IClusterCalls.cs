@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Forecasts;
+using OrleansMl.Contracts.Serving.Recommendations;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
@@ -68,6 +69,13 @@ internal interface IClusterCalls
         string model,
         string? reference,
         ForecastRequest request,
+        CancellationToken token
+    );
+
+    Task<RecommendationResponse> RecommendAsync(
+        string model,
+        string? reference,
+        RecommendationRequest request,
         CancellationToken token
     );
 

@@ -4,10 +4,12 @@ using OrleansMl.Client.Rows;
 using OrleansMl.Client.Serving;
 using OrleansMl.Client.Typed.Forecasts;
 using OrleansMl.Client.Typed.Lifecycle;
+using OrleansMl.Client.Typed.Recommendations;
 using OrleansMl.Client.Typed.Tasks;
 using OrleansMl.Client.Typed.Windows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Typed;
 
@@ -128,6 +130,56 @@ public sealed partial class OrleansMlContext
         return new(new AnomalyDetector<TRow>(predictor), result);
     }
 
+    /// <summary>Trains a model that recommends items from users' events. Like <c>TrainAsync</c>, it is safe to call at every start.</summary>
+    /// <param name="rows">A collection or an Entity Framework query, which is enumerated once.</param>
+    /// <param name="user">The property that identifies a user or a session.</param>
+    /// <param name="item">The property that identifies an item.</param>
+    /// <param name="model">The name of a new or existing model.</param>
+    /// <param name="options">The time, the topic of new events, and other settings.</param>
+    /// <param name="cancellationToken">Cancels the call, which then replaces no version.</param>
+    /// <exception cref="InvalidInputException">The name, a property or an option is invalid.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the rows or the options, or the run failed.</exception>
+    public async Task<Trained<IRecommender<TUser, TItem>>> TrainRecommenderAsync<
+        TRow,
+        TUser,
+        TItem
+    >(
+        IEnumerable<TRow> rows,
+        Expression<Func<TRow, TUser>> user,
+        Expression<Func<TRow, TItem>> item,
+        string model,
+        RecommenderOptions<TRow>? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(rows);
+        var columns = new RecommenderColumns<TRow>(user, item, options ?? new());
+        var result = await TrainClassAsync(
+            rows as IAsyncEnumerable<TRow> ?? rows.ToAsyncEnumerable(),
+            RequireName(model, nameof(model)),
+            // Calls send IDs and no rows, so every version fits the class.
+            check: _ => { },
+            windows: null,
+            columns.Choose(),
+            dataset => columns.WriteDocument(model, dataset),
+            cancellationToken
+        );
+        return new(Recommender<TUser, TItem>(model), result);
+    }
+
+    /// <summary>Returns an existing recommender, without contacting the cluster.</summary>
+    /// <param name="model">The model's name.</param>
+    /// <param name="reference">A version number or an alias; null to let the traffic policy or the champion decide.</param>
+    public IRecommender<TUser, TItem> Recommender<TUser, TItem>(
+        string model,
+        string? reference = null
+    ) =>
+        new Recommender<TUser, TItem>(
+            _cluster,
+            CreatePredictor<object, string>(model, label: null, options: null),
+            reference
+        );
+
     /// <summary>Returns an existing forecaster, without contacting the cluster.</summary>
     /// <param name="model">The model's name.</param>
     /// <param name="options">The version or alias, the routing key and the timeout. <c>ForecastNextAsync</c> uses only the first.</param>
@@ -185,34 +237,36 @@ public sealed partial class OrleansMlContext
         ArgumentNullException.ThrowIfNull(rows);
         return TrainClassAsync(
             rows as IAsyncEnumerable<TRow> ?? rows.ToAsyncEnumerable(),
-            predictor,
+            predictor.Name,
+            predictor.Check,
+            predictor.Windows,
             columns,
             dataset => TrainingDocument.ForOutput(predictor.Name, dataset, output, columns),
             cancellationToken
         );
     }
 
-    private async Task<TrainingResult> TrainClassAsync<TRow, TLabel>(
+    private async Task<TrainingResult> TrainClassAsync<TRow>(
         IAsyncEnumerable<TRow> rows,
-        Predictor<TRow, TLabel> predictor,
+        string model,
+        Action<ModelDescription> check,
+        WindowEvents? windows,
         TrainingColumns<TRow> columns,
         Func<string, string> document,
         CancellationToken cancellationToken
     )
     {
         var options = columns.Options;
-        await using var history = predictor.Windows is null
-            ? null
-            : new WindowHistory(_cluster, predictor.Windows);
+        await using var history = windows is null ? null : new WindowHistory(_cluster, windows);
         var request = new TrainingRequest
         {
-            Model = predictor.Name,
-            Dataset = options.Dataset ?? predictor.Name,
+            Model = model,
+            Dataset = options.Dataset ?? model,
             RowClass = Fingerprints.OfClass(typeof(TRow)),
             Import = columns.Import,
             Document = document,
             IsSearch = options.Kind is ModelKind.Auto,
-            Check = predictor.Check,
+            Check = check,
             AlwaysPromote = options.AlwaysPromote,
             BeforeRun = history is null ? null : history.DeclareAsync,
         };

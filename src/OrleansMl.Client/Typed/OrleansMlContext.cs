@@ -114,7 +114,9 @@ public sealed partial class OrleansMlContext
         );
         var result = await TrainClassAsync(
             rows,
-            predictor,
+            model,
+            predictor.Check,
+            windows,
             columns,
             dataset => TrainingDocument.ForTraining(model, dataset, member, columns),
             cancellationToken

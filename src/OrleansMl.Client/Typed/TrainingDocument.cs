@@ -127,6 +127,15 @@ internal static class TrainingDocument
         return Write(document, options.Yaml);
     }
 
+    /// <summary>Writes the configuration of a task that reads events and has no input features.</summary>
+    public static string ForEvents(string model, string dataset, JsonObject output, string? time)
+    {
+        var document = Begin(model, dataset, output);
+        document["input_features"] = null;
+        document["time"] = time;
+        return Write(document, yaml: null);
+    }
+
     /// <param name="start">The reference of the version to start from.</param>
     /// <param name="isRegression">Whether the model predicts a quantity.</param>
     public static string ForOnlineLearning(

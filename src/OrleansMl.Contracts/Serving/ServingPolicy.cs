@@ -48,4 +48,12 @@ public sealed record ServingPolicy
     [Id(7)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RetrainingPolicy? Retraining { get; init; }
+
+    /// <summary>
+    /// Up to 10,000 items that a recommender never returns, with integer IDs written as strings. A policy that omits them keeps the
+    /// current ones, and an empty list restores all.
+    /// </summary>
+    [Id(8)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Withdrawn { get; init; }
 }

@@ -10,7 +10,8 @@ internal static class EventTimes
     private const decimal EarliestUnixTime = 315_532_800;
     private const decimal LatestUnixTime = 7_258_118_400;
 
-    // The end of the year 9999.
+    // The years 1 to 9999.
+    private const decimal MinSeconds = -62_135_596_800;
     private const decimal MaxSeconds = 253_402_300_800;
 
     private static readonly decimal[] UnitsPerSecond = [1, 1_000, 1_000_000, 1_000_000_000];
@@ -27,7 +28,14 @@ internal static class EventTimes
         return FindUnitsPerSecond(unix) is { } units ? ToMicroseconds(unix, units) : null;
     }
 
-    /// <summary>Returns a column of dates or numbers as dates. A number that is no Unix time counts as seconds, which keeps the order of steps.</summary>
+    /// <summary>Reads a Unix time. Another number counts as seconds, which keeps the order of steps; null: it is too large for that.</summary>
+    public static long? FromNumber(decimal number) =>
+        FindUnitsPerSecond(number) is var units
+        && (units is not null || number is > MinSeconds and < MaxSeconds)
+            ? ToMicroseconds(number, units ?? 1)
+            : null;
+
+    /// <summary>Returns a column of dates or numbers as dates; see <see cref="FromNumber"/>.</summary>
     public static ColumnBatch ToDates(DatasetColumn column, ColumnBatch values)
     {
         if (column.Kind is ColumnKind.Date)
@@ -42,12 +50,8 @@ internal static class EventTimes
             decimal? number = values.Numbers is { } numbers
                 ? (Math.Abs(numbers[row]) < long.MaxValue ? (decimal)numbers[row] : null)
                 : (values.Missing?[row] == true ? null : values.Integers![row]);
-            if (
-                number is { } unix
-                && FindUnitsPerSecond(unix) is var units
-                && (units is not null || Math.Abs(unix) < MaxSeconds)
-            )
-                dates.Integers[row] = ToMicroseconds(unix, units ?? 1);
+            if (number is { } unix && FromNumber(unix) is { } time)
+                dates.Integers[row] = time;
             else
                 dates.SetMissing(row);
         }

@@ -320,14 +320,21 @@ internal sealed class InferenceService(
         return route.Version;
     }
 
+    /// <param name="defaultKey">The routing key of a request without <see cref="KeyHeader"/>.</param>
     public ValueTask<InferenceRoute> RouteAsync(
         string model,
         string reference,
-        HttpContext context
+        HttpContext context,
+        string? defaultKey = null
     ) =>
         ResourceName.IsValid(model)
             ? models.RouteAsync(
-                new InferenceCall(model, reference, Key(context), Caller.Name(context)),
+                new InferenceCall(
+                    model,
+                    reference,
+                    Key(context) ?? defaultKey,
+                    Caller.Name(context)
+                ),
                 context.RequestAborted
             )
             : throw RequestException.Invalid($"'{model}' is not a model name.");

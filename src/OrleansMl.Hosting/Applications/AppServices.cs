@@ -12,6 +12,7 @@ using OrleansMl.Hosting.Operations;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Security;
 using OrleansMl.Services.Serving.Prediction;
+using OrleansMl.Services.Serving.Recommendations;
 using OrleansMl.Services.Training;
 
 namespace OrleansMl.Hosting.Applications;
@@ -55,6 +56,7 @@ internal static class AppServices
             new InProcessCalls(
                 provider.GetRequiredService<IGrainFactory>(),
                 new(provider.GetRequiredService<InClusterPredictions>),
+                new(provider.GetRequiredService<RecommendationService>),
                 new(provider.GetRequiredService<ISiloStatusOracle>)
             ),
             provider.GetRequiredService<ILoggerFactory>()

@@ -3,8 +3,10 @@ using OrleansMl.Client.Serving;
 using OrleansMl.Client.Typed;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Recommendations;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving.Prediction;
+using OrleansMl.Services.Serving.Recommendations;
 
 namespace OrleansMl.Hosting.Applications;
 
@@ -12,6 +14,7 @@ namespace OrleansMl.Hosting.Applications;
 internal sealed class InProcessCalls(
     IGrainFactory grains,
     Lazy<InClusterPredictions> predictions,
+    Lazy<RecommendationService> recommender,
     Lazy<ISiloStatusOracle> silo
 ) : GrainCalls(grains)
 {
@@ -48,8 +51,7 @@ internal sealed class InProcessCalls(
                     .AsTask()
                     .WaitAsync(options.Timeout ?? DefaultTimeout, TimeProvider.System, token);
         }
-        catch (Exception error)
-            when (error is UnavailableException or OverloadedException or OrleansException)
+        catch (Exception error) when (IsTransient(error))
         {
             return await base.InferAsync(model, request, options, token);
         }
@@ -58,4 +60,35 @@ internal sealed class InProcessCalls(
             throw GrainErrors.Describe(error);
         }
     }
+
+    public override async Task<RecommendationResponse> RecommendAsync(
+        string model,
+        string? reference,
+        RecommendationRequest request,
+        CancellationToken token
+    )
+    {
+        try
+        {
+            Task<RecommendationResponse> running;
+            using (InvariantCultureScope.Enter())
+                running = recommender.Value.RecommendAsync(
+                    new(model, reference ?? ""),
+                    request,
+                    token
+                );
+            return await running.WaitAsync(DefaultTimeout, TimeProvider.System, token);
+        }
+        catch (Exception error) when (IsTransient(error))
+        {
+            return await base.RecommendAsync(model, reference, request, token);
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            throw GrainErrors.Describe(error);
+        }
+    }
+
+    private static bool IsTransient(Exception error) =>
+        error is UnavailableException or OverloadedException or OrleansException;
 }

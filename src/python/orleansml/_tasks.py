@@ -1,6 +1,6 @@
-"""The requests of forecasts and rankings."""
+"""The requests of forecasts, rankings and recommendations."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -11,6 +11,9 @@ from ._predictions import columns_read_by, has_traffic_policy, key_headers, requ
 from ._transport import TRANSFER_TIMEOUT, Json, Transport, api, read_json
 from ._warnings import warn
 from .errors import DataWarning, InvalidInputError
+
+Id = str | int
+History = pd.DataFrame | Iterable[Id] | Iterable[dict[str, Any]]
 
 
 @dataclass(frozen=True)
@@ -73,6 +76,27 @@ def rank(call: Call, candidates: pd.DataFrame, context: Mapping[str, object] | N
     ranking = response["ranking"]
     rows = [each["index"] for each in ranking]
     return call.identify(candidates.iloc[rows].assign(score=[each["score"] for each in ranking]), response, rows)
+
+
+def recommend(call: Call, user: Id | None, history: History | None, **options: object) -> pd.DataFrame:
+    if isinstance(history, pd.DataFrame):
+        if "item" not in history.columns:
+            raise InvalidInputError(f"history: expected the columns 'item' and 'time', got {list(history.columns)}.")
+        events = _records(history.filter(["item", "time"]))
+    else:
+        events = [item if isinstance(item, dict) else {"item": item} for item in list_ids(history) or []]
+
+    response = call.send("recommend", given(user=user, history=None if history is None else events, **options))
+    frame = pd.DataFrame(response["items"], columns=["item", "score"])
+    frame.attrs.update(events=response["events"], personalized=response["personalized"])
+    return call.identify(frame, response, [0] * len(frame))
+
+
+def list_ids(ids: Any) -> list[Any] | None:
+    """Returns one ID or several as a list."""
+    if ids is None:
+        return None
+    return list(ids) if isinstance(ids, Iterable) and not isinstance(ids, str) else [ids]
 
 
 def _observation(time: object, value: object) -> Json:

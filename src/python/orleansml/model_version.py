@@ -1,6 +1,6 @@
 """A version of a model."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 import pandas as pd
@@ -99,6 +99,40 @@ class ModelVersion(Displayed):
         """
         call = _tasks.Call(self._transport, self.raw, self._reference, request_key, ids)
         return _tasks.rank(call, candidates, context, top)
+
+    def recommend(
+        self,
+        user: _tasks.Id | None = None,
+        history: _tasks.History | None = None,
+        *,
+        top: int | None = None,
+        exclude: Iterable[_tasks.Id] | None = None,
+        candidates: Iterable[_tasks.Id] | None = None,
+        repeats: bool | None = None,
+        request_key: str | None = None,
+        ids: bool = False,
+    ) -> pd.DataFrame:
+        """Returns the best items for a user, a history or both, with the columns `item` and `score`.
+
+        `history` is a list of items with the newest last, or a DataFrame with the columns `item` and `time`. It may be
+        empty. The result's `attrs` hold the number of `events` used, and whether the list is `personalized`.
+
+        A traffic policy applies as for `forecast`. By default, a split keeps each user on one version.
+        """
+        call = _tasks.Call(self._transport, self.raw, self._reference, request_key, ids)
+        filters = {"exclude": _tasks.list_ids(exclude), "candidates": _tasks.list_ids(candidates)}
+        return _tasks.recommend(call, user, history, top=top, repeats=repeats, **filters)
+
+    def similar_items(
+        self,
+        item: _tasks.Id,
+        *,
+        top: int | None = None,
+        exclude: Iterable[_tasks.Id] | None = None,
+        candidates: Iterable[_tasks.Id] | None = None,
+    ) -> pd.DataFrame:
+        """Returns the items that users take with or after an item, as `recommend` does."""
+        return self.recommend(history=[item], top=top, exclude=exclude, candidates=candidates, repeats=False)
 
     def shap_values(
         self,

@@ -1,7 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
@@ -23,7 +25,7 @@ public sealed class UpgradeSegmentTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_view_has_one_file_until_the_upgrade_is_finished()
+    public async Task A_view_has_one_file_and_no_history_until_the_upgrade_is_finished()
     {
         var upgrade = new OpenUpgrade();
         var builder = new InProcessTestClusterBuilder(1).AddOrleansMl();
@@ -43,9 +45,33 @@ public sealed class UpgradeSegmentTests
         );
         Assert.Equal((Files: 1, Keys: 10_000, Rows: 10_010), await PublishAsync("during"));
 
+        await RejectedAsync(
+            "history",
+            view.SaveAsync(
+                "{ dataset: visits, keys: [id], features: [{ name: id, aggregation: history }] }",
+                "test",
+                Cancel
+            )
+        );
+        await RejectedAsync(
+            "recommendation",
+            grains
+                .GetGrain<ITrainingGrain>("run")
+                .SubmitAsync(
+                    "{ model: shop, dataset: visits, output_features: [{ name: sku, type: recommendation, user: id }] }",
+                    Cancel
+                )
+        );
+
         await upgrade.FinishAsync(Cancel);
         await AppendAsync(rows: 10, after: 2);
         Assert.Equal((Files: 2, Keys: 10_000, Rows: 10_020), await PublishAsync("after"));
+
+        static async Task RejectedAsync(string word, Task call) =>
+            Assert.Contains(
+                $"cannot read '{word}'",
+                (await Assert.ThrowsAsync<ConflictException>(() => call)).Message
+            );
 
         async Task AppendAsync(int rows, int? after)
         {

@@ -6,4 +6,5 @@ internal static class TaskTypes
     public const string Anomaly = "anomaly";
     public const string Forecast = "forecast";
     public const string Ranking = "ranking";
+    public const string Recommendation = "recommendation";
 }

@@ -9,6 +9,7 @@ using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving;
+using OrleansMl.Core.Serving.Recommendations;
 using OrleansMl.Core.Serving.Sequences;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Datasets;
@@ -69,7 +70,12 @@ internal sealed partial class ModelServingGrain(
 
         change = change with
         {
-            Policy = QualityPolicies.KeepRetraining(current.Policy, change.Policy),
+            Policy = QualityPolicies.KeepRetraining(current.Policy, change.Policy) with
+            {
+                Withdrawn = change.Policy.Withdrawn is []
+                    ? null
+                    : change.Policy.Withdrawn ?? current.Policy.Withdrawn,
+            },
         };
         var problems = ServingPolicyChecks.Problems(change.Policy);
         if (problems.Count > 0)
@@ -115,6 +121,9 @@ internal sealed partial class ModelServingGrain(
         var deviceWarnings = CheckDevice(model, change.Policy.Device);
         await RequireSameInputsAsync(model, current.Policy, change.Policy, cancellationToken);
         await RequireSequencesAsync(model, current.Policy, change.Policy, cancellationToken);
+        var withdraws = !IsUnchanged(current.Policy.Withdrawn, change.Policy.Withdrawn);
+        if (withdraws && change.Policy.Withdrawn is not null)
+            await RequireItemsAsync(model, cancellationToken);
         var warnings = await FindWarningsAsync(
             model,
             current.Policy,
@@ -155,8 +164,19 @@ internal sealed partial class ModelServingGrain(
 
         ChangeNotes.Add(ServingPolicyChanges.Describe(current.Revision, current.Policy, snapshot));
         LogChanged(Model, snapshot.Revision, next.ChangedBy);
-        await push.SendAsync(Model);
+        await (withdraws ? push.SendAndWaitAsync(Model) : push.SendAsync(Model));
         return snapshot;
+    }
+
+    private async Task RequireItemsAsync(ModelSnapshot model, CancellationToken cancellationToken)
+    {
+        var version = await GrainFactory
+            .GetGrain<IModelGrain>(Model)
+            .GetVersionAsync(model.LatestVersion, cancellationToken);
+        if (version is not null && !RecommendationCall.Supports(version.Signature))
+            throw new InvalidInputException(
+                $"withdrawn: only a recommender has items, but {version.Id} is not one."
+            );
     }
 
     // A missing GPU is only a warning, because GPU silos may join later.

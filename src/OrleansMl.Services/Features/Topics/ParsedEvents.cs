@@ -53,9 +53,13 @@ internal sealed class ParsedEvents(IReadOnlyList<LoggedEvent> events) : IDisposa
                 * unitsPerSecond
                 / TimeSpan.MicrosecondsPerSecond;
             if (values.Numbers is not null)
+            {
                 values.Numbers[row] = (double)time;
-            else
-                (values.Integers![row], values.Missing![row]) = ((long)time, false);
+                continue;
+            }
+
+            values.Integers![row] = (long)time;
+            values.Missing![row] = false;
         }
     }
 }

@@ -80,6 +80,7 @@ public sealed class ModelPredictor(
                     && !signatures.NeedsPreparation(route.Version)
                     && route.Snapshot.Serving.Policy.Retraining
                         is not ({ Key: not null } or { Keep.Count: > 0 })
+                    && route.Snapshot.Serving.Policy.Withdrawn is null
                 )
                     ? PredictCoreAsync(route, request, cancellationToken)
                     : PrepareAndPredictAsync(route, request, cancellationToken)
@@ -206,7 +207,8 @@ public sealed class ModelPredictor(
     {
         // Fetching the signature records whether the version has features.
         var signature = await signatures!.GetAsync(route.Version, cancellationToken);
-        if (TaskRegistry.Of(signature).ReadsHistory && histories is not null)
+        var task = TaskRegistry.Of(signature);
+        if (task.ReadsHistory && histories is not null)
         {
             request = await histories.Value.CompleteAsync(
                 route.Version,
@@ -229,7 +231,11 @@ public sealed class ModelPredictor(
         if (signatures.NeedsPreparation(route.Version))
             request = Base64Images.Decode(route.Version, signature, request);
         if (features is null || signatures.HasNoFeatures(route.Version))
-            return await PredictCoreAsync(route, request, cancellationToken);
+            return await PredictCoreAsync(
+                route,
+                task.ApplyPolicy(route.Snapshot.Serving.Policy, request),
+                cancellationToken
+            );
 
         var (completedRequest, snapshot, summary, imputed) = await features.Value.CompleteAsync(
             route.Version,
@@ -251,7 +257,11 @@ public sealed class ModelPredictor(
             route = route with { Call = route.Call with { Keys = keys } };
         }
 
-        var response = await PredictCoreAsync(route, completedRequest, cancellationToken);
+        var response = await PredictCoreAsync(
+            route,
+            task.ApplyPolicy(route.Snapshot.Serving.Policy, completedRequest),
+            cancellationToken
+        );
         if (snapshot is null)
             return response;
 

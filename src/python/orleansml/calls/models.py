@@ -1,14 +1,14 @@
 import time
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any, Literal
 
 import pandas as pd
 
-from .. import _outcomes, _predictions, _references
+from .. import _outcomes, _predictions, _references, _tasks
 from .._bodies import given, json_body, listed
 from .._transport import api, new_id
 from .._warnings import warn_of_effects
-from ..errors import InvalidInputError
+from ..errors import ConflictError, InvalidInputError
 from ..evaluation import Promotion
 from ..model_version import ModelVersion
 from ..run import Run
@@ -82,6 +82,27 @@ class ModelCalls(TaskCalls):
         if unobservable is not False:
             fields["unobservable"] = [True] * len(predictions) if unobservable is True else unobservable
         return _outcomes.report(self._transport, name, predictions, fields, correct)
+
+    def withdraw_items(self, name: str, items: Iterable[str | int], *, restore: bool = False) -> list[str]:
+        """Hides items from all lists of a recommender, or restores them. Returns the items that are withdrawn now."""
+        path = api("models", name, "serving")
+        changed = dict.fromkeys(str(item) for item in _tasks.list_ids(items) or [])
+        while True:
+            current = self._transport.get(path)
+            before = dict.fromkeys(current["policy"].get("withdrawn") or [])
+            after = [item for item in before if item not in changed] if restore else [*(before | changed)]
+            if after == [*before]:
+                return after
+
+            patch = {"policy": {"withdrawn": after}, "expected": current["revision"], "commandId": new_id()}
+            try:
+                self._transport.send("PATCH", path, json_body(patch))
+            except ConflictError:
+                # Try again only if another caller has changed the policy first.
+                if self._transport.get(path)["revision"] == current["revision"]:
+                    raise
+            else:
+                return after
 
     def get_quality(self, name: str) -> pd.DataFrame:
         """Returns a monitored model's metrics on ground truth: a row per version, with its number of `outcomes`."""

@@ -143,6 +143,8 @@ internal static class AccessTable
         POST /api/v1/models/{model}/versions/{reference}/predict
         POST /api/v1/models/{model}/forecast
         POST /api/v1/models/{model}/versions/{reference}/forecast
+        POST /api/v1/models/{model}/recommend
+        POST /api/v1/models/{model}/versions/{reference}/recommend
         POST /api/v1/models/{model}/rank
         POST /api/v1/models/{model}/versions/{reference}/rank
         POST /api/v1/models/{model}/shap
@@ -156,6 +158,7 @@ internal static class AccessTable
         POST /inference.GRPCInferenceService/ModelStreamInfer
         IModelInferenceGrain.InferAsync
         IForecastGrain.ForecastAsync
+        IRecommendationGrain.RecommendAsync
         IPredictorGrain.PredictAsync => $@1
 
         trainer operator admin | shared

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
@@ -34,6 +35,8 @@ internal sealed class RecommendationTask : TableTask
     internal override string ReportObstacle =>
         "a recommender has learned all of its rows; see its run's test scores, or run 'oml model evaluate' on newer events";
 
+    public override bool HasOwnView => true;
+
     internal override bool HasInputFeatures => false;
 
     internal override bool HasOwnUpdates => true;
@@ -48,6 +51,14 @@ internal sealed class RecommendationTask : TableTask
             "half_life",
             "replay",
         ];
+
+    internal override TaskView FindView(TrainingConfig config) =>
+        HistoryView.Of(config, $"{Path}.history");
+
+    internal override InferenceRequest ApplyPolicy(
+        ServingPolicy policy,
+        InferenceRequest request
+    ) => policy.Withdrawn is [_, ..] items ? WithdrawnItems.Exclude(items, request) : request;
 
     internal override TaskEvaluator CreateEvaluator(ModelSignature signature) =>
         new RecommendationEvaluator();
@@ -99,6 +110,12 @@ internal sealed class RecommendationTask : TableTask
         CheckColumn(Path, "user", output.User!, IdKinds, "text or integers", "text");
         if (TimeOf(config, dataset) is { } time)
             CheckColumn("", "time", time, TimeKinds, "dates or numbers", "date");
+        else if (output.Topic is not null)
+            reading.ReportKey(
+                Path,
+                "topic",
+                "new events need a time column. Add 'time: COLUMN', or remove this setting."
+            );
         if (output.Interest is { Min: not null } threshold)
             CheckColumn(
                 Path,

@@ -1,0 +1,105 @@
+using System.Globalization;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Configuration;
+using static OrleansMl.Core.Training.Tasks.Recommendations.RecommendationPlan;
+
+namespace OrleansMl.Core.Training.Tasks.Recommendations;
+
+/// <summary>Defines the feature view with a recommender's histories.</summary>
+internal static class HistoryView
+{
+    private const string Suffix = "-history";
+
+    private static readonly JsonSerializerOptions Readable = new()
+    {
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
+
+    /// <summary>Returns the view that the configuration names, or else the model's own.</summary>
+    public static TaskView Of(TrainingConfig config, string path)
+    {
+        var output = config.Outputs[0];
+        var own =
+            config.Model[..Math.Min(config.Model.Length, ResourceName.MaxLength - Suffix.Length)]
+            + Suffix;
+        var view = new TaskView(
+            output.History ?? own,
+            path,
+            output.Interest is null ? [HistoryInput] : [HistoryInput, SeenInput]
+        );
+
+        // The configuration of an earlier run pins the model's own view, which must follow the other settings.
+        return view.Name == own
+            ? view with
+            {
+                Define = dataset => Define(config, dataset),
+                Topic = output.Topic,
+            }
+            : view;
+    }
+
+    private static string Define(TrainingConfig config, DatasetManifest dataset)
+    {
+        var output = config.Outputs[0];
+        var time = RecommendationTask.TimeOf(config, dataset);
+        var all = Feature(output.Interest is null ? HistoryInput : SeenInput, output.Column);
+        JsonArray features = [all];
+        if (output.Interest is { } interest)
+        {
+            var ofInterest = Feature(
+                HistoryInput,
+                $"CASE WHEN {ToSql(interest, KindOf(interest.Column))} THEN {Quote(output.Column, '"')} END"
+            );
+            ofInterest["type"] = KindOf(output.Column) is ColumnKind.Integer ? "integer" : "text";
+            features.Insert(0, ofInterest);
+        }
+
+        (string Key, JsonNode? Value)[] entries =
+        [
+            ("description", $"The users' events for the recommender {config.Model}."),
+            ("dataset", dataset.Id.Name),
+            ("topic", output.Topic),
+            ("keys", new JsonArray(output.User)),
+            ("time", time),
+            // The table needs no column of publication times then.
+            ("available_at", output.Topic is null ? null : time),
+            ("consistent", output.Topic is null ? null : true),
+            ("features", features),
+        ];
+        return string.Concat(
+            entries
+                .Where(entry => entry.Value is not null)
+                .Select(entry => $"{entry.Key}: {entry.Value!.ToJsonString(Readable)}\n")
+        );
+
+        ColumnKind? KindOf(string column) =>
+            dataset.Schema.FirstOrDefault(each => each.Name == column)?.Kind;
+    }
+
+    private static JsonObject Feature(string name, string value) =>
+        new()
+        {
+            ["name"] = name,
+            ["value"] = value,
+            ["aggregation"] = "history",
+        };
+
+    private static string ToSql(InterestCondition interest, ColumnKind? kind)
+    {
+        var column = Quote(interest.Column, '"');
+        if (interest.Min is not { } min)
+            return $"CAST({column} AS VARCHAR) IN ({string.Join(", ", interest.Values.Select(value => Quote(value, '\'')))})";
+
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{(kind is ColumnKind.Boolean ? $"CAST({column} AS INTEGER)" : column)} >= {min}"
+        );
+    }
+
+    private static string Quote(string text, char quote) =>
+        $"{quote}{text.Replace($"{quote}", $"{quote}{quote}", StringComparison.Ordinal)}{quote}";
+}
