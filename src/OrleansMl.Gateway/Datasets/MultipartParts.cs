@@ -11,6 +11,9 @@ internal static class MultipartParts
 {
     private const int MaxBoundary = 200;
 
+    // The default of 4 KiB takes hundreds of reads per megabyte.
+    private const int BufferBytes = 64 << 10;
+
     /// <summary>Passes each part to a callback that reads its body.</summary>
     /// <exception cref="RequestException">The body is not valid multipart content.</exception>
     public static async Task ReadAsync(
@@ -20,7 +23,11 @@ internal static class MultipartParts
     {
         try
         {
-            var reader = new MultipartReader(Boundary(context.Request), context.Request.Body);
+            var reader = new MultipartReader(
+                Boundary(context.Request),
+                context.Request.Body,
+                BufferBytes
+            );
             while (await reader.ReadNextSectionAsync(context.RequestAborted) is { } section)
                 await read(section, section.GetContentDispositionHeader());
         }

@@ -54,6 +54,12 @@ internal sealed class ArtifactReadStream : ForwardStream
         set => throw new NotSupportedException();
     }
 
+    /// <summary>The number of bytes left to read.</summary>
+    public long Remaining => _remaining;
+
+    /// <summary>The hash that the remaining bytes are verified against; null unless they are the whole artifact.</summary>
+    public ArtifactId? VerifiedId => _hash is not null && Position == 0 ? _id : null;
+
     /// <summary>Clamps a range to an artifact's size.</summary>
     public static (long Offset, long Length) Cut(ArtifactRange? range, long bytes)
     {

@@ -67,15 +67,30 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
         long written = 0;
         // Exclusive access (an advisory lock on Unix) lets a sweep distinguish live files from crash leftovers.
         var file = Writing(() => new FileStream(path, StagingOptions()), 0);
-        var buffer = ArrayPool<byte>.Shared.Rent(
-            content.CanSeek && content.Length >= LargePage ? LargePage : BufferBytes
-        );
+        var download = content as ArtifactReadStream;
+        var bytes = content.CanSeek ? content.Length : download?.Remaining;
+        var buffer = ArrayPool<byte>.Shared.Rent(bytes >= LargePage ? LargePage : BufferBytes);
         try
         {
+            // A download verifies its own hash.
+            var known = download?.VerifiedId;
             using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-            while (await content.ReadAsync(buffer, cancellationToken) is > 0 and var read)
+
+            // A download arrives in pieces that are smaller than a large page.
+            var minimum = download is null ? 1 : buffer.Length;
+            while (
+                await content.ReadAtLeastAsync(
+                    buffer,
+                    minimum,
+                    throwOnEndOfStream: false,
+                    cancellationToken
+                )
+                    is > 0
+                        and var read
+            )
             {
-                hash.AppendData(buffer, 0, read);
+                if (known is null)
+                    hash.AppendData(buffer, 0, read);
                 await WriteAsync(file, buffer.AsMemory(0, read), written, cancellationToken);
                 written += read;
             }
@@ -84,7 +99,7 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
                 this,
                 path,
                 file,
-                ArtifactId.FromDigest(hash.GetHashAndReset()),
+                known ?? ArtifactId.FromDigest(hash.GetHashAndReset()),
                 written
             );
         }

@@ -1,3 +1,5 @@
+using System.Data;
+using System.Data.Common;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Storage.Operations;
@@ -34,12 +36,11 @@ internal sealed class PostgreSqlChunkStream(
         if (Wanted != _ordinal)
         {
             using var connection = database.DataSource.OpenConnection();
-            using var command = connection.CreateCommand(
-                Sql,
-                ("upload", upload),
-                ("ordinal", Wanted)
-            );
-            Take(command.ExecuteScalar());
+            using var command = CreateQuery(connection);
+            using var row = command.ExecuteReader(CommandBehavior.SequentialAccess);
+            using var data = row.Read() ? row.GetStream(0) : throw Missing();
+            data.ReadExactly(Reserve(data).Span);
+            _ordinal = Wanted;
         }
         return Copy(buffer);
     }
@@ -50,29 +51,44 @@ internal sealed class PostgreSqlChunkStream(
     )
     {
         if (Wanted != _ordinal)
-            Take(
-                await database.ScalarAsync(
-                    "read an artifact",
-                    Sql,
-                    cancellationToken,
-                    ("upload", upload),
-                    ("ordinal", Wanted)
-                )
-            );
+            _ordinal = await database.ExecuteAsync("read an artifact", LoadAsync, cancellationToken)
+                ? Wanted
+                : throw Missing();
         return Copy(buffer.Span);
     }
 
-    private void Take(object? data)
+    private async Task<bool> LoadAsync(DbConnection connection, CancellationToken token)
     {
-        _chunk =
-            data as byte[]
-            ?? throw new ArtifactCorruptException(
-                Invariant(
-                    $"Chunk {Wanted} of artifact {id} is missing in the database {database.Location}. Either the artifact was deleted during the read, or the table is damaged."
-                )
-            );
-        _ordinal = Wanted;
+        await using var command = CreateQuery(connection);
+        await using var row = await command.ExecuteReaderAsync(
+            CommandBehavior.SequentialAccess,
+            token
+        );
+        if (!await row.ReadAsync(token))
+            return false;
+
+        await using var data = row.GetStream(0);
+        await data.ReadExactlyAsync(Reserve(data), token);
+        return true;
     }
+
+    private DbCommand CreateQuery(DbConnection connection) =>
+        connection.CreateCommand(Sql, ("upload", upload), ("ordinal", Wanted));
+
+    // An array for each chunk would go to the large object heap, and cause full garbage collections.
+    private Memory<byte> Reserve(Stream data)
+    {
+        if (_chunk.Length != data.Length)
+            _chunk = new byte[data.Length];
+        return _chunk;
+    }
+
+    private ArtifactCorruptException Missing() =>
+        new(
+            Invariant(
+                $"Chunk {Wanted} of artifact {id} is missing in the database {database.Location}. Either the artifact was deleted during the read, or the table is damaged."
+            )
+        );
 
     private int Copy(Span<byte> buffer)
     {
