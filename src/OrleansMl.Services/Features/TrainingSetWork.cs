@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Parts;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Work;
@@ -179,7 +180,7 @@ public sealed class TrainingSetWork(
         );
 
         List<DatasetShard> joined = [];
-        IReadOnlyList<SplitStatistics> statistics = [];
+        var statistics = new StatisticsSum(new StatisticsLimits());
         JoinCounts[] counts = [.. selected.Select(_ => new JoinCounts())];
         var parts = jobs.RunAsync(
             new JoinWork(grains, views, reader, shards, artifacts),
@@ -192,11 +193,7 @@ public sealed class TrainingSetWork(
         await foreach (var part in parts)
         {
             joined.Add(part.Shard);
-            statistics = DatasetStatistics.Combine(
-                statistics,
-                part.Statistics,
-                new StatisticsLimits()
-            );
+            statistics.Add(part.Statistics);
             foreach (var (sum, added) in counts.Zip(part.Counts))
                 sum.Add(added);
         }
@@ -210,7 +207,14 @@ public sealed class TrainingSetWork(
                         + string.Concat(files.Notes.Select(note => $" {note.Text}"))
                 );
         }
-        return CommitOf(work.Id, rows, work.Document, selected, joined, statistics) with
+        return CommitOf(
+            work.Id,
+            rows,
+            work.Document,
+            selected,
+            joined,
+            statistics.ToStatistics()
+        ) with
         {
             Reading = notes,
         };
