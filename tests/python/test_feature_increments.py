@@ -7,6 +7,7 @@ import sqlite3
 import numpy as np
 import pandas as pd
 import pytest
+from waiting import eventually
 
 import orleansml
 
@@ -108,6 +109,24 @@ def test_late_corrected_and_erased_rows_give_the_results_of_a_fresh_computation(
     tasks = three_silos[0].http("GET", "/api/v1/work?limit=500")[1]["items"]
     results = [three_silos[0].http("GET", f"/api/v1/work/{task['key']}")[1].get("result") or {} for task in tasks]
     assert sum(result.get("shards", 0) for result in results) > 0
+
+
+def test_a_request_waits_for_the_automatic_publication_instead_of_repeating_it_on_another_silo(three_silos):
+    silo = three_silos[0]
+    client = orleansml.Client(silo.url, silo.key)
+    client.import_dataset("orders", draw(np.random.default_rng(SEED), 200_000, 0, 60))
+
+    def list_tasks():
+        listed = silo.http("GET", "/api/v1/work?limit=500")[1]["items"]
+        tasks = [silo.http("GET", f"/api/v1/work/{task['key']}")[1] for task in listed]
+        return [task for task in tasks if task["spec"]["kind"] == "features"]
+
+    view = {"dataset": "orders", "keys": ["customer"]} | VIEWS["windows"]
+    silo.http("PUT", "/api/v1/features/recent", view)
+    eventually(lambda: any(task["phase"] != "queued" for task in list_tasks()))
+    client.save_feature_view("recent", view, progress=False)
+
+    assert sorted(task["result"]["published"] for task in list_tasks()) == [[], ["recent@1"]]
 
 
 def test_only_the_affected_shards_are_computed_again_and_a_deletion_drops_them(start_silo):

@@ -55,6 +55,9 @@ internal sealed partial class FeatureSnapshotGrain(
         return Snapshot;
     }
 
+    public Task<string?> GetTaskAsync(string project) =>
+        Task.FromResult(_state.Current.GetTask(project));
+
     public async Task SetDesiredVersionsAsync(string name, IReadOnlyList<PublishedView> versions)
     {
         var known = Snapshot.Views.Where(view => view.Name == name).ToList();

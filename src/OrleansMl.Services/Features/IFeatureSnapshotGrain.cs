@@ -17,6 +17,10 @@ internal interface IFeatureSnapshotGrain : IGrainWithStringKey
     [Alias("Wait")]
     Task<FeatureSnapshot> WaitAsync(long seen, CancellationToken cancellationToken);
 
+    /// <summary>Returns the latest task that this grain submitted for a project's views, or null.</summary>
+    [Alias("GetTask")]
+    Task<string?> GetTaskAsync(string project);
+
     /// <summary>Sets the exact versions of a view to publish. Idempotent.</summary>
     /// <param name="name">The view.</param>
     /// <param name="versions">The versions, without publication results. Empty removes the view.</param>

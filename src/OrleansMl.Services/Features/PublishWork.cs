@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Features.Segments;
@@ -25,7 +26,8 @@ public sealed class PublishWork(
     IEventLog events,
     IProjects projects,
     Derivations derivations,
-    TimeProvider time
+    TimeProvider time,
+    IClusterUpgrade? upgrade = null
 ) : IWork<PublishDocument, PublishResult>
 {
     public const string Kind = "features";
@@ -48,6 +50,7 @@ public sealed class PublishWork(
     {
         ArgumentNullException.ThrowIfNull(work);
         var snapshots = grains.GetGrain<IFeatureSnapshotGrain>(IFeatureSnapshotGrain.Key);
+        await WaitForAutomaticTaskAsync(work, snapshots, stop);
         var snapshot = await GrainRetry.CallAsync(snapshots.GetAsync, time, stop);
         var requested = work.Document.Views;
         foreach (var name in requested)
@@ -85,6 +88,39 @@ public sealed class PublishWork(
             [.. errors, .. notes]
         );
     }
+
+    // Saving a view starts a task, and clients then submit their own to wait for it. On two silos, both would build the view.
+    private async Task WaitForAutomaticTaskAsync(
+        WorkContext<PublishDocument, PublishResult> work,
+        IFeatureSnapshotGrain snapshots,
+        CancellationToken stop
+    )
+    {
+        // The previous release's grain lacks the method.
+        if (upgrade is not null && await upgrade.IsOpenAsync(stop))
+            return;
+
+        var project = projects.OwnerOf(work.Id);
+        var id = await GrainRetry.CallAsync(() => snapshots.GetTaskAsync(project), time, stop);
+        if (id is null || id == work.Id)
+            return;
+
+        // A queued task may be waiting for this task's slot.
+        var automatic = grains.GetGrain<IWorkGrain>(id);
+        var task = await GrainRetry.CallAsync(() => automatic.GetAsync(stop), time, stop);
+        while (task is { Phase: WorkPhase.Running } && SharesView(task.Spec, work.Document))
+        {
+            var seen = task.Revision;
+            task = await GrainRetry.CallAsync(() => automatic.WaitAsync(seen, stop), time, stop);
+        }
+    }
+
+    private static bool SharesView(WorkSpec automatic, PublishDocument requested) =>
+        requested.Views.Count == 0
+        || JsonSerializer
+            .Deserialize<PublishDocument>(automatic.Document, ContractsJson.Options)!
+            .Views.Intersect(requested.Views)
+            .Any();
 
     private async Task<PublishedView> PublishAsync(
         WorkContext<PublishDocument, PublishResult> work,
