@@ -67,12 +67,11 @@ def test_auto_forecasts_from_appended_rows_without_retraining(silo, client, tmp_
 
     rome = future[future.store == "Rome"]
     steps = version.forecast({"store": "Rome"}, known=rome[["promotion"]])
-    history = rows[:621].query("store == 'Rome'").set_index("day").units
+    history = rows[:621].query("store == 'Rome'").set_index("day")[["units", "promotion"]]
     assert list(steps.index) == list(rome.day)
     assert list(steps.value) == pytest.approx(list(forecast.predicted_units[rome.index]))
-    # A sent history does not say which days had a promotion.
     sent = version.forecast(known=rome[["promotion"]], history=history)
-    assert list(sent.value) == pytest.approx(list(steps.value), rel=0.1)
+    assert list(sent.value) == pytest.approx(list(steps.value))
     assert "no earlier value" in version.predict(rome.assign(store="Lima")).units_note.iloc[0]
 
     status, page = silo.http("GET", "/console/models/weekly-sales/versions/1?series=Rome")

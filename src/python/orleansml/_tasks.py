@@ -50,9 +50,9 @@ def forecast(
     series: Mapping[str, object] | None,
     steps: int | None,
     known: pd.DataFrame | None,
-    history: "pd.Series[Any] | None",
+    history: "pd.Series[Any] | pd.DataFrame | None",
 ) -> pd.DataFrame:
-    observed = None if history is None else [_observation(time, value) for time, value in history.dropna().items()]
+    observed = None if history is None else _observations(history, call.version)
     body = given(series=series, steps=steps, known=None if known is None else _records(known), history=observed)
     response = call.send("forecast", body)
     if note := response.get("note"):
@@ -97,6 +97,21 @@ def list_ids(ids: Any) -> list[Any] | None:
     if ids is None:
         return None
     return list(ids) if isinstance(ids, Iterable) and not isinstance(ids, str) else [ids]
+
+
+def _observations(history: "pd.Series[Any] | pd.DataFrame", version: Json) -> list[Json]:
+    if isinstance(history, pd.Series):
+        return [_observation(time, value) for time, value in history.dropna().items()]
+
+    output = version["signature"]["outputs"][0]
+    target = output.get("column") or output["name"]
+    if target not in history.columns:
+        raise InvalidInputError(f"history: expected the column {target!r}, got {list(history.columns)}.")
+
+    rows = history.dropna(subset=[target])
+    observations = [_observation(time, value) for time, value in rows[target].items()]
+    known = _records(rows.drop(columns=target)) or [None] * len(rows)
+    return [each | given(known=values) for each, values in zip(observations, known, strict=True)]
 
 
 def _observation(time: object, value: object) -> Json:

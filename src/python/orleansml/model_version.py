@@ -69,14 +69,14 @@ class ModelVersion(Displayed):
         steps: int | None = None,
         *,
         known: pd.DataFrame | None = None,
-        history: "pd.Series[Any] | None" = None,
+        history: "pd.Series[Any] | pd.DataFrame | None" = None,
         request_key: str | None = None,
         ids: bool = False,
     ) -> pd.DataFrame:
         """Returns the `value`, `lower` and `upper` of a series' next steps, indexed by time.
 
         `known` has one row per step with the columns that are known ahead. `history`, indexed by time, replaces the
-        series' observations in the model's dataset.
+        series' observations in the model's dataset. Pass the target's values, or a frame that adds the known columns.
 
         If `get_model` was given a name or alias that has a traffic policy, the policy chooses the version.
         `request_key`, `ids` and the result's `attrs` are as for `Client.predict`.

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Tasks.Forecasts;
@@ -111,12 +112,7 @@ public sealed class DemandTests
             .Boolean("known", row => DayOf(row, 300).Day > 25);
         using var model = new TrainedForecast(sales, WithKnown);
         var request = TrainedForecast.RequestFor(0, "false", "false", "true");
-        var history = model
-            .Table.Series["0"]
-            .Values.Select(
-                (value, row) =>
-                    new SeriesValue { Time = $"{DayOf(row, 300):yyyy-MM-dd}", Value = value }
-            );
+        var history = Observations(model.Table.Series["0"].Values);
 
         SeriesForecast[] forecasts =
         [
@@ -132,6 +128,72 @@ public sealed class DemandTests
         Assert.Null(forecasts[0].Note);
         Assert.Contains("known columns", forecasts[1].Note, StringComparison.Ordinal);
         Assert.Empty(BlindSpots(model));
+    }
+
+    [Fact]
+    public void A_history_that_is_sent_with_its_known_columns_gives_the_forecast_of_the_stored_one()
+    {
+        var sales = Sales(2, 300, (item, day) => Noisy(Usual(day) * (day.Day > 25 ? 3 - item : 1)))
+            .Number("known", row => PriceOf(row / 300, DayOf(row, 300)));
+        using var model = new TrainedForecast(sales, WithKnown);
+        var request = TrainedForecast.RequestFor(1, "20", "20", "15");
+
+        var stored = model.Next(request);
+        var sent = model.Next(With("known", day => $"{PriceOf(1, day)}"));
+
+        Assert.Equal(stored.Points, sent.Points);
+        Assert.Null(sent.Note);
+        Assert.Throws<InvalidInputException>(() => model.Next(With("price", _ => "20")));
+        Assert.Throws<InvalidInputException>(() => model.Next(With("known", _ => "cheap")));
+
+        static int PriceOf(int item, DateTime day) => (day.Day > 25 ? 3 : 4) * (1 + (4 * item));
+
+        ForecastRequest With(string column, Func<DateTime, string> cell) =>
+            request with
+            {
+                History =
+                [
+                    .. Observations(model.Table.Series["1"].Values)
+                        .Select(
+                            (each, row) =>
+                                each with
+                                {
+                                    Known = new Dictionary<string, string?>
+                                    {
+                                        [column] = cell(DayOf(row, 300)),
+                                    },
+                                }
+                        ),
+                ],
+            };
+    }
+
+    [Theory]
+    [InlineData(1, "Treated as unknown")]
+    [InlineData(0.02, "Read as a real value")]
+    public void Minus_one_in_a_series_with_zeros_is_noted_and_leaves_the_forecast(
+        double size,
+        string note
+    )
+    {
+        var sales = Sales(
+            1,
+            300,
+            (_, day) => day.DayOfWeek is DayOfWeek.Sunday ? 0 : Noisy(size * Usual(day))
+        );
+        using var model = new TrainedForecast(sales, "horizon: 7");
+        double[] values = [.. model.Table.Series["0"].Values[..^1], -1];
+
+        var forecast = model.Next(
+            TrainedForecast.RequestFor(0) with
+            {
+                History = [.. Observations(values)],
+            }
+        );
+
+        var clean = model.Next(0);
+        AssertNear(forecast.Points, step => clean[step - 1].Value, tolerance: 0.03);
+        Assert.Contains(note, forecast.Note, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -278,6 +340,12 @@ public sealed class DemandTests
 
     private static DateTime DayOf(int row, int steps, int days = 1) =>
         End.AddDays(days * ((row % steps) + 1 - steps));
+
+    private static IEnumerable<SeriesValue> Observations(double[] values) =>
+        values.Select(
+            (value, row) =>
+                new SeriesValue { Time = $"{DayOf(row, values.Length):yyyy-MM-dd}", Value = value }
+        );
 
     private static long TimeOf(DateTime day) =>
         (day - DateTime.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Forecasts;
@@ -76,14 +77,15 @@ internal sealed class TrainedForecast : IDisposable
     public SeriesForecast Next(ForecastRequest request)
     {
         var steps = new NextSteps(Plan, Outcome.Signature!, request);
-        var inputs = steps.ToRequest(steps.ReadHistory() ?? Table).Inputs;
+        var rows = steps.ToRequest(steps.ReadHistory() ?? Table);
+        var response = new InferenceResponse
+        {
+            Model = "sales",
+            Version = 1,
+            Outputs = _session.Run(rows.Inputs, []),
+        };
         return steps.ToForecast(
-            new()
-            {
-                Model = "sales",
-                Version = 1,
-                Outputs = _session.Run(inputs, []),
-            }
+            ForecastContext.Of(rows)!.AddNotes(response, Outcome.Signature!.Outputs[0].Name)
         );
     }
 

@@ -12,4 +12,8 @@ public sealed record SeriesValue
     /// <summary>The observed value.</summary>
     [Id(1)]
     public required double Value { get; init; }
+
+    /// <summary>The values that the columns known ahead had at this time, by column name and written as in a CSV file. If no observation has them, the series gets the effects of the average series.</summary>
+    [Id(2)]
+    public IReadOnlyDictionary<string, string?>? Known { get; init; }
 }

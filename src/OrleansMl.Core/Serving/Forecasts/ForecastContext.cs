@@ -30,20 +30,24 @@ public sealed class ForecastContext
     /// <summary>The history that the caller sent; null if it is the dataset's.</summary>
     public SeriesTable? SentHistory { get; }
 
+    /// <summary>The observations behind <see cref="SentHistory"/>, for a shadow to read.</summary>
+    public SentObservations? Sent { get; private init; }
+
     /// <summary>The approximate memory that only this context keeps alive.</summary>
     public long Bytes =>
         ((long)_rows.Length * Unsafe.SizeOf<ForecastRow>())
-        + ((SentHistory?.Steps ?? 0) * sizeof(double));
+        + ((SentHistory?.Steps ?? 0) * sizeof(double))
+        + (Sent?.Bytes ?? 0);
 
     /// <summary>Computes a request's last input, and remembers its context for as long as the tensor lives.</summary>
-    /// <param name="isSent">Whether the caller sent the table.</param>
+    /// <param name="sent">The observations from which the table was built; null if it is the dataset's.</param>
     /// <param name="inputs">The other inputs, to note implausible known values in each row.</param>
     /// <exception cref="Contracts.InvalidInputException">A row cannot be forecast.</exception>
     public static InferenceTensor CreateInput(
         ForecastPlan plan,
         SeriesTable table,
         IEnumerable<(string Key, long Time)> rows,
-        bool isSent,
+        SentObservations? sent,
         IReadOnlyList<InferenceTensor>? inputs = null
     )
     {
@@ -75,8 +79,9 @@ public sealed class ForecastContext
         }
         ByHistory.Add(
             history,
-            new(plan, located, isSent ? table : null)
+            new(plan, located, sent is null ? null : table)
             {
+                Sent = sent,
                 Notes = byRow.Any(note => note.Length > 0) ? byRow : null,
             }
         );

@@ -28,6 +28,7 @@ public sealed class NextSteps
     private readonly int _steps;
     private string[][] _cells = [];
     private string? _caveat;
+    private SentObservations? _sent;
 
     /// <summary>Validates a request.</summary>
     /// <exception cref="InvalidInputException">The request does not fit the model.</exception>
@@ -73,14 +74,13 @@ public sealed class NextSteps
                 $"history: expected 1 to {MaxHistory:N0} observations, each with a time and a finite value. Leave out unknown values."
             );
 
+        RequireKnownColumns(history);
         var times = ReadTimes([.. history.Select(each => each.Time)]);
         Func<long, long> toLocal = times.All(time => time % TimeGrid.Day == 0)
             ? _plan.Grid!.ToLocalStep
             : _plan.Grid!.ToLocal;
-        var reader = new SeriesReader(_plan);
-        for (var i = 0; i < times.Length; i++)
-            reader.Add(Key, toLocal(times[i]), history[i].Value);
-        return reader.ToTable(_plan.Grid!);
+        _sent = new(Key, [.. times.Select(toLocal)], history);
+        return _sent.ToTable(_plan);
     }
 
     /// <summary>Creates the prediction request, with one row per step.</summary>
@@ -121,7 +121,7 @@ public sealed class NextSteps
                     _plan,
                     table,
                     steps.Select(step => (Key, grid.TimeOf(step.Index))),
-                    isSent: _request.History is not null
+                    _sent
                 ),
             ],
         };
@@ -208,6 +208,23 @@ public sealed class NextSteps
                 { } clock when grid.Length() <= TimeGrid.Hour => clock.InstantsOf(time),
                 { } clock => [clock.ToUtc(time)],
             };
+    }
+
+    /// <summary>A column that no observation has would silently count as missing throughout.</summary>
+    private void RequireKnownColumns(IReadOnlyList<SeriesValue> history)
+    {
+        if (history.All(each => each.Known is null))
+            return;
+
+        var given = history.SelectMany(each => each.Known?.Keys ?? []).ToHashSet();
+        RequireColumns("history", given, _covariates);
+        if (
+            _plan.Known?.FirstOrDefault(column => !given.Contains(column.Input.Column)) is
+            { } absent
+        )
+            throw new InvalidInputException(
+                $"history: expected the known values of {NamesOf(_covariates)}, but no observation has '{absent.Input.Column}'."
+            );
     }
 
     private long[] ReadTimes(string?[] texts)

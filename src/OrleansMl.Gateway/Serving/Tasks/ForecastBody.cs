@@ -36,6 +36,7 @@ internal sealed record ForecastBody
                 {
                     Time = TextOf(each?.Time ?? default) ?? "",
                     Value = each?.Value ?? double.NaN,
+                    Known = each?.Known?.ToDictionary(pair => pair.Key, pair => TextOf(pair.Value)),
                 })
                 .ToList(),
         };
@@ -56,5 +57,8 @@ internal sealed record ForecastBody
 
         /// <summary>The observed value.</summary>
         public required double Value { get; init; }
+
+        /// <summary>The values that the columns known ahead had at this time.</summary>
+        public IReadOnlyDictionary<string, JsonElement>? Known { get; init; }
     }
 }

@@ -54,7 +54,7 @@ public sealed class SeriesHistories(
         var plan = await GetPlanAsync(version, cancellationToken);
         var rows = SeriesKeys.Read(version, plan, signature, request);
         var table = await GetTableAsync(version, cancellationToken);
-        var history = ForecastContext.CreateInput(plan, table, rows, isSent: false, request.Inputs);
+        var history = ForecastContext.CreateInput(plan, table, rows, sent: null, request.Inputs);
         return request with { Inputs = [.. request.Inputs, history] };
     }
 
@@ -69,23 +69,13 @@ public sealed class SeriesHistories(
         var context = ForecastContext.Of(request);
         if (context is not null)
             request = request with { Inputs = [.. request.Inputs.SkipLast(1)] };
-        if (context?.SentHistory is not { } sent)
+        if (context?.Sent is not { } sent)
             return await CompleteAsync(version, signature, request, cancellationToken);
 
         // The shadow's grid may start at another time.
         var plan = await GetPlanAsync(version, cancellationToken);
-        var reader = new SeriesReader(plan);
-        var series = sent.Series.Values.Single();
-        foreach (var (step, value) in series.Values.Index().Where(each => !double.IsNaN(each.Item)))
-            reader.Add(series.Key, sent.Grid.TimeOf(series.First + step), value);
-
         var rows = SeriesKeys.Read(version, plan, signature, request);
-        var history = ForecastContext.CreateInput(
-            plan,
-            reader.ToTable(plan.Grid!),
-            rows,
-            isSent: true
-        );
+        var history = ForecastContext.CreateInput(plan, sent.ToTable(plan), rows, sent);
         return request with { Inputs = [.. request.Inputs, history] };
     }
 

@@ -72,8 +72,19 @@ public sealed class SeriesReader(ForecastPlan plan)
     }
 
     /// <summary>Adds an observation that a caller sent, with its time on the grid's clock.</summary>
-    public void Add(string key, long time, double value) =>
-        ListOf(key).Add(new(time, value, default, Import: 0));
+    /// <param name="known">The values of the known columns by name; null if the caller sent none.</param>
+    /// <exception cref="InvalidInputException">A known value does not fit its column.</exception>
+    public void Add(
+        string key,
+        long time,
+        double value,
+        IReadOnlyDictionary<string, string?>? known = null
+    )
+    {
+        _isDecoded = true;
+        _isLocal = true;
+        ListOf(key).Add(new(time, value, known is null ? default : Known.Add(known), Import: 0));
+    }
 
     /// <summary>Extends each series backward with the values that another table has before its first row.</summary>
     public void AddEarlier(SeriesTable history)
@@ -117,8 +128,13 @@ public sealed class SeriesReader(ForecastPlan plan)
         Localize(grid);
         Sort();
         var repair = new SeriesRepair(plan, grid, _firstImport, TrainedOn);
-        // A history that the caller sent is taken as it is.
-        if (_firstImport < int.MaxValue)
+        // A history that the caller sent has no imports that correct each other, and its times are taken as they are.
+        if (_firstImport == int.MaxValue)
+        {
+            foreach (var (key, rows) in _series)
+                repair.ClearSentinels(key, rows);
+        }
+        else
         {
             var farFuture = StrayRows.FindFarFuture(
                 _series.Values,

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Tasks.Forecasts.Calendars;
 
@@ -15,6 +16,9 @@ internal sealed class SeriesRepair(
 {
     private const string IncompleteEnd = "Left out until the last step is complete";
 
+    /// <summary>Among counts up to this size, -1 may be a return.</summary>
+    private const double MaxSmallCount = 5;
+
     private readonly List<SeriesNote> _notes = [];
     private readonly Dictionary<string, (long Rows, long Time)> _totals = [];
     private long _unread;
@@ -25,6 +29,8 @@ internal sealed class SeriesRepair(
 
     /// <summary>The number of rows between two steps, or at the same step as another row of their import.</summary>
     public long Misfits { get; private set; }
+
+    private bool IsSent => firstImport == int.MaxValue;
 
     /// <summary>Describes the repairs of all series, without naming any.</summary>
     public IEnumerable<string> Summarize() =>
@@ -54,13 +60,32 @@ internal sealed class SeriesRepair(
             between,
             $"Left out, because the time is not on the steps of {grid.Describe()}"
         );
-        foreach (var sentinels in ClearSentinels(rows).GroupBy(row => row.Value))
-            Report(
-                key,
-                rows,
-                [.. sentinels],
-                $"Treated as unknown, because {sentinels.Key} looks like a code for a missing value"
+        ClearSentinels(key, rows);
+    }
+
+    /// <summary>Marks the codes for missing values among a series' rows as unknown.</summary>
+    public void ClearSentinels(string key, List<Observation> rows)
+    {
+        var (cleared, doubtful) = FindSentinels(rows);
+        var codes = cleared.ConvertAll(position => rows[position]);
+        foreach (var position in cleared)
+            rows[position] = rows[position] with { Value = double.NaN };
+        if (cleared.Count > 0)
+            rows.RemoveRange(0, rows.FindIndex(row => !double.IsNaN(row.Value)));
+
+        foreach (var same in codes.GroupBy(row => row.Value))
+            Note(
+                [.. same],
+                $"Treated as unknown, because {same.Key} looks like a code for a missing value"
             );
+        Note(doubtful, "Read as a real value, although -1 is often a code for a missing one");
+
+        void Note(List<Observation> found, string action)
+        {
+            Report(key, rows, found, action);
+            if (IsSent && found.Count > 0)
+                _notes.Add(new(key, Describe(action, found.Count, found[^1].Time)));
+        }
     }
 
     /// <summary>Reports the rows of a series whose time cells are no times.</summary>
@@ -81,8 +106,6 @@ internal sealed class SeriesRepair(
     /// <summary>Removes the rows of a first or last step that is incomplete, in the whole table or in a series that is late.</summary>
     public void RemovePartialSteps(IReadOnlyDictionary<string, List<Observation>> series)
     {
-        // The steps that another table supplied are summed already.
-        var isSent = firstImport == int.MaxValue;
         long[] times = [.. series.Values.SelectMany(TimesOf).Distinct().Order()];
         var first = PartialSteps.Find(times, grid, isEnd: false);
         var last = PartialSteps.Find(Enumerable.Reverse(times), grid, isEnd: true);
@@ -106,11 +129,12 @@ internal sealed class SeriesRepair(
                 isRoutine: true
             );
             Report(key, rows, trailing, IncompleteEnd, isRoutine: true);
-            if (isSent && trailing.Count > 0)
+            if (IsSent && trailing.Count > 0)
                 _notes.Add(new(key, Describe(IncompleteEnd, trailing.Count, trailing[^1].Time)));
         }
 
-        bool IsSingle(Observation row) => isSent || row.Place != default;
+        // The steps that another table supplied are summed already.
+        bool IsSingle(Observation row) => IsSent || row.Place != default;
 
         IEnumerable<long> TimesOf(List<Observation> rows) =>
             rows.Where(IsSingle).Select(row => row.Time);
@@ -183,35 +207,46 @@ internal sealed class SeriesRepair(
         );
     }
 
-    private static List<Observation> ClearSentinels(List<Observation> rows)
+    /// <summary>Returns the positions of the sentinel values, and the rows with -1 that may be returns instead.</summary>
+    private static (List<int> Certain, List<Observation> Doubtful) FindSentinels(
+        List<Observation> rows
+    )
     {
-        if (!rows.Exists(row => StrayRows.IsSentinel(row.Value)))
-            return [];
+        if (!rows.Exists(row => Sentinels.Include(row.Value)))
+            return ([], []);
 
         var others = rows.Select(row => row.Value)
-            .Where(value => !StrayRows.IsSentinel(value))
+            .Where(value => !Sentinels.Include(value))
             .ToList();
         if (others.Count < StrayRows.MinValues || 2 * others.Count < rows.Count)
-            return [];
+            return ([], []);
 
         var min = others.Min();
         var max = others.Max();
-        List<Observation> cleared = [];
-        for (var i = 0; i < rows.Count; i++)
+        var areCounts = others.TrueForAll(double.IsInteger);
+        List<int> certain = [];
+        List<Observation> doubtful = [];
+        var earlier = 0;
+        foreach (var (position, row) in rows.Index())
         {
-            var value = rows[i].Value;
-            // In a series that comes close to 0, -1 may be a return.
-            if (
-                !StrayRows.IsSentinel(value)
-                || !(StrayRows.IsUnusual(value, min, max) || (value < -1 && min >= 0))
-            )
-                continue;
-
-            cleared.Add(rows[i]);
-            rows[i] = rows[i] with { Value = double.NaN };
+            var changesSign = row.Value < 0 && min >= 0;
+            if (!Sentinels.Include(row.Value))
+                earlier++;
+            else if (StrayRows.IsUnusual(row.Value, min, max))
+                certain.Add(position);
+            else if (changesSign && row.Value == -1 && areCounts && AreSmallNear(earlier))
+                doubtful.Add(row);
+            else if (changesSign)
+                certain.Add(position);
         }
-        rows.RemoveRange(0, rows.FindIndex(row => !double.IsNaN(row.Value)));
-        return cleared;
+        return (certain, doubtful);
+
+        bool AreSmallNear(int index)
+        {
+            const int Count = StrayRows.MinValues;
+            var start = Math.Clamp(index - (Count / 2), 0, others.Count - Count);
+            return others.GetRange(start, Count).Order().ElementAt(Count / 2) <= MaxSmallCount;
+        }
     }
 
     private static List<Observation> Remove(List<Observation> rows, Predicate<Observation> isStray)

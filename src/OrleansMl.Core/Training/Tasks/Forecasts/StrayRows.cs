@@ -23,28 +23,6 @@ internal static class StrayRows
     /// <summary>A series that stays clear of 0 does not fall below this fraction of its minimum.</summary>
     public const double Collapse = 0.25;
 
-    private static readonly double[] Sentinels =
-    [
-        999,
-        999.9,
-        9_999,
-        9_999.9,
-        99_999,
-        999_999,
-        9_999_999,
-        99_999_999,
-        999_999_999,
-        short.MaxValue,
-        -short.MinValue,
-        ushort.MaxValue,
-        int.MaxValue,
-        -(double)int.MinValue,
-    ];
-
-    /// <summary>Returns whether a value is a common code for a missing one.</summary>
-    public static bool IsSentinel(double value) =>
-        value is -1 or -99 || Sentinels.Contains(Math.Abs(value));
-
     /// <summary>Returns whether a value lies far outside the range of a series' other values.</summary>
     public static bool IsUnusual(double value, double min, double max)
     {

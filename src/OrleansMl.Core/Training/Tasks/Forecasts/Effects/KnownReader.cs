@@ -34,6 +34,19 @@ public sealed class KnownReader(ForecastPlan plan)
         return batch with { Columns = [.. batch.Columns.Take(first)] };
     }
 
+    /// <summary>Adds a row that a caller sent, and returns its place.</summary>
+    internal RowPlace Add(IReadOnlyDictionary<string, string?> row)
+    {
+        if (_columns.Count == 0)
+            return default;
+
+        var values = _bySplit[0];
+        values.AddRange(
+            _columns.Select(column => column.Encode(row.GetValueOrDefault(column.Input.Column)))
+        );
+        return new(Split: 0, values.Count / _columns.Count);
+    }
+
     /// <summary>Returns <see cref="TimeSeries.Known"/> for the rows of a series' steps.</summary>
     internal float[] Gather(RowPlace[] rows)
     {
