@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Serving;
 
@@ -58,7 +59,12 @@ public sealed record ModelProbe(
         ArgumentNullException.ThrowIfNull(session);
         var known = new ProbeValues(metadata, seed: 1);
         rejection = null;
-        var inputs = session.Signature.Inputs.Where(input => !input.Optional).ToList();
+
+        // A forecast's history is optional only for callers, because the cluster computes it.
+        var readsHistory = TaskRegistry.Of(session.Signature).ReadsHistory;
+        var inputs = session
+            .Signature.Inputs.Where(input => readsHistory || !input.Optional)
+            .ToList();
         var shapes = new ProbeShapes(session.Signature);
         var tried = new HashSet<string>();
         foreach (var rank in inputs.Exists(input => input.AnyRank) ? Ranks : [0])

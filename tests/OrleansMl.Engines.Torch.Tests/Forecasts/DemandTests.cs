@@ -196,6 +196,16 @@ public sealed class DemandTests
         Assert.Contains(note, forecast.Note, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_forecast_runs_on_the_synthetic_inputs_of_a_warm_up()
+    {
+        var sales = Sales(1, 100, (_, day) => Noisy(Usual(day)))
+            .Boolean("known", row => row % 9 == 0);
+        using var model = new TrainedForecast(sales, WithKnown);
+
+        Assert.Null(model.FindWarmUpError());
+    }
+
     [Theory]
     [InlineData(2, 1.5, -9999, 1)]
     [InlineData(2, 1.5, 200, 5)]

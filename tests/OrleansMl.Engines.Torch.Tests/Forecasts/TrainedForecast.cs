@@ -89,6 +89,11 @@ internal sealed class TrainedForecast : IDisposable
         );
     }
 
+    public string? FindWarmUpError() =>
+        ModelProbe.Find(_session, ModelFileMetadata.None, out var rejection) is null
+            ? rejection!.Message
+            : null;
+
     public void Dispose()
     {
         _session.Dispose();
