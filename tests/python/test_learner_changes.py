@@ -223,9 +223,9 @@ def test_a_reset_discards_the_keys_earlier_dead_letters(case):
 
 @pytest.mark.parametrize("bad", [{"x": 0, "y": -9999}, {"x": -9999, "y": 15}], ids=json.dumps)
 def test_a_sentinel_is_limited_and_counted(case, bad):
-    status = case.start(events()).learn([{"k": "u39"} | bad] * 5)
-    assert (status["limited"], case.predict().value) == (5, TRUTH)
-    assert "limited 5 events" in status["warnings"][0]
+    status = case.start(events()).learn([{"k": "u39"} | bad] * 40)
+    assert (status["limited"], case.predict().value) == (40, TRUTH)
+    assert "limited 40 events" in status["warnings"][0]
     assert case.learn(events(seed=1))["warnings"] == []
 
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using OrleansMl.Core.Learners.Outliers;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Learners;
 
@@ -151,6 +152,7 @@ internal sealed partial class MixedEffects
         terms[0] = 1;
         terms[1] = score;
         var inputExcess = InputExcess(terms);
+        var hasSentinelInput = inputExcess > 1 && HasSentinel(terms);
         var (correction, uncertainty) = Eliminate(sums, terms, deviations, equations);
         var recent = Serial.Predict(averages);
         var predicted =
@@ -166,6 +168,11 @@ internal sealed partial class MixedEffects
         var errorExcess = IsLog
             ? ErrorExcess(counts.Residual(actual, mean), uncertainty * counts.Weight(mean))
             : ErrorExcess(error, uncertainty);
+
+        // However often a code for a missing value repeats, it is no new level.
+        if (hasSentinelInput || (errorExcess > 1 && Sentinels.Include(actual)))
+            return new(predicted, IsLimited: true, Weight: 0, Moment: 0);
+
         var isRepeated = errorExcess > 1 && Tail.Values.Contains(actual);
         var plausibility = recency.IsLate
             ? key.Tolerance.CheckLate(Math.Max(errorExcess, inputExcess))
@@ -272,43 +279,6 @@ internal sealed partial class MixedEffects
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private double ScaleWeight(int term) => ScaleWeights?[term] ?? Events;
-
-    private double InputExcess(ReadOnlySpan<double> terms)
-    {
-        var excess = 0.0;
-        for (var j = 1; j < Terms; j++)
-        {
-            var distance = Math.Abs(terms[j] - Means[j]);
-            if (
-                !double.IsFinite(distance)
-                || distance <= MinInputReach
-                || ScaleWeight(j) < MinEventsToLimit
-            )
-                continue;
-
-            var reach =
-                Variances[j] > 0
-                    ? MaxInputDeviations * Math.Sqrt(Variances[j]) * Leeway(ScaleWeight(j))
-                    : RobustRange.ReachOfConstant(Means[j]);
-            excess = Math.Max(excess, distance / reach);
-        }
-        return excess;
-    }
-
-    private double ErrorExcess(double error, double uncertainty)
-    {
-        if (IsBinary || Events < MinEventsToLimit)
-            return 0;
-
-        var noise = Math.Max(Noise, MinRelativeNoise * Variances[1]);
-        var reach =
-            noise > 0
-                ? Math.Sqrt(MaxSquaredDeviations * noise * (1 + uncertainty))
-                    * Tail.Width
-                    * Leeway(Weight)
-                : RobustRange.ReachOfConstant(0);
-        return Math.Abs(error) / reach;
-    }
 
     // The prior of the offset has heavy tails: a key that is far from all others is not shrunk towards them.
     private double PriorPrecision(int term, double[] sums)

@@ -1,0 +1,60 @@
+using System.Runtime.CompilerServices;
+using OrleansMl.Core.Learners.Outliers;
+using OrleansMl.Core.Numerics;
+
+namespace OrleansMl.Core.Learners;
+
+// Measures inputs and errors as multiples of their plausible range.
+internal sealed partial class MixedEffects
+{
+    private double InputExcess(ReadOnlySpan<double> terms)
+    {
+        var excess = 0.0;
+        for (var j = 1; j < Terms; j++)
+            excess = Math.Max(excess, InputExcess(j, terms[j]));
+        return excess;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private double InputExcess(int term, double value)
+    {
+        var distance = Math.Abs(value - Means[term]);
+        if (
+            !double.IsFinite(distance)
+            || distance <= MinInputReach
+            || ScaleWeight(term) < MinEventsToLimit
+        )
+            return 0;
+
+        var reach =
+            Variances[term] > 0
+                ? MaxInputDeviations * Math.Sqrt(Variances[term]) * Leeway(ScaleWeight(term))
+                : RobustRange.ReachOfConstant(Means[term]);
+        return distance / reach;
+    }
+
+    private bool HasSentinel(ReadOnlySpan<double> terms)
+    {
+        for (var j = CorrectionTerms.Fixed; j < Terms; j++)
+        {
+            if (Sentinels.Include(terms[j]) && InputExcess(j, terms[j]) > 1)
+                return true;
+        }
+        return false;
+    }
+
+    private double ErrorExcess(double error, double uncertainty)
+    {
+        if (IsBinary || Events < MinEventsToLimit)
+            return 0;
+
+        var noise = Math.Max(Noise, MinRelativeNoise * Variances[1]);
+        var reach =
+            noise > 0
+                ? Math.Sqrt(MaxSquaredDeviations * noise * (1 + uncertainty))
+                    * Tail.Width
+                    * Leeway(Weight)
+                : RobustRange.ReachOfConstant(0);
+        return Math.Abs(error) / reach;
+    }
+}
