@@ -240,7 +240,7 @@ internal static class TopicCommand
             );
             foreach (var e in page.Events)
                 Write(session, e);
-            session.Note($"next: --from {page.Next}");
+            session.Note($"next: --from {page.Cursor ?? page.Next}");
             return ExitCodes.Done;
         });
     }

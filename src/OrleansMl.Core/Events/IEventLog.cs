@@ -52,6 +52,13 @@ public interface IEventLog : IEventPublisher
         CancellationToken cancellationToken
     );
 
+    /// <summary>Like <see cref="ResolveAsync"/>, but the position has a <see cref="TopicPosition.Watermark"/>, which <see cref="ReadAsync"/> advances.</summary>
+    Task<TopicPosition> ResolveCursorAsync(
+        string topic,
+        string position,
+        CancellationToken cancellationToken
+    );
+
     /// <summary>Returns the event with an ID, or null if the topic does not store it.</summary>
     Task<LoggedEvent?> FindAsync(string topic, string id, CancellationToken cancellationToken);
 

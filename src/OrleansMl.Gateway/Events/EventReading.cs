@@ -18,6 +18,7 @@ internal sealed class EventReading(
     EventSignals signals,
     EventStreams streams,
     ITrafficRandom random,
+    IClusterUpgrade upgrade,
     TimeProvider time
 )
 {
@@ -34,7 +35,7 @@ internal sealed class EventReading(
         CancellationToken cancellationToken
     )
     {
-        var at = await log.ResolveAsync(topic, from, cancellationToken);
+        var at = await ResolveAsync(topic, from, cancellationToken);
         var (events, next) = await WaitAsync(
             topic,
             wait,
@@ -45,15 +46,19 @@ internal sealed class EventReading(
         return new EventPage
         {
             Events = [.. events.Select(EventShapes.Record)],
-            Next = next.ToString(),
+            Next = $"{next with { Watermark = null }}",
+            Cursor = $"{next}",
         };
     }
 
-    /// <summary>Streams a topic as Server-Sent Events. Each event's ID is the position after it.</summary>
+    /// <summary>Streams a topic as Server-Sent Events. Each event's ID is the cursor after it.</summary>
     public async Task StreamAsync(HttpContext context, string topic, string from)
     {
         var stop = context.RequestAborted;
-        var at = await log.ResolveAsync(topic, from, stop);
+        var at = await ResolveAsync(topic, from, stop);
+
+        // A cursor that does not fit the topic must fail before the response starts.
+        (_, at) = await log.ReadAsync(topic, at, max: 0, stop);
         using var stream = streams.Open(context);
         await stream.StartAsync(stop);
         try
@@ -72,16 +77,16 @@ internal sealed class EventReading(
                 Caller.Require(context, ResourceKind.Topic, topic);
                 if (events.Count == 0)
                     await stream.WriteHeartbeatAsync(stop);
-                var passed = at.Next.ToArray();
+
+                // After a rollback, a page can begin before the cursor, also in partitions whose events come later.
+                var passed = at with
+                {
+                    Next = FindStart(events, next),
+                };
                 foreach (var e in events)
                 {
-                    passed[e.Partition] = e.Position + 1;
-                    await stream.WriteEventAsync(
-                        "event",
-                        EventShapes.Record(e),
-                        stop,
-                        string.Join(',', passed)
-                    );
+                    passed = passed.After(e);
+                    await stream.WriteEventAsync("event", EventShapes.Record(e), stop, $"{passed}");
                 }
                 at = next;
             }
@@ -113,6 +118,24 @@ internal sealed class EventReading(
                 $"Group '{group.Group}' of topic '{group.Topic}' is reserved for the cluster's own use (kind: {group.Kind}). Create a separate consumer group."
             );
     }
+
+    private static long[] FindStart(IReadOnlyList<LoggedEvent> events, TopicPosition end)
+    {
+        var start = end.Next.ToArray();
+        foreach (var first in events.DistinctBy(e => e.Partition))
+            start[first.Partition] = first.Position;
+        return start;
+    }
+
+    // Silos of the previous release reject a cursor with a watermark.
+    private async Task<TopicPosition> ResolveAsync(
+        string topic,
+        string from,
+        CancellationToken cancellationToken
+    ) =>
+        await upgrade.IsOpenAsync(cancellationToken)
+            ? await log.ResolveAsync(topic, from, cancellationToken)
+            : await log.ResolveCursorAsync(topic, from, cancellationToken);
 
     private async Task<FetchAnswer> FetchOnceAsync(
         GroupId id,

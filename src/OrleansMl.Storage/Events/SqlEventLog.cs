@@ -185,15 +185,16 @@ internal sealed class SqlEventLog(
             {
                 var partitions = await PartitionsAsync(connection, topic, token);
                 CheckCount(topic, from, partitions.Count);
-                var next = new long[partitions.Count];
-                var waiting = 0;
-                for (var i = 0; i < next.Length; i++)
-                {
-                    // A position past the end waits for future events. One before the start has been trimmed.
-                    next[i] = Math.Max(from.Next[i], partitions[i].First);
-                    if (next[i] < partitions[i].Next)
-                        waiting++;
-                }
+                var next = await EventCursors.FindStartAsync(
+                    connection,
+                    topic,
+                    from,
+                    partitions,
+                    token
+                );
+                var waiting = partitions.Count(partition =>
+                    next[partition.Partition] < partition.Next
+                );
                 var events = new List<LoggedEvent>();
                 for (var i = 0; i < next.Length && waiting > 0 && events.Count < max; i++)
                 {
@@ -212,7 +213,11 @@ internal sealed class SqlEventLog(
                     next[i] = page.Count > 0 ? page[^1].Position + 1 : partitions[i].Next;
                     events.AddRange(page);
                 }
-                return (events, new TopicPosition(next));
+
+                var watermark = from.Watermark is { } earlier
+                    ? events.Select(each => each.PublishedAt.UtcTicks).Append(earlier).Max()
+                    : from.Watermark;
+                return (events, new TopicPosition(next) { Watermark = watermark });
             },
             cancellationToken
         );
@@ -229,15 +234,17 @@ internal sealed class SqlEventLog(
             {
                 var partitions = await PartitionsAsync(connection, topic, token);
                 CheckCount(topic, from, partitions.Count);
+                var start = await EventCursors.FindStartAsync(
+                    connection,
+                    topic,
+                    from,
+                    partitions,
+                    token
+                );
                 return await OrderedEvents.ReadAsync(
                     connection,
                     topic,
-                    [
-                        .. partitions.Select(
-                            (partition, i) =>
-                                (Math.Max(from.Next[i], partition.First), partition.Next)
-                        ),
-                    ],
+                    [.. start.Zip(partitions.Select(partition => partition.Next))],
                     max,
                     token
                 );
@@ -276,6 +283,25 @@ internal sealed class SqlEventLog(
             cancellationToken
         );
 
+    public Task<TopicPosition> ResolveCursorAsync(
+        string topic,
+        string position,
+        CancellationToken cancellationToken
+    ) =>
+        database.ExecuteAsync(
+            "find a position",
+            async (connection, token) =>
+                TopicPosition.TryParse(position, out var cursor) && cursor.Watermark is not null
+                    ? cursor
+                    : await EventCursors.AddWatermarkAsync(
+                        connection,
+                        topic,
+                        await ResolveAsync(connection, topic, position, token),
+                        token
+                    ),
+            cancellationToken
+        );
+
     public Task<long> TrimAsync(CancellationToken cancellationToken) =>
         trimming.TrimAsync(cancellationToken);
 
@@ -295,8 +321,15 @@ internal sealed class SqlEventLog(
         if (TopicPosition.TryParse(position, out var exact))
         {
             CheckCount(topic, exact, partitions.Count);
+            var start = await EventCursors.FindStartAsync(
+                connection,
+                topic,
+                exact,
+                partitions,
+                token
+            );
             return new TopicPosition([
-                .. partitions.Select(p => Math.Clamp(exact.Next[p.Partition], p.First, p.Next)),
+                .. partitions.Select(p => Math.Min(start[p.Partition], p.Next)),
             ]);
         }
         if (!TimeInput.TryParse(position, DateTimeStyles.AssumeUniversal, out var at))

@@ -30,6 +30,7 @@ public sealed class TopicTests(GatewayCluster cluster)
             $"/api/v1/topics/gt-read/events?from={page.Next}"
         );
         Assert.Empty(rest.Events);
+        Assert.Equal($"{page.Next}@{page.Events.Max(e => e.PublishedAt).UtcTicks}", rest.Cursor);
     }
 
     [Theory]
@@ -111,6 +112,8 @@ public sealed class TopicTests(GatewayCluster cluster)
             ["a", "b", "c"],
             first.Concat(rest).Select(e => e.Data.GetProperty("id").GetString()!).Order()
         );
+        var page = await gateway.GetAsync<EventPage>("/api/v1/topics/gt-stream/events");
+        Assert.Equal(page.Cursor, rest[0].Id);
     }
 
     [Fact]

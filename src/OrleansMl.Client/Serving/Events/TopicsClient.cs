@@ -96,7 +96,7 @@ public sealed class TopicsClient : ITopicsClient
     /// <summary>Reads events starting at a position.</summary>
     /// <param name="topic">The topic.</param>
     /// <param name="from">
-    /// The position at which to start reading: <c>earliest</c>, <c>latest</c>, a time (ISO 8601), or the <see cref="EventPage.Next"/> value
+    /// The position at which to start reading: <c>earliest</c>, <c>latest</c>, a time (ISO 8601), or the <see cref="EventPage.Cursor"/> value
     /// of the previous page.
     /// </param>
     /// <param name="limit">The maximum number of events to return, 1 to 1,000.</param>
@@ -134,7 +134,7 @@ public sealed class TopicsClient : ITopicsClient
             yield return e;
         var events = ServerSentEventReader.FollowAsync(
             _transport,
-            Path(topic).Add("events", "stream").With("from", start.Next).Get(),
+            Path(topic).Add("events", "stream").With("from", start.Cursor ?? start.Next).Get(),
             resumes: true,
             error => error.Code is OrleansMlErrorCodes.NotFound,
             cancellationToken

@@ -7,7 +7,14 @@ public sealed record EventPage
     public required IReadOnlyList<EventRecord> Events { get; init; }
 
     /// <summary>
-    /// The value to pass as <c>from</c> to read the next page. It lists one position per partition, separated by commas.
+    /// The position after this page: one number per partition, separated by commas. It is valid as <c>from</c>, but prefer
+    /// the cursor.
     /// </summary>
     public required string Next { get; init; }
+
+    /// <summary>
+    /// The opaque value to pass as <c>from</c> to read the next page. Unlike a position, it skips no event if a rollback of the
+    /// database issues positions again. Null from a cluster of release 0.7.0 or earlier.
+    /// </summary>
+    public string? Cursor { get; init; }
 }
