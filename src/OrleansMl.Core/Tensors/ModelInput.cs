@@ -27,6 +27,9 @@ public sealed class ModelInput
     // The vocabulary as UTF-8, so that a value in its exact spelling is not decoded.
     private readonly HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>>? _known;
 
+    // The category that replaces a blank one, if the graph would take that for an unknown category.
+    private readonly byte[]? _imputed;
+
     public ModelInput(TensorSignature signature)
     {
         Signature = signature;
@@ -39,6 +42,16 @@ public sealed class ModelInput
             signature.Values.Select(Encoding.UTF8.GetBytes),
             Utf8Names.Comparer
         ).GetAlternateLookup<ReadOnlySpan<byte>>();
+        if (
+            signature
+                is {
+                    Datatype: TensorDatatypes.Bytes,
+                    AllowsMissing: false,
+                    ImputedValue: [_, ..] imputed
+                }
+            && _vocabulary.IndexOf("") < 0
+        )
+            _imputed = Encoding.UTF8.GetBytes(imputed);
     }
 
     public TensorSignature Signature { get; }
@@ -82,6 +95,10 @@ public sealed class ModelInput
             && Utf8Formatter.TryFormat(value, text, out var length)
             && !known.Contains(text[..length]);
     }
+
+    /// <summary>Checks whether an encoded category is blank, so that the graph receives <see cref="TensorSignature.ImputedValue"/> instead.</summary>
+    public bool IsImputed(ReadOnlySpan<byte> element) =>
+        _imputed is not null && IsBlank(element[sizeof(uint)..]);
 
     /// <summary>Checks whether an encoded number is beyond the input's plausible range.</summary>
     public bool IsImplausible(ReadOnlySpan<byte> element) =>
@@ -272,7 +289,7 @@ public sealed class ModelInput
     /// <summary>Returns the string that the graph receives for a value.</summary>
     public string Spell(string value) => Vocabulary.Spell(value, _vocabulary, Signature.Normalized);
 
-    /// <summary>Returns a valid BYTES tensor with each category spelled as in training; the same object if nothing changes.</summary>
+    /// <summary>Returns a valid BYTES tensor with each category spelled as in training, and blank ones imputed; the same object if nothing changes.</summary>
     internal InferenceTensor Respell(InferenceTensor tensor)
     {
         ArrayBufferWriter<byte>? respelled = null;
@@ -281,7 +298,7 @@ public sealed class ModelInput
         {
             var length = (int)BinaryPrimitives.ReadUInt32LittleEndian(data[at..]);
             var text = data.Slice(at + sizeof(uint), length);
-            var known = Spell(text);
+            var known = _imputed is not null && IsBlank(text) ? _imputed : Spell(text);
             if (respelled is null && !known.SequenceEqual(text))
             {
                 respelled = new ArrayBufferWriter<byte>(data.Length);
@@ -309,6 +326,13 @@ public sealed class ModelInput
             ? text
             : Encoding.UTF8.GetBytes(Spell(Encoding.UTF8.GetString(text)));
     }
+
+    private static bool IsBlank(ReadOnlySpan<byte> text) =>
+        text.IsEmpty
+        || (
+            !ValueText.IsPlain(text)
+            && ValueText.Normalize(Encoding.UTF8.GetString(text)).Length == 0
+        );
 
     private static bool TryWriteText(ReadOnlySpan<byte> text, Span<byte> target, out int written)
     {

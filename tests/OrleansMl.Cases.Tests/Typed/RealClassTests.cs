@@ -78,6 +78,12 @@ public sealed class RealClassTests(CasesSilo silo) : TypedTest(silo)
         Assert.True(predictions[1].Value);
         Assert.Equal(6, predictions[1].Notes.Count);
 
+        var blank = await model.PredictAsync(
+            new(Mode.Air, null, " ", float.NaN, null, null, null, false),
+            Cancel
+        );
+        Assert.Equal(predictions[1].Notes, blank.Notes);
+
         var renamed = Grains.Predictor<Parcel<RenamedMode>, bool>("class-fast");
         await renamed.CheckAsync(Cancel);
         AssertMentions("'AirFreight'", Warnings);

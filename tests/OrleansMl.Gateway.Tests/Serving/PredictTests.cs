@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Tests.Operations;
 
 namespace OrleansMl.Gateway.Tests.Serving;
@@ -283,6 +284,46 @@ public sealed class PredictTests(GatewayCluster cluster)
         Assert.Equal(
             new[] { double.NaN, double.NaN, 6 }.SelectMany(BitConverter.GetBytes),
             got[3].Data.ToArray()
+        );
+    }
+
+    [Fact]
+    public async Task A_blank_category_is_imputed_as_in_a_file()
+    {
+        await using var gateway = await TestGateway.StartAsync(cluster);
+        var signature = new ModelSignature
+        {
+            Inputs =
+            [
+                Tensor("city", "BYTES", -1, 1) with
+                {
+                    Values = ["Oslo", "Rome"],
+                    ImputedValue = "Rome",
+                },
+            ],
+            Outputs = [Tensor("spent", "FP32", -1)],
+            Task = "regression",
+        };
+        var got = Add("pr-blank", signature, Floats("spent", [3], 1, 2, 3));
+
+        var response = await PredictAsync(
+            gateway,
+            "pr-blank",
+            """{"instances":[{"city":"Oslo"},{"city":""},{"city":" "}]}"""
+        );
+
+        var validated = TensorValidation.Check(
+            new("pr-blank", 1),
+            signature,
+            new() { Inputs = got }
+        );
+        Assert.Equal(
+            Texts("city", "Oslo", "Rome", "Rome").Data.ToArray(),
+            validated[0].Data.ToArray()
+        );
+        Assert.All(
+            response.Predictions.Skip(1),
+            row => Assert.Equal(["imputed 'Rome' for the missing 'city'"], row.Notes)
         );
     }
 

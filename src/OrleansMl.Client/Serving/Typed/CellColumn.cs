@@ -185,7 +185,7 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
         var (row, column) = Math.DivRem(cell, _members.Length);
         var member = _members[column];
         var value = member.Get(rows[row]!);
-        if (value is null || Cells.IsNaN(value))
+        if (value is null || Cells.IsNaN(value) || IsBlankCategory(value))
             return ReadMissing(value, member, notes, row);
 
         if (notes is not null && _categories is not null)
@@ -198,6 +198,12 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
             );
         return value;
     }
+
+    private bool IsBlankCategory(object value) =>
+        value is string text
+        && _imputed is not null
+        && string.IsNullOrWhiteSpace(text)
+        && _categories?.IndexOf(text) < 0;
 
     private object? ReadMissing(object? value, RowMember member, RowNotes? notes, int row)
     {

@@ -152,7 +152,11 @@ internal sealed class InstanceColumn
                 _instances.Of(index, Name),
                 _input.IsDate ? DateNumbers.Expected : null
             );
-        if (_input.KnowsValues && _input.IsUnseen(target[..written]))
+        if (_input.IsImputed(target[..written]))
+            _unseen.Add(
+                new CellNote(index, Name, _input.Signature.ImputedValue!) { IsMissing = true }
+            );
+        else if (_input.KnowsValues && _input.IsUnseen(target[..written]))
             _unseen.Add(new CellNote(index, Name, Show(ref reader)));
         else if (_input.IsImplausible(target[..written]))
             _unseen.Add(new CellNote(index, Name, Show(ref reader)) { IsImplausible = true });

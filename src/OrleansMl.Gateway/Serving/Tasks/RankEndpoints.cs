@@ -82,11 +82,11 @@ internal static class RankEndpoints
         List<string> warnings =
         [
             .. rows
-                .Unseen.GroupBy(note => note.Column)
+                .Unseen.GroupBy(note => (note.Column, note.IsMissing))
                 .Select(notes =>
-                    notes.First().IsImplausible
+                    notes.First().IsImplausible || notes.Key.IsMissing
                         ? $"{notes.First().DescribeUnseen()}."
-                        : $"'{notes.Key}' has a category that training did not see in {Plurals.Count(notes.Count(), "candidate")}, such as '{notes.First().Text}'."
+                        : $"'{notes.Key.Column}' has a category that training did not see in {Plurals.Count(notes.Count(), "candidate")}, such as '{notes.First().Text}'."
                 ),
         ];
         return new RankResponse
