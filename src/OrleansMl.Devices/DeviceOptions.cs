@@ -32,7 +32,7 @@ public sealed record DeviceOptions
 
     /// <summary>
     /// The columns that this version of the app can supply. The device keeps its model version if a new one requires others. By default,
-    /// they are those of the first and last of <see cref="Device.Examples"/>.
+    /// they are those of its current version, and of the first and last of <see cref="Device.Examples"/>.
     /// </summary>
     public IReadOnlyCollection<string>? Columns { get; init; }
 

@@ -139,9 +139,9 @@ internal sealed class AliasVersion(string name, DeviceFolder folder, DeviceOptio
             await _pins.RestoreAsync(held, cancellationToken);
     }
 
-    private static string[]? ColumnsOf(
+    private static string[] ColumnsOf(
         IReadOnlyList<IReadOnlyDictionary<string, object?>?> examples
-    ) => examples.Count == 0 ? null : [.. examples[0]?.Keys ?? [], .. examples[^1]?.Keys ?? []];
+    ) => examples.Count == 0 ? [] : [.. examples[0]?.Keys ?? [], .. examples[^1]?.Keys ?? []];
 
     /// <summary>Returns the columns without which a model cannot predict.</summary>
     private static IEnumerable<string> RequiredColumns(DeviceManifest manifest) =>
@@ -192,7 +192,7 @@ internal sealed class AliasVersion(string name, DeviceFolder folder, DeviceOptio
     private async Task AdoptAsync(
         JobDownloads downloads,
         AliasedModel current,
-        IReadOnlyCollection<string>? columns,
+        IReadOnlyCollection<string> columns,
         CancellationToken cancellationToken
     )
     {
@@ -208,7 +208,7 @@ internal sealed class AliasVersion(string name, DeviceFolder folder, DeviceOptio
         var held = await FindAsync(cancellationToken);
         var heldManifest = held?.Model!.Graph!.Manifest;
         await downloads.FetchAsync(graph.Manifest);
-        if (heldManifest is not null && columns is not null)
+        if (heldManifest is not null)
             await RequireColumnsAsync(graph.Manifest, heldManifest, columns, cancellationToken);
 
         var manifest = await downloads.FetchAsync(graph);
@@ -280,7 +280,7 @@ internal sealed class AliasVersion(string name, DeviceFolder folder, DeviceOptio
         var supplied = RequiredColumns(await _cache.ReadManifestAsync(held, cancellationToken));
         if (needed.Except(supplied).Except(columns).ToList() is [_, ..] lacking)
             throw new NotSupportedException(
-                $"The app lacks the columns {string.Join(", ", lacking)}."
+                $"The app lacks the columns {string.Join(", ", lacking)}. Name them in the option 'Columns' if it supplies them."
             );
     }
 }

@@ -172,8 +172,8 @@ public class Device(
         predictor.close()
     }
 
-    private fun knownColumns(): Set<String>? =
-        options.columns ?: examples.takeIf { it.isNotEmpty() }?.let { it.first().keys + it.last().keys }
+    private fun knownColumns(): Set<String> =
+        options.columns ?: examples.takeIf { it.isNotEmpty() }?.let { it.first().keys + it.last().keys }.orEmpty()
 }
 
 private val SCHEMES = setOf("http", "https")

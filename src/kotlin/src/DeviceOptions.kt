@@ -9,7 +9,7 @@ import java.io.InputStream
  * @property labels What jobs select devices by, such as the app's version.
  * @property bundledModel Opens the file of `oml model devices export`, which predicts until the first download.
  * @property columns The columns that this version of the app can supply. The device keeps its version of the model if a
- *   new one needs others. The default is the columns of the first and the last example.
+ *   new one needs others. The default is those of its current version, and of the first and the last example.
  * @property mayTrain Whether the device may take part now. It is called before each request and each training step.
  * @property memoryBytes The memory that training may use. The device declines a job that needs more.
  * @property operators The operators of a reduced build of ONNX Runtime.

@@ -12,7 +12,7 @@ export interface DeviceOptions {
     job?: string;
     /** Loads the file from `oml model devices export`, with which the device predicts until its first download. */
     bundledModel?: () => Uint8Array | ArrayBuffer | Promise<Uint8Array | ArrayBuffer>;
-    /** The columns that the app can supply. The device keeps its version if a new one requires others. Default: those of the first and last example. */
+    /** The columns that the app can supply. The device keeps its version if a new one requires others. Default: those of that version, and of the first and last example. */
     columns?: readonly string[];
     /** The module `onnxruntime-web`, `onnxruntime-node` or `onnxruntime-react-native`. */
     runtime: OnnxRuntime;

@@ -81,8 +81,9 @@ def test_an_unpublished_model_is_an_outcome(install):
         ({"graphs": {"inference": b"\x08\x63"}}, {}, ""),
         ({}, {"columns": ["w"]}, "age"),
         ({}, {"examples": [ROW]}, "age"),
+        ({}, {"examples": []}, "age"),
     ],
-    ids=["format", "operator", "graph", "declared columns", "columns of examples"],
+    ids=["format", "operator", "graph", "declared columns", "columns of examples", "no columns"],
 )
 def test_a_phone_keeps_its_version_if_it_cannot_run_the_next(gateway, install, changes, options, named):
     gateway.publish(1, gateway.model({"w": [1]}))
@@ -100,7 +101,7 @@ def test_a_phone_keeps_its_version_if_it_cannot_run_the_next(gateway, install, c
 
 def test_a_broken_download_leaves_the_old_version(gateway, install):
     gateway.publish(1, gateway.model({"w": [1]}))
-    phone = install([], ALIAS)
+    phone = install([], ALIAS, columns=["w", "b"])
     phone.refresh()
     gateway.publish(2, with_head(gateway, 2))
     phone.fault = lambda request: gateway.version["weights"]["sha256"] in request.route and Response(403, {})

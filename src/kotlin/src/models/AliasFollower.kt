@@ -26,7 +26,7 @@ internal class AliasFollower(
     private val library: ModelLibrary,
     private val connection: Connection,
     private val options: DeviceOptions,
-    private val knownColumns: () -> Set<String>?,
+    private val knownColumns: () -> Set<String>,
 ) {
     private var hasReadBundle = false
 
@@ -111,9 +111,9 @@ internal class AliasFollower(
     }
 
     private fun requireColumns(next: Manifest, held: Manifest) {
-        val known = knownColumns() ?: return
-        val lacking = next.encoder.requiredInputs - held.encoder.requiredInputs - known
-        if (lacking.isNotEmpty()) throw UnsupportedModelException("The app lacks the columns $lacking.")
+        val lacking = next.encoder.requiredInputs - held.encoder.requiredInputs - knownColumns()
+        val advice = "Name them in the option 'columns' if it supplies them."
+        if (lacking.isNotEmpty()) throw UnsupportedModelException("The app lacks the columns $lacking. $advice")
     }
 
     private fun importBundle(input: DataInputStream, held: ModelRecord?): ModelRecord {

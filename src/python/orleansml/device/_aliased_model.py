@@ -32,7 +32,7 @@ class AliasedModel(LocalModel):
         self._pinned = self.store.child("personal")
         self._trained = self.store.child("trained")
 
-    def refresh(self, connection: Connection, columns: Collection[str] | None) -> Json:
+    def refresh(self, connection: Connection, columns: Collection[str]) -> Json:
         """Adopts the alias's version, or records why not. Returns the cluster's response."""
         try:
             current = connection.call("GET", self.route).json()
@@ -124,7 +124,7 @@ class AliasedModel(LocalModel):
         if self.store.read_json("reason") != reason:
             self.store.write_json("reason", reason)
 
-    def _download(self, current: Json, columns: Collection[str] | None) -> None:
+    def _download(self, current: Json, columns: Collection[str]) -> None:
         held = self.stored()
         is_held = held and all(held[field] == current[field] for field in ("version", "model", "weights"))
         if held and is_held and not held["bundled"] and self.holds(current["model"]):
@@ -135,10 +135,11 @@ class AliasedModel(LocalModel):
             raise Declined(f"It lacks the operators {', '.join(lacking)}.")
 
         manifest = self._fetch_manifest(graph)
-        if held and columns is not None:
+        if held:
             needed = required_columns(manifest) - required_columns(held["manifest"])
             if lacking := sorted(needed - set(columns)):
-                raise Declined(f"The app lacks the columns {', '.join(lacking)}.")
+                advice = "Name them in the option 'columns' if it supplies them."
+                raise Declined(f"The app lacks the columns {', '.join(lacking)}. {advice}")
 
         record = self._fetch_record(current["model"], current["weights"])
         graphs = Graphs(manifest, self._files.path, self._resources.threads, Provider())

@@ -36,7 +36,7 @@ class Device:
 
     `job` is a model and alias, such as `push@champion`, or a job's name. With an alias, the device predicts with its
     version and finds the model's current job. Until its first download, it uses the file `bundled_model`. It keeps its
-    version if a new one needs more than the app's `columns`, which are by default those of its examples.
+    version if a new one needs more than the app's `columns`, by default those of its examples and current version.
     `folder` holds the device's secret, its models and an unfinished round. Set `examples` to train with the job's
     graph, or pass `training`: a `TorchTraining`, a `FlowerTraining` or a Flower `NumPyClient`. The device stops as soon
     as `may_train` returns False, and declines jobs that need more than `memory_bytes` or other `operators`.
@@ -289,8 +289,8 @@ class Device:
             self._job = Participation(job, self._connection, self._resources, needs_final_model=job == self._name)
         return self._job
 
-    def _known_columns(self, examples: Examples) -> Collection[str] | None:
+    def _known_columns(self, examples: Examples) -> Collection[str]:
         if self._columns is not None or len(examples) == 0:
-            return self._columns
+            return self._columns or ()
         ends = (examples[0], examples[len(examples) - 1])
         return {name for example in ends if isinstance(example, Mapping) for name in example}

@@ -139,15 +139,16 @@ export class AliasCache extends ModelCache {
 
     private async requireColumns(next: ModelVersion, held: ModelVersion, examples: Examples): Promise<void> {
         const { columns } = this.options;
-        if ((!columns && countExamples(examples) === 0) || !(await this.files.has(graphOf(held.model).manifest)))
-            return;
+        if (!(await this.files.has(graphOf(held.model).manifest))) return;
 
-        const ends = columns ? [] : [await examples.at(0), await examples.at(examples.length - 1)];
+        const readsExamples = !columns && countExamples(examples) > 0;
+        const ends = readsExamples ? [await examples.at(0), await examples.at(examples.length - 1)] : [];
         const supplied = [...requiredColumns(await this.manifestOf(held)), ...(columns ?? [])];
         const lacking = requiredColumns(await this.manifestOf(next)).filter(
             (name) => !supplied.includes(name) && !ends.some((example) => name in Object(example)),
         );
-        if (lacking.length > 0) throw new DeclinedError(`The app lacks the columns ${lacking.join(", ")}.`);
+        const advice = "Name them in the option 'columns' if it supplies them.";
+        if (lacking.length > 0) throw new DeclinedError(`The app lacks the columns ${lacking.join(", ")}. ${advice}`);
     }
 
     private async tryLoading(version: ModelVersion): Promise<void> {
