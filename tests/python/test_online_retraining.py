@@ -4,6 +4,7 @@ import json
 import os
 import secrets
 import signal
+import time
 
 import numpy as np
 import pandas as pd
@@ -206,6 +207,23 @@ def test_the_run_takes_new_inputs_words_and_classes_once_the_events_have_them(mo
     assert model.served() == 4
     assert model.predict(sky="storm", remark="left at door 1") == "lost"
     assert model.run()["online"]["skippedEvents"] == EVERY
+
+
+def test_a_run_that_gave_up_its_slot_takes_it_again_only_for_new_events(start_silo):
+    model = Parcels(start_silo({"Silo:Slots": "cpu:0"}))
+    model.start()
+    model.learn(OLD)
+
+    # The pauses exceed the 5 s for which a run that yielded lets others go first.
+    for _ in range(2):
+        model.client.train(model.config | {"model": f"{model.name}-other"}, progress=False)
+        time.sleep(6)
+    run = model.run()
+    assert (run["phase"], len(run["attempts"])) == ("queued", 1)
+    assert "new events" in run["waitingReason"]
+
+    model.learn(OLD)
+    assert len(model.run()["attempts"]) == 2
 
 
 def test_a_resumed_run_skips_its_backlog_and_keeps_the_retrained_version_after_a_kill(start_silo):

@@ -31,6 +31,9 @@ public sealed partial class SlotLeasing
         if (_silos.Count == 0 || !_tickets.TryGetValue(work, out var ticket))
             return null;
 
+        if (_suspended.TryGetValue(work, out var awaited))
+            return $"It gave its slot to other work, and resumes when topic '{awaited.Topic}' has new events.";
+
         // Slots of other kinds matter only as evidence that a required silo is in the cluster.
         var queued = _queue[ticket];
         var kinds = queued.OnSilo is null
@@ -45,7 +48,9 @@ public sealed partial class SlotLeasing
         var slots = CountSlots();
         var queued = Queue
             .Where(work =>
-                Accelerators.Accepts(work, accelerator) && slots.IsWithinQuota(work, accelerator)
+                !_suspended.ContainsKey(work.Work)
+                && Accelerators.Accepts(work, accelerator)
+                && slots.IsWithinQuota(work, accelerator)
             )
             .GroupBy(work => slots.ProjectOf(work), work => work.Slots)
             .Sum(project => Math.Min(project.Sum(), slots.Remaining(project.Key, accelerator)));

@@ -12,6 +12,20 @@ public sealed partial class SlotLeasing
     /// <summary>The known tasks that have yielded before.</summary>
     private readonly HashSet<WorkKey> _yielded = [];
 
+    private readonly Dictionary<WorkKey, AwaitedEvents> _suspended = [];
+
+    /// <summary>The runs that get no slot until <see cref="Resume"/>.</summary>
+    public IReadOnlyDictionary<WorkKey, AwaitedEvents> Suspended => _suspended;
+
+    /// <summary>Keeps a run that yields from taking a slot again. It would only start a worker, and delay the next task.</summary>
+    public void Suspend(WorkKey work, AwaitedEvents awaited)
+    {
+        if (Knows(work))
+            _suspended[work] = awaited;
+    }
+
+    public void Resume(WorkKey work) => _suspended.Remove(work);
+
     /// <summary>Returns whether a running task should free its slot for a queued one. Its lease then returns it to the end of the queue.</summary>
     public bool TryYield(WorkKey work, DateTimeOffset now)
     {

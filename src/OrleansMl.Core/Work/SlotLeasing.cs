@@ -109,6 +109,7 @@ public sealed partial class SlotLeasing
         if (_tickets.TryGetValue(work, out var ticket))
             TakeFromQueue(_queue[ticket]);
         _delayed.Remove(work);
+        Resume(work);
         if (!_leasesByWork.TryGetValue(work, out var lease))
             return null;
         DropLease(lease);
@@ -344,7 +345,9 @@ public sealed partial class SlotLeasing
 
     // A task that has not been notified of its lost attempt yet would reject a new one.
     private bool IsReady(QueuedWork work, DateTimeOffset now) =>
-        work.LostAttempt == 0 && !(_delayed.TryGetValue(work.Work, out var until) && until > now);
+        work.LostAttempt == 0
+        && !_suspended.ContainsKey(work.Work)
+        && !(_delayed.TryGetValue(work.Work, out var until) && until > now);
 
     /// <summary>Returns the slots of some kinds, or of all kinds if null, on the silos whose reports have not expired.</summary>
     private IEnumerable<LiveSlot> LiveSlots(DateTimeOffset now, IReadOnlyList<string>? kinds)

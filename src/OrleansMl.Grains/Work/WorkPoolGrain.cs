@@ -4,6 +4,7 @@ using Orleans.Concurrency;
 using Orleans.Placement;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
@@ -29,6 +30,7 @@ internal sealed partial class WorkPoolGrain(
     [PersistentState("training-pool-backlog", GrainStorageNames.Default)]
         IPersistentState<QueueBacklog> backlog,
     ICatalog catalog,
+    IEventLog events,
     IProjects projects,
     KeyRing keys,
     WorkCalls calls,
@@ -147,11 +149,6 @@ internal sealed partial class WorkPoolGrain(
     public Task<int?> GetPositionAsync(WorkKey work, CancellationToken cancellationToken) =>
         Task.FromResult(_leasing.Position(work));
 
-    public Task<bool> YieldAsync(TrainingRunId run, CancellationToken cancellationToken) =>
-        Task.FromResult(
-            _leasing.TryYield(new WorkKey(WorkKey.RunType, run.Value), time.GetUtcNow())
-        );
-
     public Task ReportSlotsAsync(SiloSlotsReport report, CancellationToken cancellationToken)
     {
         SlotReports.Check(report);
@@ -169,6 +166,7 @@ internal sealed partial class WorkPoolGrain(
         _ = TrySaveAsync();
         PoolGauges.RecordDemand(_leasing.Demand);
         _ = SaveUsageAsync();
+        _ = ResumeRunsAsync();
         if (!_reconciling && time.GetUtcNow() >= _reconcileAt)
             _ = ReconcileAsync();
         return Task.CompletedTask;

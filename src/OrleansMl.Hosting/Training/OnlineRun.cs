@@ -42,6 +42,7 @@ internal sealed partial class OnlineRun(
         assignment
     );
     private TopicPosition? _position;
+    private bool _isCaughtUp;
     private long _askedAt = services.Time.GetTimestamp();
 
     /// <inheritdoc/>
@@ -85,6 +86,7 @@ internal sealed partial class OnlineRun(
         CancellationToken cancellationToken
     )
     {
+        _isCaughtUp = false;
         var start = await FollowAsync(
             async () => await _follower.LocateAsync(wanted.Position, cancellationToken),
             cancellationToken
@@ -104,6 +106,7 @@ internal sealed partial class OnlineRun(
             return await IdleAsync($"{from}", cancellationToken);
 
         _position = next;
+        _isCaughtUp = events.Count == 0;
         _follower.CountDelivered(rows.Count);
         return new(rows, $"{next}", next.Next.Sum() - from.Next.Sum() - events.Count);
     }
@@ -202,17 +205,25 @@ internal sealed partial class OnlineRun(
         _askedAt = Services.Time.GetTimestamp();
         try
         {
-            if (
-                await grains
-                    .GetGrain<ISlotSharing>(ITrainingPoolGrain.Key)
-                    .YieldAsync(Assignment.Run, cancellationToken)
-                    .WaitAsync(YieldInterval, Services.Time, cancellationToken)
-            )
-                handOver(WorkStateMachine.Yielded);
+            var pool = grains.GetGrain<ISlotSharing>(ITrainingPoolGrain.Key);
+            var mustYield = await pool.YieldAsync(Assignment.Run, cancellationToken)
+                .WaitAsync(YieldInterval, Services.Time, cancellationToken);
+            if (!mustYield)
+                return;
+
+            handOver(WorkStateMachine.Yielded);
+            if (_isCaughtUp)
+                await pool.SuspendAsync(
+                        Assignment.Run,
+                        Assignment.Spec.Topic!,
+                        $"{_position}",
+                        cancellationToken
+                    )
+                    .WaitAsync(YieldInterval, Services.Time, cancellationToken);
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
-            // The pool may be moving.
+            // The pool may be moving, or on a silo of the previous release, which cannot suspend a run.
             LogUnasked(error, Assignment.Run);
         }
     }
