@@ -183,7 +183,6 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton(provider =>
             TrackingDialect.Of(provider.GetRequiredService<Database>())
         );
-        services.AddSingleton<RunCommits>();
         services.AddSingleton<ITrackingStore, SqlTrackingStore>();
         services.AddSingleton<TrackingRetention>();
         services.AddAlias<ITrackingRetention, TrackingRetention>();

@@ -6,23 +6,21 @@ using OrleansMl.Storage.Operations;
 namespace OrleansMl.Storage.Federated;
 
 /// <inheritdoc cref="ISecureMessages"/>
-internal sealed class SqlSecureMessages : ISecureMessages, IAsyncDisposable
+internal sealed class SqlSecureMessages : ISecureMessages
 {
     private readonly Database _database;
-    private readonly LedgerCommits<SecureMessage> _commits;
+    private readonly LedgerWrites<SecureMessage> _writes;
 
-    public SqlSecureMessages(Database database, FederatedStorageOptions options)
+    public SqlSecureMessages(Database database, TimeProvider time, FederatedStorageOptions options)
     {
         _database = database;
-        _commits = new LedgerCommits<SecureMessage>(CommitAsync, options);
+        _writes = new(database, time, options, "write device messages", InsertAsync);
     }
-
-    public ValueTask DisposeAsync() => _commits.DisposeAsync();
 
     public Task<LedgerResult> AddAsync(
         SecureMessage message,
         CancellationToken cancellationToken
-    ) => _commits.AddAsync(message, message.Content.Length, alone: false, cancellationToken);
+    ) => _writes.AddAsync(message, message.Content.Length, alone: false, cancellationToken);
 
     public Task CloseStepAsync(
         string job,
@@ -90,42 +88,38 @@ internal sealed class SqlSecureMessages : ISecureMessages, IAsyncDisposable
             ("before", beforeRound)
         );
 
-    private Task<LedgerResult[]> CommitAsync(
+    private async Task<LedgerResult[]> InsertAsync(
+        DbConnection connection,
         IReadOnlyList<SecureMessage> messages,
-        CancellationToken cancellationToken
-    ) =>
-        _database.TransactAsync(
-            "write device messages",
-            async (connection, token) =>
-            {
-                var results = new LedgerResult[messages.Count];
-                var leaves = Enumerable
-                    .Range(0, messages.Count)
-                    .GroupBy(i => (messages[i].Job, messages[i].Round, messages[i].Leaf))
-                    .OrderBy(leaf => leaf.Key.Job, StringComparer.Ordinal)
-                    .ThenBy(leaf => leaf.Key.Round)
-                    .ThenBy(leaf => leaf.Key.Leaf);
-                foreach (var leaf in leaves)
-                {
-                    var closed = await connection.ScalarAsync(
-                        _database.LockRow(
-                            "SELECT step FROM oml_federated_leaf WHERE job = @job AND round = @round AND leaf = @leaf"
-                        ),
-                        token,
-                        ("job", leaf.Key.Job),
-                        ("round", leaf.Key.Round),
-                        ("leaf", leaf.Key.Leaf)
-                    );
-                    var last = closed is null
-                        ? int.MaxValue
-                        : Convert.ToInt32(closed, CultureInfo.InvariantCulture);
-                    foreach (var i in leaf)
-                        results[i] = await AddAsync(connection, messages[i], last, token);
-                }
-                return results;
-            },
-            cancellationToken
-        );
+        CancellationToken token
+    )
+    {
+        var results = new LedgerResult[messages.Count];
+        var leaves = Enumerable
+            .Range(0, messages.Count)
+            .GroupBy(i => (messages[i].Job, messages[i].Round, messages[i].Leaf))
+            .OrderBy(leaf => leaf.Key.Job, StringComparer.Ordinal)
+            .ThenBy(leaf => leaf.Key.Round)
+            .ThenBy(leaf => leaf.Key.Leaf);
+        foreach (var leaf in leaves)
+        {
+            var closed = await connection.ScalarAsync(
+                _database.LockRow(
+                    "SELECT step FROM oml_federated_leaf WHERE job = @job AND round = @round AND leaf = @leaf"
+                ),
+                token,
+                ("job", leaf.Key.Job),
+                ("round", leaf.Key.Round),
+                ("leaf", leaf.Key.Leaf)
+            );
+            var last = closed is null
+                ? int.MaxValue
+                : Convert.ToInt32(closed, CultureInfo.InvariantCulture);
+            foreach (var i in leaf)
+                results[i] = await AddAsync(connection, messages[i], last, token);
+        }
+        return results;
+    }
 
     /// <summary>Inserts messages individually: a step has only a few hundred, and a retry's result depends on the stored row.</summary>
     private static async Task<LedgerResult> AddAsync(

@@ -17,7 +17,7 @@ internal sealed partial class SqlUpdateLedger
         UpdateEntry update,
         bool alone,
         CancellationToken cancellationToken
-    ) => _commits.AddAsync(update, update.Inline.Length, alone, cancellationToken);
+    ) => _writes.AddAsync(update, update.Inline.Length, alone, cancellationToken);
 
     public async IAsyncEnumerable<UpdateEntry> ReadAsync(
         string job,
@@ -60,16 +60,6 @@ internal sealed partial class SqlUpdateLedger
                 last = (page[^1].Device, page[^1].BaseRound);
         }
     }
-
-    private Task<LedgerResult[]> CommitAsync(
-        IReadOnlyList<UpdateEntry> updates,
-        CancellationToken cancellationToken
-    ) =>
-        _database.TransactAsync(
-            "write updates",
-            (connection, token) => InsertAsync(connection, updates, token),
-            cancellationToken
-        );
 
     private async Task<LedgerResult[]> InsertAsync(
         DbConnection connection,

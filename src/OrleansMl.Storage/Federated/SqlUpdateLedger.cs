@@ -11,7 +11,7 @@ namespace OrleansMl.Storage.Federated;
 /// <inheritdoc cref="IUpdateLedger"/> Adding, fencing and sealing all lock the leaf's row until the transaction ends, so an update either
 /// commits before the fence or is rejected.
 /// </summary>
-internal sealed partial class SqlUpdateLedger : IUpdateLedger, IAsyncDisposable
+internal sealed partial class SqlUpdateLedger : IUpdateLedger
 {
     private const int Open = 0;
     private const int Fenced = 1;
@@ -21,16 +21,14 @@ internal sealed partial class SqlUpdateLedger : IUpdateLedger, IAsyncDisposable
 
     private readonly Database _database;
     private readonly TimeProvider _time;
-    private readonly LedgerCommits<UpdateEntry> _commits;
+    private readonly LedgerWrites<UpdateEntry> _writes;
 
     public SqlUpdateLedger(Database database, TimeProvider time, FederatedStorageOptions options)
     {
         _database = database;
         _time = time;
-        _commits = new LedgerCommits<UpdateEntry>(CommitAsync, options);
+        _writes = new(database, time, options, "write updates", InsertAsync);
     }
-
-    public ValueTask DisposeAsync() => _commits.DisposeAsync();
 
     public Task OpenAsync(string job, int round, int leaves, CancellationToken cancellationToken) =>
         _database.TransactAsync(

@@ -28,6 +28,13 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
 
     // A key is present for as long as its writer runs.
     private readonly Dictionary<TKey, Queue<Request>> _queues = [];
+    private long _pendingSize;
+
+    /// <summary>The most items in a group.</summary>
+    public int MaxItems { get; init; } = int.MaxValue;
+
+    /// <summary>The largest sum of sizes that callers may wait for, and the message for a caller beyond it. A lone item always fits.</summary>
+    public (long Size, string Message) Capacity { get; init; } = (long.MaxValue, "");
 
     /// <summary>Called once per committed group, before its callers continue. It must neither block nor throw.</summary>
     public Action<TKey>? OnCommitted { get; init; }
@@ -41,7 +48,34 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
         TItem item,
         long size,
         CancellationToken cancellationToken
-    ) => database.LimitAsync(token => WaitAsync(key, new(item, size), token), cancellationToken);
+    ) => WriteAsync(key, item, size, alone: false, cancellationToken);
+
+    /// <summary>The same, optionally in a transaction of its own.</summary>
+    /// <exception cref="OverloadedException">The item exceeds the <see cref="Capacity"/>.</exception>
+    public async Task<TResult> WriteAsync(
+        TKey key,
+        TItem item,
+        long size,
+        bool alone,
+        CancellationToken cancellationToken
+    )
+    {
+        var pending = Interlocked.Add(ref _pendingSize, size);
+        try
+        {
+            if (pending > Math.Max(size, Capacity.Size))
+                throw new OverloadedException(Capacity.Message);
+
+            return await database.LimitAsync(
+                token => WaitAsync(key, new(item, size, alone), token),
+                cancellationToken
+            );
+        }
+        finally
+        {
+            Interlocked.Add(ref _pendingSize, -size);
+        }
+    }
 
     private async Task<TResult> WaitAsync(TKey key, Request request, CancellationToken token)
     {
@@ -98,7 +132,7 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
     /// </summary>
     private Task LingerAsync(Request[] group, TimeSpan duration)
     {
-        var hasRoom = group.Sum(request => request.Size) < maxSize / 4;
+        var hasRoom = group.Length < MaxItems && group.Sum(request => request.Size) < maxSize / 4;
         var limit = Math.Min((int)duration.TotalMilliseconds, MaxLingerMilliseconds);
         var milliseconds = Math.Min(group.Length / CallersPerLingerMillisecond, limit);
         return hasRoom && milliseconds > 0
@@ -114,16 +148,28 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
             var queue = _queues[key];
             List<Request> group = [];
             var size = 0L;
-            while (queue.TryPeek(out var next) && (group.Count == 0 || size + next.Size <= maxSize))
+            while (queue.TryPeek(out var next) && (group.Count == 0 || Fits(next)))
             {
+                queue.Dequeue();
+
+                // Such requests may fill the queue after an outage.
+                if (next.Task.IsCanceled)
+                    continue;
+
                 size += next.Size;
-                group.Add(queue.Dequeue());
+                group.Add(next);
             }
             if (group.Count > 0)
                 return [.. group];
 
             _queues.Remove(key);
             return null;
+
+            bool Fits(Request next) =>
+                group.Count < MaxItems
+                && size + next.Size <= maxSize
+                && !next.IsAlone
+                && !group[0].IsAlone;
         }
     }
 
@@ -178,11 +224,13 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
         }
     }
 
-    private sealed class Request(TItem item, long size)
+    private sealed class Request(TItem item, long size, bool isAlone)
         : TaskCompletionSource<TResult>(TaskCreationOptions.RunContinuationsAsynchronously)
     {
         public TItem Item => item;
 
         public long Size => size;
+
+        public bool IsAlone => isAlone;
     }
 }

@@ -15,8 +15,6 @@ internal sealed class PostgreSqlTrackingDialect : TrackingDialect
         FROM unnest(ARRAY['enable_seqscan', 'enable_bitmapscan', 'enable_sort', 'enable_hashjoin', 'enable_mergejoin', 'enable_material', 'jit']) AS name
         """;
 
-    public override bool HasOneWriter => false;
-
     public override string In(string column, string parameter) => $"{column} = ANY({parameter})";
 
     public override object List<T>(IEnumerable<T> values) => values.ToArray();

@@ -19,7 +19,7 @@ internal sealed class RunTransaction(
     private readonly RunRows _rows = new();
 
     /// <summary>Returns, for each write, why it was rejected; null if it was applied.</summary>
-    public async Task<Exception?[]> ApplyAsync(List<RunWrite> writes)
+    public async Task<Exception?[]> ApplyAsync(IReadOnlyList<RunWrite> writes)
     {
         await LockAsync(writes.Select(write => write.RunId));
         await CreateAsync([
@@ -101,11 +101,11 @@ internal sealed class RunTransaction(
             _rows.AddCreated(_runs[run.Id], run);
     }
 
-    private async Task ReadParamsAsync(List<RunWrite> writes)
+    private async Task ReadParamsAsync(IReadOnlyList<RunWrite> writes)
     {
-        var logging = writes.FindAll(write =>
-            write.Batch.Params.Count > 0 && _runs.ContainsKey(write.RunId)
-        );
+        var logging = writes
+            .Where(write => write.Batch.Params.Count > 0 && _runs.ContainsKey(write.RunId))
+            .ToList();
         if (logging.Count == 0)
             return;
 

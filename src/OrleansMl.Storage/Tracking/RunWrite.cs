@@ -21,7 +21,4 @@ internal sealed class RunWrite(string runId, RunBatch batch, TrackedRunInfo? cre
         + batch.Tags.Count
         + batch.Datasets.Count
         + batch.Models.Count;
-
-    public TaskCompletionSource Done { get; } =
-        new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

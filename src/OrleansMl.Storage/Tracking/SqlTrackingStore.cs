@@ -9,13 +9,32 @@ namespace OrleansMl.Storage.Tracking;
 internal sealed partial class SqlTrackingStore(
     Database database,
     TrackingDialect dialect,
-    RunCommits commits,
     TrackingStorageOptions options,
     TimeProvider time
 ) : ITrackingStore
 {
     private const string PointsOfMetric =
         "FROM oml_run_point WHERE run = (SELECT seq FROM oml_tracked_run WHERE id = @id) AND key = @key";
+
+    private const int MaxGroupRows = 10_000;
+
+    // A batch's result is why it was rejected, or null.
+    private readonly GroupedWrites<ValueTuple, RunWrite, Exception?> _writes = new(
+        database,
+        time,
+        "write to tracked runs",
+        MaxGroupRows,
+        (connection, _, writes, token) =>
+            new RunTransaction(database, dialect, connection, token).ApplyAsync(writes)
+    )
+    {
+        Capacity = (
+            options.MaxQueuedRows,
+            FormattableString.Invariant(
+                $"The database's write queue is full: it holds at most {options.MaxQueuedRows} metrics, parameters and tags (Storage:Tracking:MaxQueuedRows). Try again."
+            )
+        ),
+    };
 
     private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -28,13 +47,13 @@ internal sealed partial class SqlTrackingStore(
         TrackingRules.CheckLength(run.Name, TrackingRules.MaxTagLength, "run_name");
         TrackingRules.CheckLength(run.UserId, TrackingRules.MaxNameLength, "user_id");
         TrackingRules.Check(batch);
-        return commits.WriteAsync(new RunWrite(run.Id, batch, run), cancellationToken);
+        return WriteAsync(new RunWrite(run.Id, batch, run), cancellationToken);
     }
 
     public Task LogAsync(string runId, RunBatch batch, CancellationToken cancellationToken)
     {
         TrackingRules.Check(batch);
-        return commits.WriteAsync(new RunWrite(runId, batch, null), cancellationToken);
+        return WriteAsync(new RunWrite(runId, batch, null), cancellationToken);
     }
 
     public Task ChangeRunTagAsync(
@@ -324,5 +343,14 @@ internal sealed partial class SqlTrackingStore(
             ("id", id)
         );
         return rows.SingleOrDefault() ?? throw TrackingErrors.NoRun(id);
+    }
+
+    private async Task WriteAsync(RunWrite write, CancellationToken cancellationToken)
+    {
+        if (
+            await _writes.WriteAsync(key: default, write, write.Rows, cancellationToken) is
+            { } rejection
+        )
+            throw rejection;
     }
 }

@@ -9,8 +9,6 @@ namespace OrleansMl.Storage.Tracking;
 /// <inheritdoc/>
 internal sealed class SqliteTrackingDialect : TrackingDialect
 {
-    public override bool HasOneWriter => true;
-
     public override string In(string column, string parameter) =>
         $"{column} IN (SELECT value FROM json_each({parameter}))";
 

@@ -11,9 +11,6 @@ internal abstract class TrackingDialect
             ? new PostgreSqlTrackingDialect()
             : new SqliteTrackingDialect();
 
-    /// <summary>Whether a transaction that writes blocks every other writer of the database.</summary>
-    public abstract bool HasOneWriter { get; }
-
     /// <summary>Returns the condition that a column is in the <see cref="List{T}"/> of a parameter.</summary>
     public abstract string In(string column, string parameter);
 

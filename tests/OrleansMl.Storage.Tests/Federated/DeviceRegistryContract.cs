@@ -28,7 +28,6 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
     );
     private TestDatabase? _database;
     private SqlDeviceRegistry? _tables;
-    private SqlUpdateLedger? _updates;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -43,8 +42,10 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
             _database = await TestDatabase.CreateAsync(kind, postgres);
             var options = new FederatedStorageOptions();
             _tables = new SqlDeviceRegistry(_database.Get<Database>(), _time, options);
-            _updates = new SqlUpdateLedger(_database.Get<Database>(), _time, options);
-            (Registry, Ledger) = (_tables, _updates);
+            (Registry, Ledger) = (
+                _tables,
+                new SqlUpdateLedger(_database.Get<Database>(), _time, options)
+            );
             return;
         }
         var devices = new MemoryDeviceRegistry(new FaultPlan(), _time);
@@ -57,8 +58,6 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
     public async ValueTask DisposeAsync()
     {
         _tables?.Dispose();
-        if (_updates is not null)
-            await _updates.DisposeAsync();
         if (_database is not null)
             await _database.DisposeAsync();
         GC.SuppressFinalize(this);

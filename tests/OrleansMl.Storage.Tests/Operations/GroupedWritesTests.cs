@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Microsoft.Extensions.Time.Testing;
+using OrleansMl.Contracts;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Tests.Operations;
@@ -26,6 +27,8 @@ public sealed class GroupedWritesTests(PostgresServer postgres)
         )
         {
             PauseClock = _time,
+            MaxItems = 3,
+            Capacity = (1000, "full"),
         };
 
     [Fact]
@@ -85,6 +88,61 @@ public sealed class GroupedWritesTests(PostgresServer postgres)
         await behind;
         stalled.End.SetResult();
         Assert.Equal('a', await slow);
+    }
+
+    [Fact]
+    public async Task Waiting_items_share_a_group_unless_it_is_full_or_they_are_canceled_or_alone()
+    {
+        using var caller = new CancellationTokenSource();
+        _ = Writes.WriteAsync(0, 'a', 1, Token);
+        var first = await ExpectAsync("a");
+        var canceled = Writes.WriteAsync(0, 'x', 1, caller.Token);
+        Task<char>[] rest =
+        [
+            .. "bcdeFGh".Select(item => Writes.WriteAsync(0, item, 1, char.IsUpper(item), Token)),
+        ];
+
+        await caller.CancelAsync();
+        first.End.SetResult();
+
+        foreach (var group in "bcd e F G h".Split(' '))
+            (await ExpectAsync(group)).End.SetResult();
+        Assert.Equal("bcdeFGh", string.Concat(await Task.WhenAll(rest)));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => canceled);
+    }
+
+    [Fact]
+    public async Task A_rejected_item_fails_alone_but_an_outage_fails_its_group_at_once()
+    {
+        _ = Writes.WriteAsync(0, 'a', 1, Token);
+        var first = await ExpectAsync("a");
+        Task<char>[] writes = [.. "bcde".Select(item => Writes.WriteAsync(0, item, 50, Token))];
+        first.End.SetResult();
+
+        (await ExpectAsync("bc")).End.SetException(new InvalidInputException("bad"));
+        (await ExpectAsync("b")).End.SetException(new InvalidInputException("bad"));
+        (await ExpectAsync("c")).End.SetResult();
+        (await ExpectAsync("de")).End.SetException(new UnavailableException("offline"));
+
+        await Assert.ThrowsAsync<InvalidInputException>(() => writes[0]);
+        Assert.Equal('c', await writes[1]);
+        foreach (var write in writes[2..])
+            await Assert.ThrowsAsync<UnavailableException>(() => write);
+    }
+
+    [Fact]
+    public async Task A_full_queue_rejects_items_until_it_has_capacity()
+    {
+        var large = Writes.WriteAsync(0, 'a', 2000, Token);
+        var first = await ExpectAsync("a");
+
+        await Assert.ThrowsAsync<OverloadedException>(() => Writes.WriteAsync(0, 'b', 1, Token));
+        first.End.SetResult();
+        await large;
+
+        var later = Writes.WriteAsync(0, 'c', 1000, Token);
+        (await ExpectAsync("c")).End.SetResult();
+        Assert.Equal('c', await later);
     }
 
     private async Task<Attempt> ExpectAsync(string items)

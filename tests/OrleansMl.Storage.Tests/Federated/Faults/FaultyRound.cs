@@ -78,7 +78,6 @@ internal sealed class FaultyRound(Database database, int seed)
         // A few of them: each costs as much as the rest of the round.
         if (seed % Counted == 0)
             await CountAsync(there, token);
-        await _process!.Ledger.DisposeAsync();
         return _wrong;
     }
 
@@ -88,7 +87,6 @@ internal sealed class FaultyRound(Database database, int seed)
         const double Rho = 0.25;
         lock (_gate)
             _mostDeaths += MostDeaths;
-        await _process!.Ledger.DisposeAsync();
         _process = null;
         var before = await FindAsync();
         await Task.WhenAll(Enumerable.Range(0, 2).Select(_ => TwiceAsync()));
@@ -179,7 +177,7 @@ internal sealed class FaultyRound(Database database, int seed)
             }
             catch (Exception e) when (e is ProcessDiedException || process.Plan.Died)
             {
-                await process.Ledger.DisposeAsync();
+                // The next call starts another process.
             }
         }
     }
