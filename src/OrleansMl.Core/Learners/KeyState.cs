@@ -40,8 +40,8 @@ internal sealed class KeyState
     /// <summary>The sums of <see cref="MixedEffects"/>.</summary>
     public double[]? Sums { get; set; }
 
-    /// <summary>The <see cref="Versions.Baseline.Id"/> of the version that the sums correct.</summary>
-    public int Baseline { get; set; }
+    /// <summary>The <see cref="Versions.BaseVersion.Id"/> of the version that the sums correct.</summary>
+    public int BaseVersionId { get; set; }
 
     public int Layout { get; set; }
 
@@ -52,14 +52,14 @@ internal sealed class KeyState
 
     public KeyFit Fit =>
         new(
-            Baseline,
+            BaseVersionId,
             Layout,
             Sums!,
             Events,
             Samples.Select(sample => sample.Position).DefaultIfEmpty(-1).Max()
         );
 
-    /// <summary>The sums for a later baseline, cached for predictions until the next event. Not stored.</summary>
+    /// <summary>The sums for a later base version, cached for predictions until the next event. Not stored.</summary>
     public double[]? Preview { get; set; }
 
     /// <summary>The scored samples, cached instead if they are too few, since the partition's shift may still change.</summary>
@@ -280,7 +280,7 @@ internal sealed class KeyState
     // Earlier releases neither write nor read this part.
     private void WriteExtension(BinaryWriter writer)
     {
-        writer.Write(Baseline);
+        writer.Write(BaseVersionId);
         writer.Write(Layout);
         writer.Write(FirstEvents);
         _tolerance.Write(writer);
@@ -292,7 +292,7 @@ internal sealed class KeyState
         if (Backup is null)
             return;
 
-        writer.Write(Backup.Baseline);
+        writer.Write(Backup.BaseVersionId);
         writer.Write(Backup.Layout);
         WriteNumbers(writer, Backup.Sums);
         writer.Write(Backup.Events);
@@ -301,7 +301,7 @@ internal sealed class KeyState
 
     private void ReadExtension(BinaryReader reader)
     {
-        Baseline = reader.ReadInt32();
+        BaseVersionId = reader.ReadInt32();
         Layout = reader.ReadInt32();
         FirstEvents = reader.ReadByte();
         _tolerance = KeyTolerance.Read(reader);

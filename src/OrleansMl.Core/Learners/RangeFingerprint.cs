@@ -15,8 +15,8 @@ internal static partial class RangeFingerprint
     public static string FieldsOf(LearnerSpec spec, string? actualField) =>
         EventKeys.Fold($"{spec.Online.PerKey}|{actualField}|{ReadingOf(spec)}|");
 
-    public static string Of(string fields, Baseline? baseline, IEnumerable<string> terms) =>
-        $"{fields}{baseline?.Version}|{baseline?.File}|{string.Join(',', terms)}";
+    public static string Of(string fields, BaseVersion? baseVersion, IEnumerable<string> terms) =>
+        $"{fields}{baseVersion?.Version}|{baseVersion?.File}|{string.Join(',', terms)}";
 
     /// <summary>Returns the history of keys that an earlier release stored.</summary>
     public static VersionHistory ToHistory(string fingerprint, int terms)
@@ -34,7 +34,7 @@ internal static partial class RangeFingerprint
             ];
 
         var history = new VersionHistory();
-        history.Baselines.Add(
+        history.BaseVersions.Add(
             new()
             {
                 Id = 0,

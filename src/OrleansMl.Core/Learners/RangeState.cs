@@ -107,7 +107,7 @@ internal sealed class RangeState
     )
     {
         Repair(key);
-        key.Baseline = History!.Current.Id;
+        key.BaseVersionId = History!.Current.Id;
         key.Layout = History.Current.Layout;
 
         var isBinary = Effects!.IsBinary;

@@ -118,9 +118,9 @@ internal sealed class RangeOpener(
         if (held is not null && state.Definition is null)
         {
             // An earlier release stored neither the exact names of the terms nor the classes.
-            history.Baselines.Clear();
+            history.BaseVersions.Clear();
             history.Layouts.Clear();
-            history.Baselines.Add(
+            history.BaseVersions.Add(
                 await services.DescribeAsync(held.Model!, history, cancellationToken)
             );
             history.Classes = held.Model!.Output.Classes;
@@ -225,7 +225,7 @@ internal sealed class RangeOpener(
             state.Unchecked = [];
             state.HasOnlyCounts = true;
             state.History = new() { IsLog = isLog };
-            state.History.Baselines.Add(
+            state.History.BaseVersions.Add(
                 await services.DescribeAsync(model, state.History, cancellationToken)
             );
         }

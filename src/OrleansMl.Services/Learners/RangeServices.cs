@@ -50,18 +50,18 @@ internal sealed record RangeServices(
     /// <summary>Binds the version that keys were learned for; null if it is gone or does not fit the definition.</summary>
     public async Task<LearnerBinding?> TryBindAsync(
         LearnerSpec spec,
-        Baseline? baseline,
+        BaseVersion? baseVersion,
         CancellationToken cancellationToken
     )
     {
-        if (baseline is null || baseline.Version.Name != spec.Model)
+        if (baseVersion is null || baseVersion.Version.Name != spec.Model)
             return null;
 
         var model = await Versions.FindAsync(spec.Model, cancellationToken);
         if (
-            model?.IsServable(baseline.Version.Version) is not true
-            || $"{(await Versions.FindVersionAsync(baseline.Version, cancellationToken))?.Onnx}"
-                != baseline.File
+            model?.IsServable(baseVersion.Version.Version) is not true
+            || $"{(await Versions.FindVersionAsync(baseVersion.Version, cancellationToken))?.Onnx}"
+                != baseVersion.File
         )
             return null;
 
@@ -69,7 +69,7 @@ internal sealed record RangeServices(
         {
             return await LearnerBinding.CreateAsync(
                 spec,
-                baseline.Version.Version,
+                baseVersion.Version.Version,
                 Signatures,
                 cancellationToken
             );
@@ -89,8 +89,8 @@ internal sealed record RangeServices(
             model.Output.Column
         );
 
-    /// <summary>Returns a new baseline for a version.</summary>
-    public async Task<Baseline> DescribeAsync(
+    /// <summary>Returns a new base version for a version.</summary>
+    public async Task<BaseVersion> DescribeAsync(
         SharedModel model,
         VersionHistory history,
         CancellationToken cancellationToken

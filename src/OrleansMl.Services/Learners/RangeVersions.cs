@@ -70,7 +70,7 @@ internal sealed class RangeVersions(
                 .. batch
                     .Scored.Select(item => (Item: item, Key: cache.Find(item.Row.Key!)!))
                     .Where(each =>
-                        each.Key.Sums is not null && each.Key.Baseline != _history.Current.Id
+                        each.Key.Sums is not null && each.Key.BaseVersionId != _history.Current.Id
                     )
                     .DistinctBy(each => each.Key),
             ];
@@ -107,7 +107,7 @@ internal sealed class RangeVersions(
             if (
                 isCurrent
                 && !isSpoiled
-                && (key.Baseline == _history.Current.Id ? key.Sums : key.Preview) is { } sums
+                && (key.BaseVersionId == _history.Current.Id ? key.Sums : key.Preview) is { } sums
             )
                 return Orient(state.Effects!.Solve(sums), state.IsFlipped);
 
@@ -134,11 +134,11 @@ internal sealed class RangeVersions(
             ?? (await scorer.ScoreAsync([copy], cancellationToken))[0];
         lock (cache.Gate)
         {
-            var baseline = isCurrent ? _history.Current : FindOther(target.Model);
-            var effects = baseline.Effects ?? state.Effects!;
+            var baseVersion = isCurrent ? _history.Current : FindOther(target.Model);
+            var effects = baseVersion.Effects ?? state.Effects!;
             var (carried, slopes) = new KeyCarrier(
                 _history,
-                baseline,
+                baseVersion,
                 effects,
                 RetentionOf(spec)
             ).Carry(copy, scored);
@@ -157,7 +157,7 @@ internal sealed class RangeVersions(
     private static KeyCorrection Orient(KeyCorrection correction, bool isFlipped) =>
         isFlipped ? correction.Flip() : correction;
 
-    private Baseline FindOther(SharedModel model)
+    private BaseVersion FindOther(SharedModel model)
     {
         if (_history.Fallback?.Version == model.Version)
             return _history.Fallback;
@@ -180,7 +180,7 @@ internal sealed class RangeVersions(
     // After a renamed input, the first estimate may rest on a single event.
     private void RefineShift(EventBatch batch)
     {
-        var source = _history.Baselines.FindLast(each =>
+        var source = _history.BaseVersions.FindLast(each =>
             each.Next == _history.Current.Id && !each.MixesUnits
         );
         if (source is not { Shift.Outcomes: < MaxOutcomes and { } outcomes, Effects: { } effects })

@@ -23,7 +23,7 @@ internal sealed class SampleScorer(
         // Stored features have changed since a sample was learned, so only today's difference between the versions is known.
         foreach (
             var alike in keys.Index()
-                .GroupBy(each => each.Item.Baseline)
+                .GroupBy(each => each.Item.BaseVersionId)
                 .Where(alike => history.Find(alike.Key).UsesFeatures)
         )
         {

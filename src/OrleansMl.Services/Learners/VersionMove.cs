@@ -32,7 +32,7 @@ internal sealed class VersionMove(
         var old = _history.Current;
         var next = await services.DescribeAsync(wanted.Model!, _history, cancellationToken);
         next =
-            _history.Baselines.Find(each =>
+            _history.BaseVersions.Find(each =>
                 !each.MixesUnits
                 && (each.Version, each.File, each.Layout) == (next.Version, next.File, next.Layout)
             ) ?? next;

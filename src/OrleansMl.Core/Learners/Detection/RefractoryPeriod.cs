@@ -1,96 +1,107 @@
 namespace OrleansMl.Core.Learners.Detection;
 
 /// <summary>
-/// Suppresses the events that follow a surprising one, unless they are more surprising, so that one anomaly raises about one alarm.
-/// The period is short after a small surprise, which keeps high false alarm rates attainable. Once the values are normal again, and on
-/// the other side, only marginal surprises are suppressed.
+/// Debounces alarms, so that one anomaly raises about one. As in the runs declustering of threshold exceedances, the events after a peak
+/// belong to its cluster, and are suppressed unless they exceed it. A surprise is −ln p, so its return period is e to that power. The
+/// period is a fraction of that, which keeps high false alarm rates attainable. A large deviation in the other direction, or after a
+/// recovery, starts a new cluster.
 /// </summary>
 internal struct RefractoryPeriod
 {
     /// <summary>In events.</summary>
-    private const int LongestPeriod = 64;
+    private const int MaxPeriod = 64;
 
-    /// <summary>The period as a fraction of the mean number of events between two surprises of that size.</summary>
-    private const double Fraction = 0.15;
+    /// <summary>The period as a fraction of the return period: the mean number of events between two surprises of that size.</summary>
+    private const double ReturnPeriodFraction = 0.15;
 
     /// <summary>Beyond this surprise, a second alarm needs twice the first one's excess.</summary>
-    private const double Notable = 6;
+    private const double EscalationThreshold = 6;
 
-    /// <summary>The number of unsurprising events in a row that end an anomaly.</summary>
-    private const int CalmEvents = 3;
-    private const double Calm = 5;
+    /// <summary>Hysteresis: an anomaly ends after this many consecutive surprises below <see cref="RecoveryThreshold"/>.</summary>
+    private const int RecoveryEvents = 3;
+    private const double RecoveryThreshold = 5;
 
     /// <summary>Earlier releases did not store whether an anomaly has ended, and an upgrade must not repeat its alarm.</summary>
-    private const int UnknownSide = 2;
+    private const int UnknownDirection = 2;
 
-    private double _peak;
-    private int _age;
+    private double _peakSurprise;
+    private int _eventsSincePeak;
 
     /// <summary>The sign of the errors of an anomaly that has not ended; otherwise 0.</summary>
-    private int _side;
-    private int _calm;
+    private int _direction;
+    private int _normalEvents;
 
     public readonly bool Suppresses(in Assessment seen) =>
-        !IsNew(seen) && Suppresses(seen.Surprise!.Value);
+        !StartsAnomaly(seen) && Suppresses(seen.Surprise!.Value);
 
     private readonly bool Suppresses(double surprise) =>
-        surprise < _peak + Math.Max(0, _peak - Notable) && Lasts(Math.Min(surprise, _peak));
+        surprise < _peakSurprise + Math.Max(0, _peakSurprise - EscalationThreshold)
+        && IsWithinPeriod(Math.Min(surprise, _peakSurprise));
 
     public void Add(in Assessment seen)
     {
         var surprise = seen.IsReportable ? seen.Surprise!.Value : 0;
-        if (IsNew(seen) || (!Suppresses(surprise) && (surprise > _peak || !Lasts(_peak))))
+        if (
+            StartsAnomaly(seen)
+            || (
+                !Suppresses(surprise)
+                && (surprise > _peakSurprise || !IsWithinPeriod(_peakSurprise))
+            )
+        )
         {
             this = new()
             {
-                _peak = surprise,
-                _age = 1,
-                _side = Math.Sign(seen.Error),
+                _peakSurprise = surprise,
+                _eventsSincePeak = 1,
+                _direction = Math.Sign(seen.Error),
             };
             return;
         }
 
-        _age = seen is { IsReportable: true, IsFar: true } ? 1 : _age + 1;
-        _calm = seen.IsReportable && seen.OwnSurprise >= Calm ? 0 : _calm + 1;
-        if (_calm >= CalmEvents)
-            _side = 0;
+        _eventsSincePeak = seen is { IsReportable: true, IsFar: true } ? 1 : _eventsSincePeak + 1;
+        _normalEvents =
+            seen.IsReportable && seen.OwnSurprise >= RecoveryThreshold ? 0 : _normalEvents + 1;
+        if (_normalEvents >= RecoveryEvents)
+            _direction = 0;
     }
 
     public readonly void WriteExtension(BinaryWriter writer)
     {
-        writer.Write((sbyte)_side);
-        writer.Write((byte)_calm);
+        writer.Write((sbyte)_direction);
+        writer.Write((byte)_normalEvents);
     }
 
     public void ReadExtension(BinaryReader reader)
     {
-        _side = reader.ReadSByte();
-        _calm = reader.ReadByte();
+        _direction = reader.ReadSByte();
+        _normalEvents = reader.ReadByte();
     }
 
     public readonly void Write(BinaryWriter writer)
     {
-        writer.Write(_peak);
-        writer.Write((byte)_age);
+        writer.Write(_peakSurprise);
+        writer.Write((byte)_eventsSincePeak);
     }
 
     public void Read(BinaryReader reader)
     {
-        _peak = reader.ReadDouble();
-        _age = reader.ReadAtMost(LongestPeriod);
-        _side = UnknownSide;
+        _peakSurprise = reader.ReadDouble();
+        _eventsSincePeak = reader.ReadAtMost(MaxPeriod);
+        _direction = UnknownDirection;
     }
 
-    // A return to the baseline ends an anomaly, however far the forecast has followed it.
-    private readonly bool IsNew(in Assessment seen) =>
+    // A return to the long-term level ends an anomaly, however far the forecast has followed it.
+    private readonly bool StartsAnomaly(in Assessment seen) =>
         seen is { IsReportable: true, IsFar: true }
-        && _side != UnknownSide
-        && Math.Sign(seen.Error) != _side
+        && _direction != UnknownDirection
+        && Math.Sign(seen.Error) != _direction
         && (
             seen.IsOutage
             || 2 * Math.Abs(seen.Value - seen.Forecast.Baseline) > Math.Abs(seen.Error)
         );
 
-    private readonly bool Lasts(double surprise) =>
-        _age < LongestPeriod && surprise > 1 && _age < Fraction * Math.Exp(surprise);
+    private readonly bool IsWithinPeriod(double surprise) =>
+        _eventsSincePeak < MaxPeriod
+        && surprise > 1
+        && _eventsSincePeak < ReturnPeriodFraction * Math.Exp(surprise);
 }

@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Learners.Versions;
 /// <param name="retention">The factor by which each event fades the earlier ones.</param>
 internal sealed class KeyCarrier(
     VersionHistory history,
-    Baseline target,
+    BaseVersion target,
     MixedEffects effects,
     double retention
 )
@@ -37,8 +37,8 @@ internal sealed class KeyCarrier(
         var isRestored =
             restored is not null
             && (
-                history.Find(own.Baseline).MixesUnits
-                || IsBetter(restored, carried, key.Backup!.Baseline == target.Id)
+                history.Find(own.BaseVersionId).MixesUnits
+                || IsBetter(restored, carried, key.Backup!.BaseVersionId == target.Id)
             );
 
         var (sums, slopes) = isRestored ? restored! : carried;
@@ -51,10 +51,10 @@ internal sealed class KeyCarrier(
         var keepsBackup = isRestored || key.Backup?.Sums[0] > own.Sums[0];
         var copy = key.Copy();
         copy.Sums = sums;
-        copy.Baseline = target.Id;
+        copy.BaseVersionId = target.Id;
         copy.Layout = target.Layout;
         copy.Backup = keepsBackup ? key.Backup : own;
-        if (copy.Backup!.Baseline == target.Id)
+        if (copy.Backup!.BaseVersionId == target.Id)
             copy.Backup = null;
         foreach (var (i, sample) in key.Samples.Index())
             copy.Samples[i] = sample with
@@ -84,10 +84,10 @@ internal sealed class KeyCarrier(
 
     private VersionShift? ShiftOf(KeyFit fit)
     {
-        if (!_shifts.TryGetValue(fit.Baseline, out var shift))
+        if (!_shifts.TryGetValue(fit.BaseVersionId, out var shift))
         {
-            shift = history.Between(fit.Baseline, target.Id);
-            _shifts[fit.Baseline] = shift;
+            shift = history.Between(fit.BaseVersionId, target.Id);
+            _shifts[fit.BaseVersionId] = shift;
         }
         return shift;
     }
@@ -116,7 +116,7 @@ internal sealed class KeyCarrier(
         double[]? row
     )
     {
-        if (fit.Baseline == target.Id)
+        if (fit.BaseVersionId == target.Id)
             return new([.. fit.Sums]);
 
         var usable = samples

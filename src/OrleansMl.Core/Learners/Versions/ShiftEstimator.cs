@@ -1,13 +1,13 @@
 namespace OrleansMl.Core.Learners.Versions;
 
-/// <summary>Collects rows for the <see cref="VersionShift"/> from one baseline to the next. Not thread-safe.</summary>
+/// <summary>Collects rows for the <see cref="VersionShift"/> from one base version to the next. Not thread-safe.</summary>
 /// <param name="effects">The shared estimates for <paramref name="source"/>.</param>
 /// <param name="isDirect">
 /// Whether the versions' scores are compared. With a new input, only actual values show whether the keys had learned its effect.
 /// </param>
 internal sealed class ShiftEstimator(
     VersionHistory history,
-    Baseline source,
+    BaseVersion source,
     MixedEffects effects,
     int targetLayout,
     bool isDirect

@@ -1,15 +1,23 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Core.Learners.Versions;
 
-/// <summary>The versions that a partition's keys were learned for. A key keeps its baseline until its next event. Stored as JSON.</summary>
+/// <summary>
+/// The versions of the shared model on whose residuals a partition's keys were fitted. Keys migrate lazily: each keeps its base version
+/// until its next event, and is then shifted along the chain of successors to the current one. Stored as JSON.
+/// </summary>
 internal sealed class VersionHistory
 {
-    private const int MaxBaselines = 64;
+    private const int MaxBaseVersions = 64;
+
+    /// <summary>This many earlier versions keep their random effects' estimates, for a rollback.</summary>
     private const int MaxWithEffects = 4;
 
     /// <summary>In the order of their last use, so the current one is last.</summary>
-    public List<Baseline> Baselines { get; init; } = [];
+    [JsonPropertyName("baselines")]
+    public List<BaseVersion> BaseVersions { get; init; } = [];
 
-    /// <summary>The distinct lists of the terms' names.</summary>
+    /// <summary>The distinct lists of the regression terms' names, which are the columns of a key's design matrix.</summary>
     public List<string[]> Layouts { get; init; } = [];
 
     /// <summary>For each term whose unit changed, the position from which it has the present one.</summary>
@@ -25,18 +33,18 @@ internal sealed class VersionHistory
     public bool IsLog { get; init; }
 
     /// <summary>The last version that needed other inputs, for callers that still send those.</summary>
-    public Baseline? Fallback { get; set; }
+    public BaseVersion? Fallback { get; set; }
 
     public DateTimeOffset FallbackUsedAt { get; set; }
 
-    /// <summary>The position at which the current baseline took over.</summary>
+    /// <summary>The position at which the current base version took over.</summary>
     public long ChangedAt { get; set; }
 
-    internal Baseline Current => Baselines[^1];
+    internal BaseVersion Current => BaseVersions[^1];
 
-    internal Baseline? Previous => Baselines is [.., var previous, _] ? previous : null;
+    internal BaseVersion? Previous => BaseVersions is [.., var previous, _] ? previous : null;
 
-    internal int NextId => Baselines.Count == 0 ? 0 : Baselines.Max(each => each.Id) + 1;
+    internal int NextId => BaseVersions.Count == 0 ? 0 : BaseVersions.Max(each => each.Id) + 1;
 
     /// <summary>Samples before this position have an input in another unit.</summary>
     internal long SamplesFrom => Rescaled.Values.DefaultIfEmpty().Max();
@@ -58,11 +66,11 @@ internal sealed class VersionHistory
         return Layouts.FindIndex(names.SequenceEqual);
     }
 
-    /// <summary>Returns a baseline, or its successor if it was merged.</summary>
-    public Baseline Find(int id) =>
-        Baselines.Where(each => each.Id >= id).MinBy(each => each.Id) ?? Current;
+    /// <summary>Returns a base version, or its successor if it was merged.</summary>
+    public BaseVersion Find(int id) =>
+        BaseVersions.Where(each => each.Id >= id).MinBy(each => each.Id) ?? Current;
 
-    /// <summary>Returns the difference between two baselines; null unless the first led to the second.</summary>
+    /// <summary>Composes the shifts along the chain of successors; null unless it leads from the first version to the second.</summary>
     public VersionShift? Between(int from, int to)
     {
         var shift = new VersionShift();
@@ -75,35 +83,37 @@ internal sealed class VersionHistory
         return shift;
     }
 
-    /// <param name="effects">The shared estimates of the baseline that is replaced.</param>
-    public void MoveTo(Baseline next, VersionShift shift, MixedEffects effects)
+    /// <summary>Makes a version the current one, and links the replaced one to it.</summary>
+    /// <param name="effects">The shared estimates of the base version that is replaced.</param>
+    public void MoveTo(BaseVersion next, VersionShift shift, MixedEffects effects)
     {
         Current.Next = next.Id;
         Current.Shift = shift;
         Current.Effects = effects;
-        Baselines.RemoveAll(each => each.Id == next.Id);
-        Baselines.Add(next with { Next = null, Shift = null, Effects = null });
+        BaseVersions.RemoveAll(each => each.Id == next.Id);
+        BaseVersions.Add(next with { Next = null, Shift = null, Effects = null });
 
-        var older = Baselines.SkipLast(MaxWithEffects + 1).ToList();
-        foreach (var baseline in older)
-            baseline.Effects = null;
+        var older = BaseVersions.SkipLast(MaxWithEffects + 1).ToList();
+        foreach (var baseVersion in older)
+            baseVersion.Effects = null;
 
-        // The first baseline has the keys of earlier releases, which have no samples and so depend on its shift.
-        if (Baselines.Count > MaxBaselines)
+        // The first base version has the keys of earlier releases, which have no samples and so depend on its shift.
+        if (BaseVersions.Count > MaxBaseVersions)
             Merge(
                 older
                     .Where(each => each.Id > 0 && each.Id < NextId - 1)
-                    .MinBy(each => (each.Shift!.Outcomes is not null, MeanOf(each.Shift)))!
+                    .MinBy(each => (each.Shift!.Outcomes is not null, SizeAtMeans(each.Shift)))!
             );
     }
 
-    private static double MeanOf(VersionShift shift) =>
+    /// <summary>Returns how much a shift changes the prediction for the mean inputs. Merging the smallest one loses the least.</summary>
+    private static double SizeAtMeans(VersionShift shift) =>
         Math.Abs(shift.Slopes.Sum(slope => slope.Value * shift.Means[slope.Key]));
 
-    private void Merge(Baseline merged)
+    private void Merge(BaseVersion merged)
     {
-        Baselines.Remove(merged);
-        foreach (var earlier in Baselines.Where(each => each.Next == merged.Id))
+        BaseVersions.Remove(merged);
+        foreach (var earlier in BaseVersions.Where(each => each.Next == merged.Id))
         {
             earlier.Next = merged.Next;
             earlier.Shift = earlier.Shift!.Then(merged.Shift!);

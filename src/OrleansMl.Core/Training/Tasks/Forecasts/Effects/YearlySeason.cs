@@ -3,31 +3,33 @@ using OrleansMl.Core.Numerics;
 namespace OrleansMl.Core.Training.Tasks.Forecasts.Effects;
 
 /// <summary>
-/// The effect of the date on a daily or weekly series. The series is divided into slow swings, peaks of some weeks and single steps. Each
-/// part is averaged by date, and kept as far as the years agree on it.
+/// The yearly seasonal component of a daily or weekly series, by classical decomposition. Running medians split the detrended series
+/// into a low, a middle and a high frequency band. In each band, a date's seasonal index is its median over the years, shrunk toward 0 by
+/// an empirical Bayes weight that follows from the intraclass correlation between the years.
 /// </summary>
 internal sealed class YearlySeason
 {
     public const double DaysPerYear = 365.25;
 
-    /// <summary>Some months must have occurred twice to show whether the years agree.</summary>
+    /// <summary>Some months must have occurred twice to estimate the correlation between years.</summary>
     public const double MinYears = 1.25;
 
     public const int MaxYears = 6;
 
-    private const int SwingReachDays = 45;
-    private const int PeakReachDays = 5;
+    private const int LowBandRadiusDays = 45;
+    private const int MidBandRadiusDays = 5;
     private const int LeapYear = 2000;
     private const int Slots = 12 * 5 * 7;
     private const int LongestWeek = 7;
 
-    // The correlation between years counts only as far as it exceeds its sampling error.
+    // The shrinkage uses a lower confidence bound of the correlation, this many standard errors below its estimate.
     private const double StandardErrors = 1.5;
-    private const int MinIndependentPairs = 2;
+    private const int MinEffectivePairs = 2;
 
-    // A single date's effect must exceed these multiples of the variance that all dates, and that its own years, give its mean.
-    private const double NoiseMargin = 12;
-    private const double DisagreementMargin = 2;
+    // An outstanding date, such as a holiday, escapes the band's shrinkage if its squared index exceeds these multiples of its sampling
+    // variance, estimated from all dates and from its own years.
+    private const double PooledVariancePenalty = 12;
+    private const double BetweenYearsPenalty = 2;
 
     /// <summary>A season that explains less of the variance around the trend is not worth its estimation error.</summary>
     private const double MinExplained = 0.05;
@@ -40,7 +42,7 @@ internal sealed class YearlySeason
     private readonly TimeGrid _grid;
     private readonly Link _link;
     private readonly DateTime[] _dates;
-    private readonly List<(Func<DateTime, int> SlotOf, double[] Effects)> _parts = [];
+    private readonly List<(Func<DateTime, int> SlotOf, double[] Effects)> _bands = [];
 
     private YearlySeason(TimeGrid grid, Link link, long first, int count)
     {
@@ -105,15 +107,15 @@ internal sealed class YearlySeason
     private static int WeekOf(DateTime date) =>
         Math.Min(LastWeekIndex, (LastDayIndex - DayOf(date)) / DaysPerWeek);
 
-    /// <summary>Returns the mean of the surrounding year, continued in a straight line where that year is incomplete.</summary>
-    private static double[] TrendOf(double[] values, int reach)
+    /// <summary>Returns the centered moving average of a year, extrapolated linearly at both ends.</summary>
+    private static double[] TrendOf(double[] values, int radius)
     {
-        var trend = Filters.MovingMean(values, reach);
-        var last = values.Length - 1 - reach;
-        var span = Math.Min(2 * reach, last - reach);
-        for (var i = 1; i <= reach; i++)
+        var trend = Filters.MovingMean(values, radius);
+        var last = values.Length - 1 - radius;
+        var span = Math.Min(2 * radius, last - radius);
+        for (var i = 1; i <= radius; i++)
         {
-            trend[reach - i] = trend[reach] - (i * (trend[reach + span] - trend[reach]) / span);
+            trend[radius - i] = trend[radius] - (i * (trend[radius + span] - trend[radius]) / span);
             trend[last + i] = trend[last] + (i * (trend[last] - trend[last - span]) / span);
         }
         return trend;
@@ -127,21 +129,21 @@ internal sealed class YearlySeason
         Func<double[], int, double[]> smooth = isIntermittent
             ? Filters.MovingMean
             : Filters.MovingMedian;
-        var swingReach = (int)(SwingReachDays * year / DaysPerYear);
-        var peakReach = (int)Math.Ceiling(PeakReachDays * year / DaysPerYear);
+        var lowRadius = (int)(LowBandRadiusDays * year / DaysPerYear);
+        var midRadius = (int)Math.Ceiling(MidBandRadiusDays * year / DaysPerYear);
 
         var detrended = Filters.Subtract(values, TrendOf(values, (int)(year / 2)));
-        var swings = smooth(detrended, swingReach);
-        var peaks = smooth(detrended, peakReach);
-        AddPart(swings, slotOf, swingReach);
-        AddPart(Filters.Subtract(peaks, swings), slotOf, peakReach);
+        var lowPass = smooth(detrended, lowRadius);
+        var midPass = smooth(detrended, midRadius);
+        FitBand(lowPass, slotOf, lowRadius);
+        FitBand(Filters.Subtract(midPass, lowPass), slotOf, midRadius);
 
         // Rare sales fall on the same date by coincidence.
         if (!isIntermittent)
         {
-            var rest = AddPart(Filters.Subtract(detrended, peaks), slotOf, reach: 0);
+            var residuals = FitBand(Filters.Subtract(detrended, midPass), slotOf, radius: 0);
             if (!isWeekly)
-                AddPart(rest, WeekdayOf, reach: 0);
+                FitBand(residuals, WeekdayOf, radius: 0);
         }
 
         var errors = Filters.Subtract(detrended, Array.ConvertAll(_dates, EffectOn));
@@ -151,9 +153,9 @@ internal sealed class YearlySeason
             terms.Where(double.IsFinite).Sum(term => term * term);
     }
 
-    /// <summary>Estimates the effects of one part, and returns what they leave of it.</summary>
-    /// <param name="reach">The reach of the part's filter, within which its values are not independent.</param>
-    private double[] AddPart(double[] values, Func<DateTime, int> slotOf, int reach)
+    /// <summary>Estimates the seasonal indices of one band, and returns its residuals.</summary>
+    /// <param name="radius">The half-width of the band's filter, whose autocorrelation reduces the effective sample size.</param>
+    private double[] FitBand(double[] values, Func<DateTime, int> slotOf, int radius)
     {
         var slots = Enumerable
             .Range(0, values.Length)
@@ -165,42 +167,47 @@ internal sealed class YearlySeason
         if (repeated.Count == 0)
             return values;
 
-        var noise = repeated.Average(VarianceOf);
-        var total = repeated.Average(years => years.Average(value => value * value));
-        var correlation = total > noise ? 1 - (noise / total) : 0;
-        var independent = repeated.Sum(years => years.Length - 1.0) / ((2 * reach) + 1);
-        if (independent < MinIndependentPairs)
+        var pooledVariance = repeated.Average(VarianceOf);
+        var totalVariance = repeated.Average(years => years.Average(value => value * value));
+        var correlation = totalVariance > pooledVariance ? 1 - (pooledVariance / totalVariance) : 0;
+        var effectivePairs = repeated.Sum(years => years.Length - 1.0) / ((2 * radius) + 1);
+        if (effectivePairs < MinEffectivePairs)
             return values;
 
-        var standardError = (1 - (correlation * correlation)) / Math.Sqrt(independent);
-        var agreement = Math.Max(0, correlation - (StandardErrors * standardError));
+        var standardError = (1 - (correlation * correlation)) / Math.Sqrt(effectivePairs);
+        var reliability = Math.Max(0, correlation - (StandardErrors * standardError));
 
         var effects = new double[Slots];
-        Array.Fill(effects, reach > 0 ? double.NaN : 0);
+        Array.Fill(effects, radius > 0 ? double.NaN : 0);
         foreach (var (slot, years) in slots)
         {
             var effect = OrderStatistics.Median(years);
             var count = years.Length;
             var variance = count > 1 ? VarianceOf(years) : 0;
 
-            // A date on which the years disagree had a one-time event.
-            var signal = count * agreement * total;
-            var weight =
+            // The weight is signal / (signal + noise). A high variance between a date's years indicates a one-time event.
+            var signal = count * reliability * totalVariance;
+            var shrinkage =
                 signal > 0
                     ? signal
                         / (
                             signal
-                            + Math.Max((1 - agreement) * total, variance / DisagreementMargin)
+                            + Math.Max(
+                                (1 - reliability) * totalVariance,
+                                variance / BetweenYearsPenalty
+                            )
                         )
                     : 0;
+
+            // Thresholding as in the non-negative garrote, but with a squared ratio, which biases large indices less.
             if (count > 1 && effect != 0)
             {
-                var doubt =
-                    ((NoiseMargin * noise) + (DisagreementMargin * variance))
+                var varianceRatio =
+                    ((PooledVariancePenalty * pooledVariance) + (BetweenYearsPenalty * variance))
                     / (count * effect * effect);
-                weight = Math.Max(weight, 1 - (doubt * doubt));
+                shrinkage = Math.Max(shrinkage, 1 - (varianceRatio * varianceRatio));
             }
-            effects[slot] = weight * effect;
+            effects[slot] = shrinkage * effect;
         }
 
         // A date that never occurred, such as 29 February, is like the one before it.
@@ -209,7 +216,7 @@ internal sealed class YearlySeason
             if (double.IsNaN(effects[slot]))
                 effects[slot] = slot > 0 ? effects[slot - 1] : 0;
         }
-        _parts.Add((slotOf, effects));
+        _bands.Add((slotOf, effects));
         return Filters.Subtract(values, Array.ConvertAll(_dates, date => effects[slotOf(date)]));
     }
 
@@ -222,7 +229,7 @@ internal sealed class YearlySeason
     private double EffectOn(DateTime date)
     {
         var sum = 0.0;
-        foreach (var (slotOf, effects) in _parts)
+        foreach (var (slotOf, effects) in _bands)
             sum += effects[slotOf(date)];
         return sum;
     }

@@ -2,8 +2,8 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Core.Learners.Versions;
 
-/// <summary>A shared version that keys were learned for. Stored as JSON.</summary>
-internal sealed record Baseline
+/// <summary>A version of the shared model, on whose residuals keys were fitted. Stored as JSON.</summary>
+internal sealed record BaseVersion
 {
     public required int Id { get; init; }
 
@@ -23,12 +23,12 @@ internal sealed record Baseline
     /// <summary>Whether its keys mix an input's old and new unit.</summary>
     public bool MixesUnits { get; set; }
 
-    /// <summary>The baseline that last replaced this one. These links lead to the current one, and skip versions that were rolled back.</summary>
+    /// <summary>The base version that last replaced this one. These links lead to the current one, and skip versions that were rolled back.</summary>
     public int? Next { get; set; }
 
     /// <summary>The difference to <see cref="Next"/>.</summary>
     public VersionShift? Shift { get; set; }
 
-    /// <summary>The shared estimates at the time of the replacement, for a rollback. Only recent baselines keep them.</summary>
+    /// <summary>The shared estimates at the time of the replacement, for a rollback. Only recent base versions keep them.</summary>
     public MixedEffects? Effects { get; set; }
 }
