@@ -93,3 +93,10 @@ def test_a_package_may_link_only_what_it_holds_or_expects(tmp_path, library, nee
 
     assert result.returncode == (1 if missing else 0), result.stderr
     assert not missing or f"{library}: needs {missing}," in result.stderr
+
+
+@pytest.mark.parametrize(("project", "name"), [("Crossgen", "Crossgen"), ("Runtime", "_Core")])
+def test_packaging_accepts_a_package_folder_without_a_trailing_slash(tmp_path, project, name):
+    command = ["dotnet", "msbuild", ROOT / f"build/packaging/{project}.proj", f"-getProperty:{name}"]
+    path = subprocess.check_output([*command, f"-p:NuGetPackageRoot={tmp_path}"], text=True)
+    assert path.startswith(f"{tmp_path}/microsoft.netcore.app.")
