@@ -14,12 +14,15 @@ using OrleansMl.Services.Security;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Recommendations;
 using OrleansMl.Services.Training;
+using Polly.Telemetry;
 
 namespace OrleansMl.Hosting.Applications;
 
 /// <summary>Registers OrleansMl in an application's container, without changing the application's own services.</summary>
 internal static class AppServices
 {
+    private const string PlacementPipeline = "Orleans.Placement";
+
     private static readonly string[] GrainServices =
     [
         "Membership.LinkService",
@@ -95,6 +98,8 @@ internal static class AppServices
                 );
         });
 
+        QuietGrainPlacement(services);
+
         // AppGrainCalls applies the guard to our grains only.
         services.Configure<ClusterTokenOptions>(options =>
             configuration.Fill(ClusterTokenOptions.Section, options)
@@ -120,4 +125,22 @@ internal static class AppServices
         services.AddSingleton<ITrainingAvailability, ClusterTrainingAvailability>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, AppClusterCheck>();
     }
+
+    /// <summary>
+    /// Orleans logs each placement through Polly, and OrleansMl activates many grains. A filter on Polly's category would also hide the
+    /// application's own pipelines.
+    /// </summary>
+    private static void QuietGrainPlacement(IServiceCollection services) =>
+        services.PostConfigure<Polly.Telemetry.TelemetryOptions>(options =>
+        {
+            var own = options.SeverityProvider;
+            options.SeverityProvider = args =>
+                args
+                    is {
+                        Source.PipelineName: PlacementPipeline,
+                        Event.Severity: ResilienceEventSeverity.Information
+                    }
+                    ? ResilienceEventSeverity.Debug
+                    : own?.Invoke(args) ?? args.Event.Severity;
+        });
 }
