@@ -164,3 +164,12 @@ def test_auto_forecasts_each_column_and_counts_days_without_sales(silo, client, 
     appended = client.append_dataset(name, csv(pd.DataFrame({"day": ["2025-06-21"], "Rome": 100, "Lima": 1})))
     assert set(appended.to_pandas().series) == {"Oslo", "Rome", "Lima"}
     assert model.forecast({"series": "Rome"}).index[0] == pd.Timestamp("2025-06-22")
+
+
+def test_a_silo_without_a_time_zone_database_names_tzdata(start_silo, monkeypatch, tmp_path):
+    monkeypatch.setenv("TZDIR", str(tmp_path))
+    silo = start_silo()
+    silo.oml("topic", "create", "sensors")
+    definition = {"online": {"per_key": "k"}, "anomalies": {"value": "y", "time_zone": "Asia/Tokyo"}}
+    status, error = silo.http("PUT", "/api/v1/topics/sensors/learners/zoned", definition)
+    assert (status, "install tzdata" in str(error)) == (400, True), error

@@ -59,6 +59,6 @@ internal static class LearnerSettings
     private static TimeZoneInfo FindZone(string name) =>
         IanaTimeZones.Find(name)
         ?? throw new InvalidInputException(
-            $"anomalies.time_zone: expected an IANA name such as Europe/Berlin, got '{name}'."
+            $"anomalies.time_zone: {IanaTimeZones.DescribeUnknown(name)}"
         );
 }

@@ -67,7 +67,7 @@ public sealed class ScheduleTimes
             || IanaTimeZones.Find(spec.TimeZone) is not { } zone
         )
             problem =
-                $"time_zone: expected an IANA time zone such as Europe/Berlin, got '{(spec.TimeZone.Length > MaxZone ? spec.TimeZone[..MaxZone] : spec.TimeZone)}'.";
+                $"time_zone: {IanaTimeZones.DescribeUnknown(spec.TimeZone[..Math.Min(spec.TimeZone.Length, MaxZone)])}";
         else
         {
             try

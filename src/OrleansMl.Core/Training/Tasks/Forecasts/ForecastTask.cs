@@ -12,6 +12,7 @@ using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks.Forecasts.Calendars;
 using OrleansMl.Core.Training.WarmStart;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Core.Training.Tasks.Forecasts;
 
@@ -98,11 +99,7 @@ internal sealed class ForecastTask : TableTask
         if (output.Step is { } step && StepSetting.Parse(step) is null)
             reading.ReportKey(Path, "step", $"expected {StepSetting.Expected}, got '{step}'.");
         if (output.TimeZone is { } zone && !LocalClock.Exists(zone))
-            reading.ReportKey(
-                Path,
-                "time_zone",
-                $"expected an IANA time zone such as Europe/Berlin, got '{zone}'."
-            );
+            reading.ReportKey(Path, "time_zone", IanaTimeZones.DescribeUnknown(zone));
 
         string[] keys = [.. ForecastMethods.All.Select(ForecastMethods.KeyOf)];
         foreach (var method in output.Methods.Except(keys))
