@@ -212,6 +212,21 @@ def test_a_phone_fails_over_and_renews_its_token(gateway, install, network):
     assert first == renewal
 
 
+@pytest.mark.parametrize("sdk", ["kotlin"])
+def test_the_back_off_of_an_offline_phone_outlives_its_process(gateway, install):
+    gateway.open_round(gateway.model({"w": [0]}))
+    phone = install([example(w=2)])
+
+    phone.fault = offline
+    waits = [phone.restart().take_part()["retryAfter"] for _ in range(10)]
+    assert waits[0] <= 1 and waits[-1] >= 50
+
+    phone.fault = None
+    assert phone.take_part()["accepted"]
+    phone.fault = offline
+    assert phone.take_part()["retryAfter"] <= 1
+
+
 def test_a_phone_that_may_not_train_sends_nothing(install):
     phone = install(ROWS)
 

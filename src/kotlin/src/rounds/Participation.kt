@@ -2,6 +2,7 @@ package orleansml.device.rounds
 
 import kotlin.random.Random
 import kotlin.time.Duration
+import kotlin.time.Duration.Companion.minutes
 import kotlin.time.Duration.Companion.seconds
 import orleansml.device.ClusterException
 import orleansml.device.DeclinedException
@@ -32,7 +33,6 @@ internal class Participation(
     private val options: DeviceOptions,
 ) {
     private val outbox = Outbox(library, connection)
-    private var failures = 0
 
     private var graphs: Graphs? = null
 
@@ -47,7 +47,7 @@ internal class Participation(
                 follower != null -> followAlias(follower, data, longPoll)
                 else -> checkIn(library.name, data, longPoll)
             }
-            failures = 0
+            library.store.remove(FAILURES)
             outcome
         } catch (error: WorkGate.Closed) {
             Outcome(reason = error.message, retryAfter = PAUSE)
@@ -57,9 +57,7 @@ internal class Participation(
             if (error.code != ErrorCodes.NOT_SELECTED && !isUnpublished) throw error
             Outcome(reason = error.message, retryAfter = error.retryAfter ?: PAUSE)
         } catch (error: OfflineException) {
-            // The first retries come soon, because a round may still be waiting for this device.
-            failures++
-            val backoff = minOf(failures.seconds * failures, PAUSE) * Random.nextDouble(MIN_JITTER, 1.0)
+            val backoff = backOff(limit = if (longPoll) PAUSE else MAX_BACKOFF)
             Outcome(reason = error.message, retryAfter = error.retryAfter ?: backoff)
         } finally {
             // A phone should not hold the memory of training between wake-ups.
@@ -69,6 +67,16 @@ internal class Participation(
     /** Drops the cached features, which derive from the app's examples. */
     fun forget() {
         graphs = null
+    }
+
+    /**
+     * The first retries come soon, because a round may still be waiting for this device. The count is stored, because
+     * Android may start a new process for each attempt.
+     */
+    private fun backOff(limit: Duration): Duration {
+        val failures = (library.store.readText(FAILURES)?.toIntOrNull() ?: 0) + 1
+        library.store.write(FAILURES, "$failures")
+        return minOf(failures.seconds * failures, limit) * Random.nextDouble(MIN_JITTER, 1.0)
     }
 
     private suspend fun followAlias(follower: AliasFollower, data: LocalData, longPoll: Boolean): Outcome {
@@ -194,6 +202,8 @@ internal class Participation(
         val MEASURING = listOf("measure_only")
         val PAUSE = 30.seconds
         val SHORT_PAUSE = 1.seconds
+        val MAX_BACKOFF = 30.minutes
+        const val FAILURES = "failures"
         const val MIN_JITTER = 0.5
     }
 }
