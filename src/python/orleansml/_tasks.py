@@ -110,8 +110,10 @@ def _observations(history: "pd.Series[Any] | pd.DataFrame", version: Json) -> li
 
     rows = history.dropna(subset=[target])
     observations = [_observation(time, value) for time, value in rows[target].items()]
-    known = _records(rows.drop(columns=target)) or [None] * len(rows)
-    return [each | given(known=values) for each, values in zip(observations, known, strict=True)]
+    known = rows.drop(columns=target)
+    if known.empty:
+        return observations
+    return [each | {"known": values} for each, values in zip(observations, _records(known), strict=True)]
 
 
 def _observation(time: object, value: object) -> Json:
