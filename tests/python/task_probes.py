@@ -144,9 +144,11 @@ class ModelProbes:
         if self.task == "loss":
             quality["loss"] = quality.rmse**2
 
-        # A forecast's rows lie after its test rows, and a recommender has learned them. ROC AUC comes from a histogram.
-        tolerance = {"forecast": 0.5, "recommendation": 0.2}.get(self.task, 0.01)
-        assert quality[self.metric] == pytest.approx(self.score, rel=tolerance)
+        assert quality[self.metric] == self.expect_live_score(response)
+
+    def expect_live_score(self, _response):
+        # A forecast's rows lie after its test rows. ROC AUC comes from a histogram.
+        return pytest.approx(self.score, rel=0.5 if self.task == "forecast" else 0.01)
 
     def search(self):
         metric = KINDS[self.task].search_metric
@@ -251,7 +253,9 @@ class ModelProbes:
 
     def batch(self):
         name = unique(self.name)
-        rows = self.versions.rows[:3].drop(columns="split", errors="ignore")
+        # With a time, a recommender would get the earlier history, and not today's.
+        unused = ["split", "day"] if self.task == "recommendation" else "split"
+        rows = self.versions.rows[:3].drop(columns=unused, errors="ignore")
         self.client.import_dataset(name, rows, kinds={"image": "image"} if "image" in rows else None)
         job = {"model": f"{self.name}@1", "dataset": name, "prefix": "p_", "output": f"{name}-scored"}
         (self.folder / "job.json").write_text(json.dumps(job))
@@ -272,6 +276,13 @@ class RecommenderProbes(ModelProbes):
     def report(self):
         report = self.client.model_report(f"{self.name}@1", again=True)
         raise Rejected(json.dumps(report.raw))
+
+    def expect_live_score(self, response):
+        lists = [[each["item"] for each in json.loads(row["outputs"]["y"])] for row in response["predictions"]]
+        gains = [
+            1 / np.log2(items.index(y) + 2) for items, y in zip(lists, self.versions.rows.y, strict=True) if y in items
+        ]
+        return pytest.approx(sum(gains) / len(lists))
 
     def feature_views(self):
         self.client.train(self.brief_config() | {"features": ["stored"]}, wait=False)

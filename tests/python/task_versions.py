@@ -69,14 +69,14 @@ def sales(random, _folder):
 
 def purchases(random, _folder):
     """Users keep to their group's items, except in the south at the end. The newest tenth of the rows is the test."""
-    user = random.integers(0, 200, 1600)
+    user = np.concatenate([random.integers(0, 160, 1440), np.arange(160)])
     is_test = np.arange(len(user)) >= 1440
     group = np.where(is_test & (user % 4 == 0), user + 1, user) % 5
     return pd.DataFrame(
         {
             "split": np.where(is_test, "test", "train"),
             "region": np.where(user % 4, "north", "south"),
-            "customer": user,
+            "customer": [f"u{each}" for each in user],
             "day": pd.date_range("2025-01-01", periods=len(user), freq="h"),
             "y": [f"{'abcde'[each]}{random.integers(12)}" for each in group],
         }
@@ -256,14 +256,6 @@ def spoil(task, rows):
     return rows.where(rows.split == "test", wrong, axis=0)
 
 
-def list_histories(rows):
-    """Returns the earlier events of each test row's user, as a recommender's input."""
-    return [
-        {"history": json.dumps([[item, time] for time, item in rows.y[:row][rows.customer == customer].items()])}
-        for row, customer in rows.customer[rows.split == "test"].items()
-    ]
-
-
 def list_instances(task, rows):
     inputs = rows[list(RECIPES[task].inputs)]
     if task == "causal_lm":
@@ -324,8 +316,7 @@ class Trainer:
         else:
             test = rows[rows.split == "test"]
         test = test.reset_index(drop=True)
-        instances = list_histories(rows) if task == "recommendation" else list_instances(task, test)
-        return Versions(self.client, task, name, recipe.metric, config, test, instances)
+        return Versions(self.client, task, name, recipe.metric, config, test, list_instances(task, test))
 
     def _register(self, task, config, rows):
         if task == "imported":

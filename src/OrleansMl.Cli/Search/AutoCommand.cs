@@ -105,7 +105,7 @@ internal static class AutoCommand
         var recommendation = new AutoRecommendation(
             command,
             targets,
-            [forecast.Horizon, .. searchOptions]
+            [forecast.HorizonOption, .. searchOptions]
         );
         var table = TableFlags.AddToImport(command);
         command.Validates(result =>

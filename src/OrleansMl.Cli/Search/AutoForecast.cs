@@ -25,7 +25,7 @@ internal sealed class AutoForecast
         IReadOnlyList<Option> searchOptions
     )
     {
-        Horizon = command.Option<int?>(
+        HorizonOption = command.Option<int?>(
             "--horizon STEPS",
             "Forecast this many steps of the target. Requires --time, which may then name several columns, such as year,month. Several targets are forecast as one series each."
         );
@@ -71,7 +71,7 @@ internal sealed class AutoForecast
         ];
         command.Validates(result =>
         {
-            if (result.GetResult(Horizon) is null)
+            if (result.GetResult(HorizonOption) is null)
             {
                 if (result.GetResult(_series) is not null || result.GetResult(_known) is not null)
                     result.AddError("--series and --known describe a forecast; add --horizon.");
@@ -96,9 +96,9 @@ internal sealed class AutoForecast
         });
     }
 
-    public Option<int?> Horizon { get; }
+    public Option<int?> HorizonOption { get; }
 
-    public bool IsRequested(CliSession session) => session.Get(Horizon) is not null;
+    public bool IsRequested(CliSession session) => session.Get(HorizonOption) is not null;
 
     /// <summary>Adds a forecast's targets to the columns that the import unpivots, if there are several.</summary>
     public TableOptions? Reshape(CliSession session, TableOptions? table) =>
@@ -112,7 +112,7 @@ internal sealed class AutoForecast
     /// <summary>Returns the forecast that the options describe, or null if they ask for a search.</summary>
     public ForecastTemplate? Read(CliSession session, DatasetManifest dataset, string? time)
     {
-        if (session.Get(Horizon) is not { } horizon)
+        if (session.Get(HorizonOption) is not { } horizon)
             return null;
 
         var targets = session.Get(_targets)!;

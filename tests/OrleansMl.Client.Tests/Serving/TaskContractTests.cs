@@ -200,6 +200,7 @@ public sealed class TaskContractTests
         public string? Query => (string?)values["query"];
         public string? Passage => (string?)values["passage"];
         public string? Store => (string?)values["store"];
+        public string? Customer => (string?)values["customer"];
         public DateTime? Day => (DateTime?)values["day"];
         public byte[]? Image => ReadFile(values["image"]);
         public TLabel? Y { get; init; }

@@ -14,6 +14,9 @@ internal sealed class WeightFit
     private const int MaxHalvings = 20;
     private const double MinGain = 1e-3;
 
+    /// <summary>Keeps the sum of the popularity's weights from falling below 0, where every new item would lead the lists.</summary>
+    private const double RarityPenalty = 1e4;
+
     /// <summary>The center of the L2 penalty. A term keeps this weight if the validation events say nothing about it.</summary>
     private static readonly double[] Prior = [0, 0.5, 0.1, 1, 0.5, 0, 0.5, 0.5];
 
@@ -119,6 +122,15 @@ internal sealed class WeightFit
         var hessian = new double[Count, Count];
         for (var i = 0; i < Count; i++)
             hessian[i, i] = 1;
+
+        var rarityReward = Math.Min(0, weights.Take(ItemCounts.Scales).Sum());
+        loss += RarityPenalty * rarityReward * rarityReward / 2;
+        for (var i = 0; i < ItemCounts.Scales && rarityReward < 0; i++)
+        {
+            gradient[i] += RarityPenalty * rarityReward;
+            for (var j = 0; j <= i; j++)
+                hessian[i, j] += RarityPenalty;
+        }
 
         foreach (var (terms, offsets, wanted) in _queries)
         {

@@ -54,7 +54,7 @@ internal sealed class CallerSignatures
                 inputs.Add(Extra(key, "BYTES", inputs));
         }
         var featureTime = lookups.Count > 0 ? requirement.Time : null;
-        WithKeys = signature with { Inputs = [.. inputs], FeatureTime = featureTime };
+        WithKeys = signature with { Inputs = OptionalLast(inputs), FeatureTime = featureTime };
 
         foreach (
             var time in lookups
@@ -65,7 +65,7 @@ internal sealed class CallerSignatures
             if (!inputs.Exists(input => ColumnOf(input) == time))
                 inputs.Add(Extra(time, "INT64", inputs) with { Kind = ColumnKind.Date });
         }
-        WithTime = signature with { Inputs = inputs, FeatureTime = featureTime };
+        WithTime = signature with { Inputs = OptionalLast(inputs), FeatureTime = featureTime };
 
         Accepted =
         [
@@ -94,6 +94,10 @@ internal sealed class CallerSignatures
 
     /// <summary>Returns the column that an input was trained on.</summary>
     public static string ColumnOf(TensorSignature input) => input.Column ?? input.Name;
+
+    // Rows are read into the inputs before the first optional one.
+    private static TensorSignature[] OptionalLast(List<TensorSignature> inputs) =>
+        [.. inputs.OrderBy(input => input.Optional)];
 
     // A category holds every key exactly; a floating-point number may lose digits.
     private static bool HoldsKey(TensorSignature input, string key) =>

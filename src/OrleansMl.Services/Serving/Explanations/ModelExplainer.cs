@@ -248,7 +248,7 @@ public sealed class ModelExplainer(
             return (
                     ModelOutputs.FindProbabilities(signature)
                     ?? numbers.Find(o => o.Datatype.StartsWith("FP", StringComparison.Ordinal))
-                    ?? numbers.FirstOrDefault()
+                    ?? numbers.Find(o => !o.Auxiliary)
                 )?.Name
                 ?? throw new InvalidInputException(
                     $"model {version}: the model has no numeric output to explain."
