@@ -38,14 +38,18 @@ internal sealed class NoRegressionJudge(
             if (before is not null && before.Id.Name == after?.Id.Name)
                 warnings.AddRange(DatasetChanges.FindMissingCategories(served, before, after));
 
-            // A comparison with a row note has already left out the rows that a version has seen.
+            // A comparison with a row note has already left out the rows that a version has seen, unless a new import hides which they are.
             var mayBeBiased =
                 before is null
                 || after is null
                 || comparison.Slices is [{ Rows: 0 }, ..]
                 || !DatasetChanges.KeepsSplits(before, after)
                 || check.RecognizesTestRows();
-            if (mayBeBiased && comparison.RowNote is null)
+            var wasImportedAgain =
+                after is not null
+                && before?.Id.Name == after.Id.Name
+                && UnseenRows.MayRepeatLearnedRows(served, after);
+            if ((mayBeBiased && comparison.RowNote is null) || wasImportedAgain)
             {
                 check = check with { UsesOwnScores = true };
                 reason +=

@@ -68,14 +68,16 @@ internal static class RecommenderApp
                 );
 
             var random = new Random(2);
-            while (await Console.In.ReadLineAsync(none) is { } line)
+            while ((await Console.In.ReadLineAsync(none))?.Split(' ') is [var count, var callers])
             {
-                string[] callers =
+                string[] asked =
                 [
-                    .. Enumerable.Range(0, Parse(line)).Select(_ => $"u{random.Next(users)}"),
+                    .. Enumerable.Range(0, Parse(count)).Select(_ => $"u{random.Next(users)}"),
                 ];
                 Console.WriteLine(
-                    JsonSerializer.Serialize(await MeasureAsync(recommender, callers, database))
+                    JsonSerializer.Serialize(
+                        await MeasureAsync(recommender, asked, Parse(callers), database)
+                    )
                 );
             }
         }
@@ -106,16 +108,32 @@ internal static class RecommenderApp
         return builder.Build();
     }
 
-    /// <summary>Calls one at a time, so that no two calls share their query for the topic's newest events.</summary>
+    /// <param name="callers">The number of concurrent calls, which share their queries for the topic's newest events.</param>
     private static async Task<TypedCost> MeasureAsync(
         IRecommender<string, string> recommender,
         string[] users,
+        int callers,
         BenchDatabase database
     )
     {
         var compiled = JitInfo.GetCompilationTime();
         var server = database.ServerProcessorTime;
         var own = Environment.CpuUsage.TotalTime;
+        await Task.WhenAll(
+            users
+                .Chunk((users.Length + callers - 1) / callers)
+                .Select(share => Task.Run(() => CallAsync(recommender, share)))
+        );
+
+        return new(
+            (Environment.CpuUsage.TotalTime - own).TotalMicroseconds / users.Length,
+            (database.ServerProcessorTime - server).TotalMicroseconds / users.Length,
+            (JitInfo.GetCompilationTime() - compiled).TotalMicroseconds / users.Length
+        );
+    }
+
+    private static async Task CallAsync(IRecommender<string, string> recommender, string[] users)
+    {
         foreach (var user in users)
         {
             var list = await recommender.RecommendAsync(
@@ -127,12 +145,6 @@ internal static class RecommenderApp
                     $"{user} got {list.Items.Count} items from {list.Events} events."
                 );
         }
-
-        return new(
-            (Environment.CpuUsage.TotalTime - own).TotalMicroseconds / users.Length,
-            (database.ServerProcessorTime - server).TotalMicroseconds / users.Length,
-            (JitInfo.GetCompilationTime() - compiled).TotalMicroseconds / users.Length
-        );
     }
 
     private static IEnumerable<Click> Generate(int items, int users)
