@@ -13,6 +13,7 @@ using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Hosting.Applications;
 using OrleansMl.Services.Serving.Prediction;
+using OrleansMl.Services.Serving.Recommendations;
 
 namespace OrleansMl.Silo.Tests.Serving.EntryPoints;
 
@@ -75,6 +76,7 @@ internal sealed class EntryPointCalls(EntryPointSilo silo, string model, Cancell
         var calls = new InProcessCalls(
             Grains,
             new(silo.Get<InClusterPredictions>),
+            new(silo.Get<RecommendationService>),
             new(silo.Get<ISiloStatusOracle>)
         );
         return Of(await calls.InferAsync(model, Request, InferenceCallOptions.Default, token));
