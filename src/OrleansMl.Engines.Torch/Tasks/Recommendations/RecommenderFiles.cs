@@ -18,12 +18,12 @@ internal static class RecommenderFiles
 {
     private const string PopularityName = "popularity";
 
-    /// <param name="queries">The histories on which the export is checked.</param>
+    /// <param name="histories">The histories on which the export is checked.</param>
     public static void Write(
         ModelFiles files,
         ModelPlan plan,
         Recommender recommender,
-        IEnumerable<Query> queries
+        IEnumerable<(string Item, double Time)[]> histories
     )
     {
         var counts = recommender.Terms.Counts;
@@ -38,7 +38,7 @@ internal static class RecommenderFiles
         };
         files.Write(
             [trained],
-            CreateGolden((RecommendationPlan)plan.Heads[0].Task!, recommender, queries)
+            CreateGolden((RecommendationPlan)plan.Heads[0].Task!, recommender, histories)
         );
     }
 
@@ -68,18 +68,23 @@ internal static class RecommenderFiles
     private static GoldenSample CreateGolden(
         RecommendationPlan plan,
         Recommender recommender,
-        IEnumerable<Query> queries
+        IEnumerable<(string Item, double Time)[]> histories
     )
     {
         var ids = recommender.Terms.Counts.Items;
-        List<string> histories = [];
+        List<string> texts = [];
         List<float> scores = [];
-        foreach (var history in queries.Select(ListHistory).Append([]))
+        foreach (var events in histories.Append([]))
         {
-            histories.Add(
+            texts.Add(
                 JsonSerializer.Serialize(
-                    history.Select(each => new object[] { ids[each.Item], each.Time })
+                    events.Select(each => new object[] { each.Item, each.Time })
                 )
+            );
+            var history = Array.ConvertAll(
+                events,
+                each =>
+                    (Item: Array.BinarySearch(ids, each.Item, StringComparer.Ordinal), each.Time)
             );
             recommender.Terms.SetHistory(
                 Histories.Summarize(history.AsSpan(), Comparer<int>.Default)
@@ -92,8 +97,8 @@ internal static class RecommenderFiles
         {
             Name = RecommendationPlan.HistoryInput,
             Datatype = "BYTES",
-            Shape = [histories.Count, 1],
-            Data = TensorValues.OfTexts(histories),
+            Shape = [texts.Count, 1],
+            Data = TensorValues.OfTexts(texts),
         };
         var seen = input with { Name = RecommendationPlan.SeenInput };
         var output = new InferenceTensor
@@ -104,21 +109,5 @@ internal static class RecommenderFiles
             Data = MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(scores)).ToArray(),
         };
         return new(plan.Interest is null ? [input] : [input, seen], [output]);
-
-        (int Item, double Time)[] ListHistory(Query query) =>
-            [
-                .. query
-                    .ListHistory()
-                    .Select(each =>
-                        (
-                            Array.BinarySearch(
-                                ids,
-                                query.Events.Items[each.Item],
-                                StringComparer.Ordinal
-                            ),
-                            each.Time
-                        )
-                    ),
-            ];
     }
 }

@@ -7,6 +7,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Tasks.Recommendations;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Updates.Safetensors;
 
@@ -41,8 +42,9 @@ internal sealed class RecommenderTrainer(
     private readonly DatasetManifest _dataset = context.Job.Dataset;
     private readonly List<string> _notes = [];
     private Recommender _served = null!;
-    private RecommenderScores _scores = null!;
-    private List<Query> _queries = [];
+    private IReadOnlyList<Evaluation> _evaluations = [];
+    private JudgedPredictions _judged = null!;
+    private List<(string Item, double Time)[]> _goldenHistories = [];
     private int _step;
 
     public TrainingProgress Progress =>
@@ -71,8 +73,7 @@ internal sealed class RecommenderTrainer(
 
     public IReadOnlyList<Evaluation> Evaluate()
     {
-        var evaluations = _scores.ToEvaluations();
-        var points = evaluations.Select(evaluation => new MetricPoint
+        var points = _evaluations.Select(evaluation => new MetricPoint
         {
             Step = _step,
             Epoch = 1,
@@ -81,13 +82,14 @@ internal sealed class RecommenderTrainer(
             Values = evaluation.Metrics,
         });
         context.Observer.OnProgress(Progress, [.. points]);
-        return evaluations;
+        return _evaluations;
     }
 
     public void Write(ModelFiles files)
     {
-        RecommenderFiles.Write(files, Model, _served, _queries.Take(GoldenQueries));
-        var (arrays, metadata) = _scores.ToPredictions().ToArrays([]);
+        ReleaseTables();
+        RecommenderFiles.Write(files, Model, _served, _goldenHistories);
+        var (arrays, metadata) = _judged.ToArrays([]);
         new SafetensorsFile(arrays, metadata).Write(files.JudgedPath);
     }
 
@@ -98,17 +100,12 @@ internal sealed class RecommenderTrainer(
         var events = new InteractionReader(context, reader, _head, Beat).ReadAll();
         var timeline = new Timeline(events);
         timeline.Split();
-        var isOrdered = timeline.HalfLife > 0;
         var counter = new ItemCounter(events, timeline.HalfLife, Beat);
         Advance();
 
-        var weights = new WeightFit(
-            counter.Count(Stage.Training, Math.Min(timeline.ValidationFrom, timeline.Now))
-        );
-        Query.Sample(events, Stage.Validation, FitQueries, needsHistory: true).ForEach(weights.Add);
         var fit = new RecommenderFit
         {
-            Weights = weights.Solve(Beat),
+            Weights = FitWeights(events, counter, timeline),
             Repeats = _plan.Repeats ?? timeline.RepeatRate >= MinRepeatRate,
             HalfLife = timeline.HalfLife,
             Now = timeline.Now,
@@ -118,6 +115,42 @@ internal sealed class RecommenderTrainer(
         };
         Advance();
 
+        JudgeTraining(events, counter, timeline, fit);
+        Advance();
+        Serve(counter.Count(Stage.Test, timeline.Now), fit);
+
+        _notes.Add(
+            _evaluations.Count == 0
+                ? "The events are too few to hold any out, so the model has no scores."
+            : timeline.HalfLife > 0
+                ? $"The run ignores the dataset's splits, and tests on the newest tenth of the events, from {Format(timeline.TestFrom)} on. The served model has learned those too."
+            : "The events have no order in time, so the run holds out a tenth of the users, and predicts a part of each one's items from the others. The served model has learned them too. If the rows have a timestamp, name its column under 'time'."
+        );
+        if (_plan.Repeats is null)
+            _notes.Add(
+                $"{100 * timeline.RepeatRate:0.#}% of the events are repeats, so lists {(fit.Repeats ? "allow repeats" : "leave out the user's own items")}. To change that, set 'repeats'."
+            );
+        DescribeRows(events, timeline);
+    }
+
+    // This and the next are methods of their own, so that their counts are garbage before the next are made.
+    private double[] FitWeights(Interactions events, ItemCounter counter, Timeline timeline)
+    {
+        var weights = new WeightFit(
+            counter.Count(Stage.Training, Math.Min(timeline.ValidationFrom, timeline.Now))
+        );
+        Query.Sample(events, Stage.Validation, FitQueries, needsHistory: true).ForEach(weights.Add);
+        return weights.Solve(Beat);
+    }
+
+    private void JudgeTraining(
+        Interactions events,
+        ItemCounter counter,
+        Timeline timeline,
+        RecommenderFit fit
+    )
+    {
+        var isOrdered = timeline.HalfLife > 0;
         var judged = new Recommender(
             counter.Count(Stage.Validation, Math.Min(timeline.TestFrom, timeline.Now)),
             fit.Weights
@@ -131,20 +164,6 @@ internal sealed class RecommenderTrainer(
             fit,
             Query.Sample(events, Stage.Test, TestQueries, needsHistory: !isOrdered)
         );
-        Serve(counter.Count(Stage.Test, timeline.Now), fit);
-
-        _notes.Add(
-            _queries.Count == 0
-                ? "The events are too few to hold any out, so the model has no scores."
-            : isOrdered
-                ? $"The run ignores the dataset's splits, and tests on the newest tenth of the events, from {Format(timeline.TestFrom)} on. The served model has learned those too."
-            : "The events have no order in time, so the run holds out a tenth of the users, and predicts a part of each one's items from the others. The served model has learned them too. If the rows have a timestamp, name its column under 'time'."
-        );
-        if (_plan.Repeats is null)
-            _notes.Add(
-                $"{100 * timeline.RepeatRate:0.#}% of the events are repeats, so lists {(fit.Repeats ? "allow repeats" : "leave out the user's own items")}. To change that, set 'repeats'."
-            );
-        DescribeRows(events, timeline);
     }
 
     /// <summary>Returns false if the run must count all events.</summary>
@@ -166,6 +185,8 @@ internal sealed class RecommenderTrainer(
             return Recount(obstacle);
 
         var counts = RecommenderFiles.Read((WarmStartInput)context.Job.Start!, earlier.Now);
+        var earlierItems = counts.Items.Length;
+        ReleaseTables();
         var events = new InteractionReader(context, reader, _head, Beat).ReadSince(
             since,
             counts.Items
@@ -181,31 +202,31 @@ internal sealed class RecommenderTrainer(
             Rows = _dataset.Rows,
         };
         var counter = new ItemCounter(events, fit.HalfLife, Beat);
+        counts = counts.Reindex(events.Items);
         Advance();
+        counts = counter.Add(counts, Stage.Training, Math.Min(timeline.TestFrom, fit.Now));
+        Advance();
+        JudgeUpdate(events, counts, fit);
+        Advance();
+        Serve(counter.Add(counts, Stage.Test, fit.Now), fit);
 
-        var judged = new Recommender(
-            counter.Add(
-                counts.Reindex(events.Items),
-                Stage.Training,
-                Math.Min(timeline.TestFrom, fit.Now)
-            ),
-            fit.Weights
+        var newItems = _served.Terms.Counts.Items.Length - earlierItems;
+        _notes.Add(
+            $"The update counted {Plurals.Count(added, "new row")}, with {Plurals.Count(newItems, "new item")}. The scores describe the counts without the newer half of them."
         );
-        Advance();
+        DescribeRows(events, timeline);
+        return true;
+    }
+
+    private void JudgeUpdate(Interactions events, ItemCounts counts, RecommenderFit fit)
+    {
+        var judged = new Recommender(counts, fit.Weights);
         Judge(
             judged,
             judged.Anonymous,
             fit,
             Query.Sample(events, Stage.Test, TestQueriesOfUpdate, needsHistory: false)
         );
-        Serve(counter.Add(judged.Terms.Counts, Stage.Test, fit.Now), fit);
-
-        var newItems = _served.Terms.Counts.Items.Length - counts.Items.Length;
-        _notes.Add(
-            $"The update counted {Plurals.Count(added, "new row")}, with {Plurals.Count(newItems, "new item")}. The scores describe the counts without the newer half of them."
-        );
-        DescribeRows(events, timeline);
-        return true;
     }
 
     private bool Recount(string reason)
@@ -221,14 +242,25 @@ internal sealed class RecommenderTrainer(
         List<Query> queries
     )
     {
-        _queries = queries;
-        _scores = new(_head, judged, baseline, fit.Repeats);
+        var scores = new RecommenderScores(_head, judged, baseline, fit.Repeats);
         foreach (var query in queries)
         {
             context.Observer.Stop.ThrowIfCancellationRequested();
-            _scores.Add(query);
+            scores.Add(query);
         }
-        Advance();
+        _evaluations = scores.ToEvaluations();
+        _judged = scores.ToPredictions();
+        _goldenHistories =
+        [
+            .. queries
+                .Take(GoldenQueries)
+                .Select(query =>
+                    query
+                        .ListHistory()
+                        .Select(each => (query.Events.Items[each.Item], each.Time))
+                        .ToArray()
+                ),
+        ];
     }
 
     private void Serve(ItemCounts counts, RecommenderFit fit)
@@ -265,9 +297,12 @@ internal sealed class RecommenderTrainer(
 
     private void Advance()
     {
+        ReleaseTables();
         _step++;
         context.Observer.OnProgress(Progress, []);
     }
+
+    private void ReleaseTables() => FreedMemory.Release(_dataset.Rows * Interaction.Bytes);
 
     private void Beat()
     {
