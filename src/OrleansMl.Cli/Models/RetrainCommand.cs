@@ -12,11 +12,11 @@ internal static class RetrainCommand
     {
         var command = new Command(
             "retrain",
-            "Update a model from its reported outcomes: continuously, or one cycle now."
+            "Update a model from its reported outcomes, or a recommender from its topic: continuously, or one cycle now."
         );
         var model = command.Argument<string>(
             "MODEL",
-            "The name of a trained classifier or regression."
+            "The name of a trained classifier, regression or recommender."
         );
         var continuous = command.Option<bool>(
             "--continuous",
@@ -32,7 +32,7 @@ internal static class RetrainCommand
         );
         var accept = command.Option<bool>(
             "--accept",
-            "Learn the rows of the last incident that were held back, because their change is real."
+            "Learn the rows of the last incident that were held back, because their change is real. For a recommender, resume the updates after a rollback."
         );
         var follow = command.Option<bool>(
             "--follow",
@@ -82,7 +82,7 @@ internal static class RetrainCommand
             session.Result(current, $"{name}: {current.Summary}");
             if (session.Get(continuous))
                 session.Note(
-                    $"Predictions with outcomes become rows of the dataset '{current.Dataset}'. 'oml flow print {current.Flow}' prints the flow."
+                    $"{(current.Topic is { } topic ? $"The events of the topic '{topic}'" : "Predictions with outcomes")} become rows of the dataset '{current.Dataset}'. 'oml flow print {current.Flow}' prints the flow."
                 );
             return hasFailed ? ExitCodes.Failed : ExitCodes.Done;
         });

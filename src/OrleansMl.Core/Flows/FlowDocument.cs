@@ -1,7 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Serving.Schedules;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Flows;
 
@@ -11,6 +13,14 @@ public sealed record FlowDocument
     /// <summary>The schedule for automatic runs.</summary>
     [Key("The schedule on which the flow runs.", Unset = "no schedule")]
     public FlowTimetable? Schedule { get; init; }
+
+    /// <summary>The model whose new events a scheduled run needs.</summary>
+    [Key(
+        "Skip a scheduled run, without a record, unless this model's continuous training has something to learn from its topic.",
+        Unset = "none"
+    )]
+    [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
+    public string? IfNewEvents { get; init; }
 
     /// <summary>Other events that trigger a run.</summary>
     [Key("Triggers that start the flow, in addition to its schedule.", Unset = "none")]
@@ -42,6 +52,14 @@ public sealed record FlowDocument
     [Key("The steps by name. Names consist of letters, digits and _.")]
     [Count(1, FlowPlan.MaxSteps, Keys = "step names")]
     public required IReadOnlyDictionary<string, StepDocument> Steps { get; init; }
+
+    /// <summary>Lists the resources that decide when the flow runs.</summary>
+    public IEnumerable<ResourceUse> GetTriggerUses() =>
+        Triggers
+            .SelectMany(trigger => trigger.GetUses())
+            .Concat(
+                IfNewEvents is { } model ? [ResourceUse.Change(ResourceKind.Model, model)] : []
+            );
 
     /// <summary>Parses a flow, or returns false with all errors.</summary>
     public static bool TryParse(

@@ -71,6 +71,25 @@ public static class CycleConfigs
             : Write(root, champion, rows);
     }
 
+    /// <summary>Returns the champion's own configuration for a later version of its dataset.</summary>
+    /// <param name="start">The version to which the new rows are added; null to train from scratch.</param>
+    public static string OfEvents(TopicTask champion, DatasetVersionId rows, ModelVersionId? start)
+    {
+        var root = Keep(
+            Read(champion.Config.Source),
+            key => key is not ("name" or "promotion" or "start_from" or "rows")
+        );
+        (string, DocumentNode)[] update = [("start_from", Text($"{start}")), ("rows", Word("new"))];
+        return Write(
+            root,
+            [
+                ("model", Text(champion.Version.Id.Name)),
+                ("dataset", Text($"{rows}")),
+                .. start is null ? [] : update,
+            ]
+        );
+    }
+
     private static string Write(
         MappingNode root,
         RetrainedTask champion,
@@ -101,14 +120,20 @@ public static class CycleConfigs
             entries.Add((Inputs, DocumentWriter.Put(chosen, "except", except)));
         }
 
-        return DocumentWriter.Write(
+        return Write(root, entries);
+    }
+
+    private static string Write(
+        MappingNode root,
+        IEnumerable<(string Key, DocumentNode Value)> entries
+    ) =>
+        DocumentWriter.Write(
             entries.Aggregate(
                 root,
                 (document, entry) =>
                     (MappingNode)DocumentWriter.Put(document, entry.Key, entry.Value)
             )
         );
-    }
 
     private static MappingNode Keep(MappingNode root, Func<string, bool> keeps) =>
         root with

@@ -1,3 +1,5 @@
+using OrleansMl.Contracts.Flows;
+
 namespace OrleansMl.Core.Retraining;
 
 /// <summary>The flow that runs a model's cycles of continuous training.</summary>
@@ -6,9 +8,11 @@ public static class RetrainingFlow
     public const string Collect = "collect-outcomes";
     public const string Review = "review-champion";
     public const string Update = "update-model";
+    public const string LearnEvents = "learn-events";
     public const string Prune = "prune-versions";
 
-    public static IReadOnlyList<string> StepTypes { get; } = [Collect, Review, Update, Prune];
+    public static IReadOnlyList<string> StepTypes { get; } =
+    [Collect, Review, Update, LearnEvents, Prune];
 
     public static string Write(string model) =>
         $$"""
@@ -39,4 +43,33 @@ public static class RetrainingFlow
                 with: { model: "{{model}}", keep: {{PruneDocument.DefaultKeep}} }
 
             """;
+
+    /// <summary>Returns the flow of a <see cref="TopicTask"/>.</summary>
+    public static string WriteForTopic(string model) =>
+        $$"""
+            schedule: { cron: "*/2 * * * *", misfire: fire_once }
+            if_new_events: "{{model}}"
+            steps:
+              update:
+                do: {{LearnEvents}}
+                with: { model: "{{model}}" }
+              promote:
+                do: promote
+                if: update.trained
+                with: { model: "${update.version}", if: no_regression, forward_only: true }
+              prune:
+                do: {{Prune}}
+                after: [promote]
+                when: ended
+                with: { model: "{{model}}", keep: {{PruneDocument.DefaultKeep}} }
+
+            """;
+
+    /// <summary>Checks whether a flow has a step of a type.</summary>
+    public static bool HasStep(FlowSnapshot? flow, string type) =>
+        flow?.Document.Contains(type, StringComparison.Ordinal) is true;
+
+    /// <summary>Checks whether a model with this flow learns from its topic. It needs no policy, so pausing the flow turns that off.</summary>
+    public static bool LearnsEvents(FlowSnapshot? flow) =>
+        flow is { IsPaused: false } && HasStep(flow, LearnEvents);
 }

@@ -59,4 +59,25 @@ public static class RetrainingPolicyChecks
         if (!task.IsClassifier && new GroundTruth(outcome, null).AsNumber() is null)
             yield return $"defaultOutcome: expected a number, because '{model}' is a regression, got '{outcome}'.";
     }
+
+    /// <summary>Returns the settings that were given, because all of them concern outcomes.</summary>
+    public static IEnumerable<string> Problems(RetrainingPolicy policy, TopicTask task)
+    {
+        (string Name, bool IsSet)[] settings =
+        [
+            ("key", policy.Key is not null),
+            ("keep", policy.Keep.Count > 0),
+            ("waitSeconds", policy.WaitSeconds is not null),
+            ("defaultOutcome", policy.DefaultOutcome is not null),
+            ("minOutcomes", policy.MinOutcomes is not null),
+            ("durable", policy.Durable),
+            ("interval", policy.Interval is not null),
+            ("calibrate", policy.Calibrate),
+        ];
+        return settings
+            .Where(setting => setting.IsSet)
+            .Select(setting =>
+                $"{setting.Name}: this setting does not apply, because '{task.Version.Id.Name}' learns from the topic '{task.Topic}' instead of outcomes; remove it."
+            );
+    }
 }

@@ -72,6 +72,9 @@ public sealed record RetrainingState
     /// <summary>The flow's runs that have not been deleted, oldest first.</summary>
     public IReadOnlyList<string> Runs { get; init; } = [];
 
+    /// <summary>The failed trainings on a topic's events that have not been deleted, oldest first.</summary>
+    public IReadOnlyList<string> FailedRuns { get; init; } = [];
+
     /// <summary>Returns how many new outcomes start a cycle.</summary>
     public int CountNeeded(RetrainingPolicy policy) =>
         policy.MinOutcomes ?? (int)Math.Clamp(Rows / RowsPerOutcome, FewestOutcomes, MostOutcomes);

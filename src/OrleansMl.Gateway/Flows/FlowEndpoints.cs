@@ -154,7 +154,7 @@ internal static class FlowEndpoints
     {
         // Callers must not learn whether a resource exists that they cannot read.
         var sources = plan
-            .Document.Triggers.SelectMany(trigger => trigger.GetUses())
+            .Document.GetTriggerUses()
             .Where(use =>
                 ResourceName.IsValid(use.Name)
                 && Caller.May(context, Permission.Read, use.Kind, use.Name)

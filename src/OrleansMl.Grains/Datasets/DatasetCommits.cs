@@ -123,7 +123,9 @@ internal sealed class DatasetCommits(string name, DatasetOptions options, TimePr
         };
 
         bool KeepsVersion(DatasetShard shard, RowRun run) =>
-            commit.Revision is not null && shard.SinceVersion > 0 && run.SinceVersion > 0;
+            commit is { Revision: not null } or { Events: not null, Rewrites: > 0 }
+            && shard.SinceVersion > 0
+            && run.SinceVersion > 0;
     }
 
     public DatasetState Complete(

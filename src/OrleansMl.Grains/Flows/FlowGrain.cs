@@ -17,6 +17,7 @@ using OrleansMl.Services.Code;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Retraining;
 
 namespace OrleansMl.Grains.Flows;
 
@@ -333,6 +334,14 @@ internal sealed partial class FlowGrain(
             }
         );
     }
+
+    protected override async Task<bool> IsScheduledRunNeededAsync(
+        CancellationToken cancellationToken
+    ) =>
+        Plan.Document.IfNewEvents is not { } model
+        || await ServiceProvider
+            .GetRequiredService<TopicCycles>()
+            .IsDueAsync(model, cancellationToken);
 
     protected override async Task SubmitAsync(
         ScheduleFiring firing,

@@ -32,6 +32,10 @@ internal abstract partial class FlowGrainBase
         CancellationToken cancellationToken
     ) => Task.FromResult<(ScheduleFiring, FlowState)?>(null);
 
+    /// <summary>Returns false if a schedule time should pass without a job.</summary>
+    protected virtual Task<bool> IsScheduledRunNeededAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(true);
+
     /// <summary>Starts everything that is due and schedules the next wake-up.</summary>
     private async Task AdvanceAsync(CancellationToken cancellationToken)
     {
@@ -144,7 +148,7 @@ internal abstract partial class FlowGrainBase
                 : State.Firings;
             var next = State with { Cursor = due.Cursor, Firings = history };
 
-            if (due.Fire is { } time)
+            if (due.Fire is { } time && await IsScheduledRunNeededAsync(cancellationToken))
                 await ProcessFiringAsync(
                     new ScheduleFiring
                     {

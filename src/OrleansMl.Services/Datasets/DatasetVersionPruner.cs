@@ -16,7 +16,8 @@ internal static class DatasetVersionPruner
     /// <param name="there">The dataset's versions and their holds.</param>
     /// <param name="kept">The number of recent versions to keep.</param>
     /// <param name="source">Restricts deletion to versions from this source; null for all.</param>
-    public static async Task DeleteAsync(
+    /// <returns>The deleted versions.</returns>
+    public static async Task<IReadOnlyList<int>> DeleteAsync(
         IDatasetGrain dataset,
         DatasetSnapshot there,
         int kept,
@@ -29,6 +30,7 @@ internal static class DatasetVersionPruner
             .Versions.SkipLast(kept)
             .Where(version => !held.Contains(version))
             .TakeLast(DeletionsAtOnce);
+        List<int> deleted = [];
         foreach (var version in old)
         {
             if (
@@ -40,11 +42,13 @@ internal static class DatasetVersionPruner
             {
                 RequestContext.Set(PruningHeader, true);
                 await dataset.DeleteAsync(version, cancellationToken);
+                deleted.Add(version);
             }
             catch (Exception error) when (error is ConflictException or NotFoundException)
             {
                 // The version gained a hold, or another silo deleted it first.
             }
         }
+        return deleted;
     }
 }

@@ -1,11 +1,13 @@
 using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Features.Topics;
 using OrleansMl.Services.Lineage;
@@ -22,7 +24,9 @@ public sealed class TopicTables(
     IEventLog events,
     IDatasetShardWriter writer,
     IDatasetReader reader,
-    ILocalArtifacts artifacts
+    ILocalArtifacts artifacts,
+    LineageStubs lineages,
+    IClusterUpgrade? upgrade = null
 )
 {
     // Events per read and per file.
@@ -60,10 +64,7 @@ public sealed class TopicTables(
                 throw new InvalidInputException(
                     $"Dataset {name} already stores the events of topic '{other.Topic}'. Specify a different dataset for topic '{topic}'."
                 );
-            var from =
-                latest?.Events is { } had && TopicPosition.TryParse(had.Next, out var next)
-                    ? next
-                    : await events.ResolveAsync(topic, "earliest", cancellationToken);
+            var from = await FindPositionAsync(latest, topic, cancellationToken);
             if (latest is not null && from.Next.Zip(end.Next).All(p => p.First >= p.Second))
                 return latest;
             try
@@ -81,6 +82,36 @@ public sealed class TopicTables(
 
     /// <summary>Returns the source of the dataset versions that append a topic's events.</summary>
     internal static string SourceOf(string topic) => $"events of topic {topic}";
+
+    /// <summary>Checks whether the topic has an event that a dataset version lacks.</summary>
+    internal async Task<bool> HasNewEventsAsync(
+        DatasetManifest table,
+        string topic,
+        CancellationToken cancellationToken
+    )
+    {
+        var next = await FindPositionAsync(table, topic, cancellationToken);
+        while (
+            await events.ReadAsync(topic, next, Page, cancellationToken)
+                is ({ Count: > 0 } read, var after)
+        )
+        {
+            if (read.Any(EventKeys.IsData))
+                return true;
+
+            next = after;
+        }
+        return false;
+    }
+
+    private async Task<TopicPosition> FindPositionAsync(
+        DatasetManifest? table,
+        string topic,
+        CancellationToken cancellationToken
+    ) =>
+        table?.Events is { } had && TopicPosition.TryParse(had.Next, out var next)
+            ? next
+            : await events.ResolveAsync(topic, "earliest", cancellationToken);
 
     /// <summary>Appends the next events. Returns false if there are none left.</summary>
     private async Task<bool> AddAsync(
@@ -148,6 +179,12 @@ public sealed class TopicTables(
                     cancellationToken
                 )
             ).Shard;
+        if (last is not null && (upgrade is null || !await upgrade.IsOpenAsync(cancellationToken)))
+            shard = shard.WithRuns([
+                .. await ListRunsAsync(dataset, last, cancellationToken),
+                new() { Rows = rows.Rows, SinceVersion = 0 },
+            ]);
+
         await dataset.CommitAsync(
             new DatasetCommit
             {
@@ -178,15 +215,56 @@ public sealed class TopicTables(
             },
             cancellationToken
         );
-        if (await dataset.GetAsync(cancellationToken) is { } there)
-            await DatasetVersionPruner.DeleteAsync(
+        await PruneAsync(dataset, source, cancellationToken);
+        return true;
+    }
+
+    private async Task PruneAsync(
+        IDatasetGrain dataset,
+        string source,
+        CancellationToken cancellationToken
+    )
+    {
+        if (await dataset.GetAsync(cancellationToken) is not { } there)
+            return;
+
+        foreach (
+            var version in await DatasetVersionPruner.DeleteAsync(
                 dataset,
                 there,
                 KeptVersions,
                 cancellationToken,
                 source
+            )
+        )
+            await lineages.PurgeAsync(
+                LineageNodeIds.Of(new DatasetVersionId(there.Name, version)),
+                cancellationToken
             );
-        return true;
+    }
+
+    /// <summary>
+    /// Returns which version added a shard's rows, so that an update can find the new ones. The rows of a deleted version count as those of
+    /// the next one, which keeps the list short.
+    /// </summary>
+    private static async Task<IEnumerable<RowRun>> ListRunsAsync(
+        IDatasetGrain dataset,
+        DatasetShard shard,
+        CancellationToken cancellationToken
+    )
+    {
+        var versions = (await dataset.GetAsync(cancellationToken))?.Versions ?? [];
+        return shard
+            .GetRuns()
+            .Select(run =>
+                run with
+                {
+                    SinceVersion = versions.FirstOrDefault(
+                        version => version >= run.SinceVersion,
+                        run.SinceVersion
+                    ),
+                }
+            );
     }
 
     private static IEnumerable<string> DescribeReading(

@@ -76,6 +76,8 @@ public sealed class FlowSteps(
 
         if (plan.Document.Triggers.Any(trigger => trigger.Outcomes is not null))
             await upgrade.RequireFinishedAsync("triggers", "outcomes", cancellationToken);
+        if (plan.Document.IfNewEvents is not null)
+            await upgrade.RequireFinishedAsync("flow", "if_new_events", cancellationToken);
         if (
             plan
                 .Steps.Select(step => step.Document.Do)
@@ -113,7 +115,7 @@ public sealed class FlowSteps(
             return;
 
         projects.RequireNoProjectName(flow);
-        projects.Require(flow, plan.Document.Triggers.SelectMany(trigger => trigger.GetUses()));
+        projects.Require(flow, plan.Document.GetTriggerUses());
 
         var known = StepValues.Of(plan);
         foreach (var step in plan.Steps)

@@ -8,7 +8,7 @@ using OrleansMl.Core.Operations;
 namespace OrleansMl.Services.Lineage;
 
 /// <summary>Marks deleted resources in the lineage, and reduces purged ones to stubs. Every call is idempotent.</summary>
-internal sealed class LineageStubs(ICatalog catalog, Derivations derivations, TimeProvider time)
+public sealed class LineageStubs(ICatalog catalog, Derivations derivations, TimeProvider time)
 {
     private const int KeptModelStubs = 100;
 
@@ -78,8 +78,8 @@ internal sealed class LineageStubs(ICatalog catalog, Derivations derivations, Ti
     }
 
     /// <summary>
-    /// Removes the stub that a newly purged model version displaces, unless something was derived from it. The stubs of datasets stay,
-    /// because they record the files that the rows of later versions came from.
+    /// Removes the stub that a newly purged model version displaces, unless something other than an update on a topic's events was derived
+    /// from it. The stubs of imported files stay, because they record where the rows of later versions came from.
     /// </summary>
     public async Task ExpireAsync(ModelVersionId purged, CancellationToken cancellationToken)
     {
@@ -89,12 +89,17 @@ internal sealed class LineageStubs(ICatalog catalog, Derivations derivations, Ti
         var node = LineageNodeIds.Of(
             new ModelVersionId(purged.Name, purged.Version - KeptModelStubs)
         );
-        if (
-            await FindAsync(node, cancellationToken) is { } stub
-            && IsPurged(stub)
-            && !(await derivations.FindUsesAsync(node, cancellationToken)).Any()
-        )
+        if (await FindAsync(node, cancellationToken) is not { } stub || !IsPurged(stub))
+            return;
+
+        var events = await FindEventsAsync(stub, cancellationToken);
+        if (!(await derivations.FindUsesAsync(node, cancellationToken)).Any())
             await derivations.RemoveAsync(stub, cancellationToken);
+        else if (events is null || !await TrySkipAsync(stub, events.Made, cancellationToken))
+            return;
+
+        while (events is not null && await TrySkipAsync(events, ignored: null, cancellationToken))
+            events = await FindEventsAsync(events, cancellationToken);
     }
 
     /// <summary>Removes the lineage of a deleted project, which a later project with its name must not see.</summary>
@@ -118,6 +123,57 @@ internal sealed class LineageStubs(ICatalog catalog, Derivations derivations, Ti
                 await derivations.RemoveAsync(step, cancellationToken);
         }
     }
+
+    /// <summary>Returns the input that is a purged dataset version and only appended rows without files, as a topic's events do.</summary>
+    private async Task<Derivation?> FindEventsAsync(
+        Derivation step,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (
+            var input in step.Inputs.Where(input =>
+                input.StartsWith("data/", StringComparison.Ordinal)
+            )
+        )
+        {
+            if (
+                await FindAsync(input, cancellationToken)
+                    is { Sources: null, Inputs: [var parent] } source
+                && IsPurged(source)
+                && AreVersionsOfOne(parent, input)
+            )
+                return source;
+        }
+        return null;
+    }
+
+    /// <summary>Removes a stub from a chain of purged versions, whose next one then follows its parent. Returns false if an input would be lost.</summary>
+    private async Task<bool> TrySkipAsync(
+        Derivation stub,
+        string? ignored,
+        CancellationToken cancellationToken
+    )
+    {
+        var parents = stub.Inputs.Where(input => AreVersionsOfOne(input, stub.Made)).ToList();
+        if (
+            (await derivations.FindUsesAsync(stub.Made, cancellationToken)).ToList()
+                is not [var next]
+            || !IsPurged(next)
+            || !AreVersionsOfOne(next.Made, stub.Made)
+            || stub.Inputs.Except([.. parents, .. next.Inputs, ignored]).Any()
+        )
+            return false;
+
+        next = next with { Inputs = [.. next.Inputs.Except([stub.Made]).Union(parents)] };
+        foreach (var key in next.Inputs.Append(next.Made))
+            await WriteAsync(key, next, cancellationToken);
+        await RemoveAsync(stub.Made, next.Made, cancellationToken);
+        await derivations.RemoveAsync(stub, cancellationToken);
+        return true;
+    }
+
+    private static bool AreVersionsOfOne(string one, string other) =>
+        one.Split('@')[0] == other.Split('@')[0];
 
     /// <summary>Checks whether the forward link between two stubs can go. Without this, each retraining would leave its links behind.</summary>
     private async Task<bool> IsUselessAsync(

@@ -1,29 +1,14 @@
-using System.Text.Json;
-using OrleansMl.Contracts;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Services.Flows;
-using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Retraining;
 
-/// <summary>A step of continuous training. It runs inside its flow's task, and starts again if that is interrupted.</summary>
+/// <summary>A step of a model that learns from outcomes.</summary>
 internal abstract class CycleStep<TDocument>(Cycles cycles, TimeProvider time)
-    : DocumentStep<TDocument>
+    : RetrainingStep<TDocument>(time)
     where TDocument : CycleStepDocument
 {
-    private const int MaxAttempts = 3;
-
     protected Cycles Cycles => cycles;
-
-    protected TimeProvider Time => time;
-
-    public override Task CancelAsync(string id) => Task.CompletedTask;
-
-    protected static StepResult Describe(object value, IEnumerable<string?> notes) =>
-        new(JsonSerializer.SerializeToElement(value, ContractsJson.Options))
-        {
-            Note = string.Join(' ', notes.OfType<string>()) is [_, ..] note ? note : null,
-        };
 
     protected abstract Task<StepResult> RunAsync(
         StepCall call,
@@ -32,32 +17,9 @@ internal abstract class CycleStep<TDocument>(Cycles cycles, TimeProvider time)
         CancellationToken stop
     );
 
-    protected sealed override async Task<StepResult> RunAsync(
+    protected sealed override async Task<StepResult> AttemptAsync(
         StepCall call,
         TDocument document,
         CancellationToken stop
-    )
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                return await GrainRetry.CallAsync(
-                    async () =>
-                        await RunAsync(
-                            call,
-                            await cycles.OpenAsync(document.Model, stop),
-                            document,
-                            stop
-                        ),
-                    time,
-                    stop
-                );
-            }
-            catch (ConflictException) when (attempt < MaxAttempts)
-            {
-                // An erasure or an earlier attempt has changed a dataset meanwhile.
-            }
-        }
-    }
+    ) => await RunAsync(call, await cycles.OpenAsync(document.Model, stop), document, stop);
 }

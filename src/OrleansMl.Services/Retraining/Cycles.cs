@@ -19,18 +19,12 @@ internal sealed class Cycles(IGrainFactory grains, IOutcomeRowStore store)
     /// <exception cref="NotFoundException">The model was deleted.</exception>
     public async Task<Cycle> OpenAsync(string model, CancellationToken cancellationToken)
     {
-        var grain = grains.GetGrain<IModelGrain>(model);
         var serving = (
             await grains.GetGrain<IModelServingGrain>(model).GetAsync(cancellationToken)
         ).Policy;
         var policy = QualityPolicies.RetrainingOf(serving) ?? throw CreateOffError(model);
 
-        // Without a champion, each new version would serve before it is judged.
-        await grain.KeepChampionAsync(
-            "continuous training judges each newer version",
-            $"flow/{RetrainingNames.Flow(model)}",
-            cancellationToken
-        );
+        await KeepChampionAsync(model, $"flow/{RetrainingNames.Flow(model)}", cancellationToken);
         var (snapshot, served) = await FindServedAsync(model, cancellationToken);
         return new(
             snapshot,
@@ -40,6 +34,16 @@ internal sealed class Cycles(IGrainFactory grains, IOutcomeRowStore store)
             await store.GetStateAsync(model, cancellationToken)
         );
     }
+
+    /// <summary>Makes the served version the champion if there is none, because each new version would otherwise serve before it is judged.</summary>
+    public Task KeepChampionAsync(string model, string by, CancellationToken cancellationToken) =>
+        grains
+            .GetGrain<IModelGrain>(model)
+            .KeepChampionAsync(
+                "continuous training judges each newer version",
+                by,
+                cancellationToken
+            );
 
     /// <summary>Returns a model, and the version that serves it by default.</summary>
     /// <exception cref="NotFoundException">There is none.</exception>
@@ -85,6 +89,6 @@ internal sealed class Cycles(IGrainFactory grains, IOutcomeRowStore store)
 
     public static ConflictException CreateOffError(string model) =>
         new(
-            $"Continuous training is off for model '{model}', so its inputs are not stored. Turn it on with 'oml model retrain {model} --continuous'."
+            $"Continuous training is off for model '{model}'. Turn it on with 'oml model retrain {model} --continuous'."
         );
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Shards;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Outcomes;
@@ -25,6 +26,20 @@ internal sealed class OutcomeDatasets(
         int? version,
         CancellationToken cancellationToken
     ) => grains.GetGrain<IDatasetGrain>(name).GetVersionAsync(version, cancellationToken);
+
+    /// <summary>Checks whether a model version has learned rows that were erased since.</summary>
+    public async Task<bool> HasErasedRowsAsync(
+        ModelVersionSnapshot version,
+        CancellationToken cancellationToken
+    )
+    {
+        var id = version.Lineage.Dataset!.Value;
+
+        // An erasure also takes the statistics of a version whose ancestor had learned the rows.
+        return version.Judged is { Predictions: null, Rows: > 0 }
+            || (await FindAsync(id.Name, id.Version, cancellationToken))?.ErasedAt
+                >= (version.Judged?.AsOf ?? version.CreatedAt);
+    }
 
     /// <summary>Returns a shard's rows.</summary>
     public Task<List<DatasetBatch>> ReadAsync(
@@ -193,10 +208,14 @@ internal sealed class OutcomeDatasets(
     }
 
     /// <summary>Deletes the old versions that no model version needs. The latest has all their rows.</summary>
-    public async Task PruneAsync(string name, CancellationToken cancellationToken)
+    public async Task PruneAsync(string name, string model, CancellationToken cancellationToken)
     {
         var grain = grains.GetGrain<IDatasetGrain>(name);
-        if (await grain.GetAsync(cancellationToken) is { } dataset)
+        // A model that learns from a topic reserves no names, so the dataset may be a user's.
+        if (
+            await grain.GetAsync(cancellationToken) is { } dataset
+            && dataset.Latest?.Source == OutcomeSource.Of(model)
+        )
             await DatasetVersionPruner.DeleteAsync(grain, dataset, KeptVersions, cancellationToken);
     }
 

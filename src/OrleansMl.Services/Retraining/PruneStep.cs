@@ -10,25 +10,27 @@ namespace OrleansMl.Services.Retraining;
 /// <summary>Purges the old versions and flow runs that cycles created. Versions that users trained, pinned or gave an alias stay.</summary>
 internal sealed class PruneStep(
     Cycles cycles,
+    IOutcomeRowStore store,
     Lazy<IDeletions> deletions,
     OutcomeDatasets datasets,
     TimeProvider time
-) : CycleStep<PruneDocument>(cycles, time)
+) : RetrainingStep<PruneDocument>(time)
 {
     private const int KeptRuns = 30;
+    private const int KeptFailedRuns = 5;
 
     public override string Name => RetrainingFlow.Prune;
 
     public override IReadOnlyList<string> ResultFields => ["deleted"];
 
-    protected override async Task<StepResult> RunAsync(
+    protected override async Task<StepResult> AttemptAsync(
         StepCall call,
-        Cycle cycle,
         PruneDocument document,
         CancellationToken stop
     )
     {
-        var model = cycle.Snapshot;
+        var (model, champion) = await cycles.FindServedAsync(document.Model, stop);
+        var known = await store.GetStateAsync(model.Name, stop);
 
         // The previous champion is the target of a rollback.
         HashSet<int?> needed =
@@ -36,20 +38,18 @@ internal sealed class PruneStep(
             .. model.Aliases.Values,
             .. model.RowClasses?.Earlier.Select(each => each.Version) ?? [],
             model.History.FirstOrDefault(move => move.Alias == Cycles.Champion)?.From,
-            cycle.State.Progress.Champion == cycle.Champion.Version.Id.Version
-                ? cycle.State.Progress.Basis
-                : null,
+            known.Progress.Champion == champion.Id.Version ? known.Progress.Basis : null,
         ];
         List<int> deleted = [];
         foreach (
-            var old in cycle
-                .State.Versions.SkipLast(document.Keep)
+            var old in known
+                .Versions.SkipLast(document.Keep)
                 .Where(each => !needed.Contains(each.Version))
         )
         {
             if (
                 !await TryPurgeAsync(
-                    new ResourceRef(DeletionKinds.Model, cycle.Model).At(old.Version),
+                    new ResourceRef(DeletionKinds.Model, model.Name).At(old.Version),
                     call,
                     stop
                 )
@@ -60,22 +60,26 @@ internal sealed class PruneStep(
             deleted.Add(old.Version);
         }
 
-        var runs = cycle.State.Runs.Union([call.Run]).ToList();
+        var runs = known.Runs.Union([call.Run]).ToList();
         foreach (var run in runs.SkipLast(KeptRuns))
             await TryPurgeAsync(new ResourceRef(DeletionKinds.Task, run), call, stop);
 
-        await Cycles.ChangeAsync(
-            cycle,
+        foreach (var run in known.FailedRuns.SkipLast(KeptFailedRuns))
+            await TryPurgeAsync(new ResourceRef(DeletionKinds.Run, run), call, stop);
+
+        await store.ChangeStateAsync(
+            model.Name,
             state =>
                 state with
                 {
                     Versions = [.. state.Versions.ExceptBy(deleted, each => each.Version)],
                     Runs = [.. runs.TakeLast(KeptRuns)],
+                    FailedRuns = [.. state.FailedRuns.TakeLast(KeptFailedRuns)],
                 },
             stop
         );
-        await datasets.PruneAsync(cycle.Dataset, stop);
-        await datasets.PruneAsync(cycle.HeldDataset, stop);
+        await datasets.PruneAsync(RetrainingNames.Dataset(model.Name), model.Name, stop);
+        await datasets.PruneAsync(RetrainingNames.HeldDataset(model.Name), model.Name, stop);
         return Describe(new { deleted }, []);
     }
 

@@ -11,6 +11,7 @@ internal static class RetrainingServiceCollectionExtensions
         services
             .AddSingleton(provider => new Lazy<IDeletions>(provider.GetRequiredService<IDeletions>))
             .AddSingleton<Cycles>()
+            .AddSingleton<TopicCycles>()
             .AddSingleton<OutcomeDatasets>()
             .AddSingleton<FirstRows>()
             .AddSingleton<HeldRows>()
@@ -22,5 +23,6 @@ internal static class RetrainingServiceCollectionExtensions
             .AddFlowStep<CollectStep>()
             .AddFlowStep<ReviewStep>()
             .AddFlowStep<UpdateStep>()
+            .AddFlowStep<LearnEventsStep>()
             .AddFlowStep<PruneStep>();
 }

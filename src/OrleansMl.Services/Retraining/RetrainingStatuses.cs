@@ -20,7 +20,8 @@ internal sealed class RetrainingStatuses(
     IGrainFactory grains,
     IOutcomeRowStore store,
     OutcomeDatasets datasets,
-    CycleTriggers triggers
+    CycleTriggers triggers,
+    TopicCycles topics
 )
 {
     /// <param name="run">The run that the request started; null for the latest.</param>
@@ -48,13 +49,19 @@ internal sealed class RetrainingStatuses(
                 ? champion
                 : null,
         };
+        var flow = await grains.GetGrain<IFlowGrain>(status.Flow).GetAsync(cancellationToken);
+        if (RetrainingFlow.LearnsEvents(flow))
+            return await DescribeTopicAsync(
+                status with
+                {
+                    Run = run ?? flow!.Run,
+                },
+                flow!,
+                cancellationToken
+            );
         if (serving.Retraining is not { } policy)
             return status;
 
-        var flow = await grains.GetGrain<IFlowGrain>(status.Flow).GetAsync(cancellationToken);
-        var latest = flow?.Run is { } id
-            ? await grains.GetGrain<IWorkGrain>(id).GetAsync(cancellationToken)
-            : null;
         var state = await store.GetStateAsync(model, cancellationToken);
         status = status with
         {
@@ -80,7 +87,7 @@ internal sealed class RetrainingStatuses(
                 cancellationToken
             ),
             Calibration = state.Calibration.Find(policy),
-            IsRunning = flow?.Pending is not null || latest is { EndedAt: null },
+            IsRunning = await IsRunningAsync(flow, cancellationToken),
         };
         var last = await DescribeLastAsync(flow, cancellationToken) ?? "";
         string?[] sentences =
@@ -90,9 +97,70 @@ internal sealed class RetrainingStatuses(
             DescribeProposal(snapshot, last),
             DescribeNext(status, state, flow),
         ];
+        return status with { Summary = Join(sentences) };
+    }
+
+    private static string Join(IEnumerable<string?> sentences) =>
+        string.Join(' ', sentences.OfType<string>()).ReplaceLineEndings(" ").Trim();
+
+    private async Task<bool> IsRunningAsync(
+        FlowSnapshot? flow,
+        CancellationToken cancellationToken
+    ) =>
+        flow?.Pending is not null
+        || (
+            flow?.Run is { } id
+            && await grains.GetGrain<IWorkGrain>(id).GetAsync(cancellationToken)
+                is { EndedAt: null }
+        );
+
+    private async Task<RetrainingStatus> DescribeTopicAsync(
+        RetrainingStatus status,
+        FlowSnapshot flow,
+        CancellationToken cancellationToken
+    )
+    {
+        status = status with
+        {
+            Policy = new(),
+            IsRunning = await IsRunningAsync(flow, cancellationToken),
+        };
+        TopicCycle cycle;
+        try
+        {
+            cycle = await topics.OpenAsync(status.Model, cancellationToken);
+        }
+        catch (Exception error) when (error is InvalidInputException or NotFoundException)
+        {
+            return status with { Summary = $"No cycle can run. {error.Message}" };
+        }
+
+        var topic = cycle.Champion.Topic;
+        var last = await DescribeLastAsync(flow, cancellationToken) ?? "";
+        var unusable =
+            (await topics.FindViewAsync(cycle.Champion, cancellationToken))?.Published?.Notes ?? [];
+        var schedule = flow.Next is [var time, ..]
+            ? Invariant($", at {time.UtcDateTime:yyyy-MM-dd HH:mm} UTC")
+            : "";
+        var next =
+            status.IsRunning ? "A cycle is running."
+            : cycle.Obstacle is { } obstacle
+                ? (last.Contains(obstacle, StringComparison.Ordinal) ? null : obstacle)
+            : await topics.IsDueAsync(cycle, cancellationToken)
+                ? $"The next cycle will update the model{schedule}."
+            : $"Waiting for events in the topic '{topic}'.";
         return status with
         {
-            Summary = string.Join(' ', sentences.OfType<string>()).ReplaceLineEndings(" ").Trim(),
+            Topic = topic,
+            Dataset = cycle.Rows.Id.Name,
+            Rows = cycle.Rows.Rows,
+            Summary = Join([
+                last,
+                cycle.HasErasedRows ? "The champion has learned rows that were erased." : null,
+                .. unusable.Select(note => $"View '{cycle.Champion.View}': {note.Text}"),
+                DescribeProposal(cycle.Snapshot, last),
+                next,
+            ]),
         };
     }
 

@@ -18,6 +18,7 @@ namespace OrleansMl.Services.Retraining;
 internal sealed class RetrainingSwitch(
     IGrainFactory grains,
     Cycles cycles,
+    TopicCycles topics,
     IOutcomeRowStore store,
     FirstRows firstRows,
     TimeProvider time,
@@ -36,24 +37,18 @@ internal sealed class RetrainingSwitch(
         CancellationToken cancellationToken
     )
     {
-        if (RetrainingPolicyChecks.Problems(policy).ToList() is [_, ..] invalid)
-            throw new InvalidInputException(string.Join(' ', invalid));
         await upgrade.RequireFinishedAsync("continuous training", "retraining", cancellationToken);
-
         var (_, served) = await cycles.FindServedAsync(model, cancellationToken);
+        if (TopicTask.AppliesTo(served))
+            return await StartOnTopicAsync(TopicTask.Of(served), policy, by, cancellationToken);
+
+        RequireNone(RetrainingPolicyChecks.Problems(policy));
         var task = RetrainedTask.Of(served);
-        if (RetrainingPolicyChecks.Problems(policy, task).ToList() is [_, ..] unsuitable)
-            throw new InvalidInputException(string.Join(' ', unsuitable));
+        RequireNone(RetrainingPolicyChecks.Problems(policy, task));
 
         await firstRows.FindAsync(served, cancellationToken);
         await RequireFreeNamesAsync(model, cancellationToken);
-        await grains
-            .GetGrain<IModelGrain>(model)
-            .KeepChampionAsync(
-                "continuous training judges each newer version",
-                by,
-                cancellationToken
-            );
+        await cycles.KeepChampionAsync(model, by, cancellationToken);
         var state = await store.ChangeStateAsync(
             model,
             state => state with { CreatedAt = state.CreatedAt ?? time.GetUtcNow() },
@@ -84,10 +79,13 @@ internal sealed class RetrainingSwitch(
     /// <inheritdoc cref="IModelRetrainingGrain.StopAsync"/>
     public async Task StopAsync(string model, string by, CancellationToken cancellationToken)
     {
+        var flow = await FlowOf(model).GetAsync(cancellationToken);
+        if (RetrainingFlow.HasStep(flow, RetrainingFlow.LearnEvents))
+            await FlowOf(model).PauseAsync(paused: true, cancellationToken);
         if (await FindPolicyAsync(model, cancellationToken) is null)
             return;
 
-        if (await FlowOf(model).GetAsync(cancellationToken) is not null)
+        if (flow is not null)
             await FlowOf(model).PauseAsync(paused: true, cancellationToken);
         var state = await store.ChangeStateAsync(
             model,
@@ -110,14 +108,22 @@ internal sealed class RetrainingSwitch(
         CancellationToken cancellationToken
     )
     {
+        var command = request.CommandId ?? Guid.NewGuid().ToString("N");
+        var flow = await FlowOf(model).GetAsync(cancellationToken);
+        if (RetrainingFlow.LearnsEvents(flow))
+        {
+            if (request.Accept)
+                await AcceptRollbackAsync(model, command, cancellationToken);
+
+            return await FireAsync(model, command, cancellationToken);
+        }
+
         if (await FindPolicyAsync(model, cancellationToken) is null)
             throw Cycles.CreateOffError(model);
-        if (await FlowOf(model).GetAsync(cancellationToken) is null)
+        if (flow is null)
             throw new ConflictException(
                 $"The flow '{RetrainingNames.Flow(model)}' was deleted. Create it again with 'oml model retrain {model} --continuous'."
             );
-
-        var command = request.CommandId ?? Guid.NewGuid().ToString("N");
 
         if (request.Accept)
             await store.ChangeStateAsync(model, Accept, cancellationToken);
@@ -132,6 +138,68 @@ internal sealed class RetrainingSwitch(
                 ),
                 _ => state with { Accepts = true, AcceptedBy = command },
             };
+    }
+
+    private static void RequireNone(IEnumerable<string> problems)
+    {
+        if (problems.ToList() is [_, ..] found)
+            throw new InvalidInputException(string.Join(' ', found));
+    }
+
+    private async Task<string?> StartOnTopicAsync(
+        TopicTask task,
+        RetrainingPolicy policy,
+        string by,
+        CancellationToken cancellationToken
+    )
+    {
+        var model = task.Version.Id.Name;
+        RequireNone(RetrainingPolicyChecks.Problems(policy, task));
+        var existing = await FindOwnFlowAsync(model, RetrainingFlow.LearnEvents, cancellationToken);
+        if (existing is { IsPaused: false })
+            return null;
+
+        await cycles.KeepChampionAsync(model, by, cancellationToken);
+        await (
+            existing is null
+                ? FlowOf(model)
+                    .SetAsync(
+                        RetrainingFlow.WriteForTopic(model),
+                        by,
+                        expected: 0,
+                        cancellationToken
+                    )
+                : FlowOf(model).PauseAsync(paused: false, cancellationToken)
+        );
+        return await FireAsync(model, Guid.NewGuid().ToString("N"), cancellationToken);
+    }
+
+    private async Task AcceptRollbackAsync(
+        string model,
+        string command,
+        CancellationToken cancellationToken
+    )
+    {
+        var cycle = await topics.OpenAsync(model, cancellationToken);
+        if (cycle.State.AcceptedBy == command)
+            return;
+
+        var version =
+            cycle.RolledBack
+            ?? throw new ConflictException(
+                $"Model '{model}' has no rollback whose events could be accepted."
+            );
+        await store.ChangeStateAsync(
+            model,
+            state =>
+                state with
+                {
+                    ReviewedThrough = version,
+                    AcceptedBy = command,
+                    Progress = new(),
+                },
+            cancellationToken
+        );
     }
 
     private static bool AreEqual(RetrainingPolicy? one, RetrainingPolicy other) =>
@@ -213,12 +281,21 @@ internal sealed class RetrainingSwitch(
                 );
         }
 
-        if (
-            await FlowOf(model).GetAsync(cancellationToken) is { } flow
-            && !flow.Document.Contains(RetrainingFlow.Collect, StringComparison.Ordinal)
-        )
-            throw new ConflictException(
-                $"Continuous training of model '{model}' runs as the flow '{flow.Name}', but a flow of that name exists and has no step '{RetrainingFlow.Collect}'. Delete or rename it."
+        await FindOwnFlowAsync(model, RetrainingFlow.Collect, cancellationToken);
+    }
+
+    /// <exception cref="ConflictException">The flow lacks the step, so it has another purpose.</exception>
+    private async Task<FlowSnapshot?> FindOwnFlowAsync(
+        string model,
+        string step,
+        CancellationToken cancellationToken
+    )
+    {
+        var flow = await FlowOf(model).GetAsync(cancellationToken);
+        return flow is null || RetrainingFlow.HasStep(flow, step)
+            ? flow
+            : throw new ConflictException(
+                $"Continuous training of model '{model}' runs as the flow '{flow.Name}', but a flow of that name exists and has no step '{step}'. Delete or rename it."
             );
     }
 }

@@ -167,18 +167,11 @@ internal sealed class UpdateStep(
         CancellationToken stop
     )
     {
-        var id = version.Lineage.Dataset!.Value;
-        if (id.Name != cycle.Dataset)
+        if (version.Lineage.Dataset!.Value.Name != cycle.Dataset)
             return null;
-
-        // An erasure also takes the statistics of a version whose ancestor had learned the rows.
-        var begun = version.Judged?.AsOf ?? version.CreatedAt;
-        if (
-            version.Judged is { Predictions: null, Rows: > 0 }
-            || (await datasets.FindAsync(id.Name, id.Version, stop))?.ErasedAt >= begun
-        )
+        if (await datasets.HasErasedRowsAsync(version, stop))
             return "has learned rows that were erased";
-        return cycle.State.CorrectedAt >= begun
+        return cycle.State.CorrectedAt >= (version.Judged?.AsOf ?? version.CreatedAt)
             ? "has learned many labels that were corrected"
             : null;
     }

@@ -8,7 +8,7 @@ import sys
 from silos import ROOT
 
 # Each is a module with `add_options(parser)` and `measure(options)`, which returns its rows and whether its goals are met.
-PARTS = ["quality", "training", "serving"]
+PARTS = ["quality", "training", "serving", "storage"]
 
 
 def main() -> int:

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Console.ActionForms;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
@@ -6,6 +7,8 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Retraining;
+using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Console.Models.Actions;
 
@@ -18,6 +21,31 @@ internal static class RetrainingForms
 
     public static async Task<ActionForm> ConfigureAsync(HttpContext context, ModelSnapshot model)
     {
+        var served = await context
+            .RequestServices.GetRequiredService<IGrainFactory>()
+            .GetGrain<IModelGrain>(model.Name)
+            .GetVersionAsync(ModelRoutes.Resolve(model, "").Version, context.RequestAborted);
+        if (served is not null && TopicTask.Find(served) is { } task)
+            return new(
+                $"Continuous training of {model.Name}",
+                "Turn on continuous training",
+                ModelActionPages.PageOf(model)
+            )
+            {
+                Description =
+                    $"Every few minutes, the model learns the new events of the topic '{task.Topic}'. An update that is not clearly worse becomes the champion.",
+                Fields = [],
+                Plan = input =>
+                    Task.FromResult(
+                        Plan(
+                            context,
+                            input,
+                            Retrain(model.Name).Add("--continuous"),
+                            new("PUT", Route, model.Name) { Json = new RetrainingPolicy() }
+                        )
+                    ),
+            };
+
         var serving = await ApiCalls.SendAsync<ServingPolicySnapshot>(
             context,
             new("GET", "models/{model}/serving", model.Name)
@@ -42,15 +70,21 @@ internal static class RetrainingForms
             context,
             new("GET", Route, model.Name)
         );
-        List<(string Value, string Text)> choices = [("", "Run a cycle on all outcomes now")];
+        List<(string Value, string Text)> choices =
+        [
+            ("", $"Run a cycle on all {(status.Topic is null ? "outcomes" : "events")} now"),
+        ];
+        if (status.Topic is not null)
+            choices.Add((Accept, "Resume the updates after a rollback"));
         if (status.HeldRows > 0)
             choices.Add((Accept, "Learn the held rows of the last incident, whose change is real"));
 
         choices.Add((Stop, "Turn continuous training off"));
         return new($"Retrain {model.Name}", "Apply", ModelActionPages.PageOf(model))
         {
-            Description =
-                $"{status.Summary} The dataset '{status.Dataset}' has {Plurals.Count(status.Rows, "outcome")}, and '{status.HeldDataset}' has {status.HeldRows:N0}.",
+            Description = status.Topic is not null
+                ? status.Summary
+                : $"{status.Summary} The dataset '{status.Dataset}' has {Plurals.Count(status.Rows, "outcome")}, and '{status.HeldDataset}' has {status.HeldRows:N0}.",
             Fields = [new("decision", "Action") { Choices = choices }],
             Plan = input => Task.FromResult(PlanControl(context, input, model.Name)),
         };

@@ -9,7 +9,7 @@ public sealed record RetrainingRequest
     [Id(0)]
     public string? CommandId { get; init; }
 
-    /// <summary>Whether the rows that are held back show a real change, so that the cycle learns them.</summary>
+    /// <summary>Whether the rows that are held back show a real change, so that the cycle learns them. For a model that learns from a topic, this resumes the updates after a rollback.</summary>
     [Id(1)]
     public bool Accept { get; init; }
 }

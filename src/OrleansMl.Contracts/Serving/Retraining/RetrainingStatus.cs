@@ -60,4 +60,11 @@ public sealed record RetrainingStatus
     /// <summary>Whether a cycle is running or about to start.</summary>
     [Id(13)]
     public bool IsRunning { get; init; }
+
+    /// <summary>
+    /// The topic from which the model learns; null if it learns from outcomes. With a topic, <see cref="Dataset"/> is the model's training
+    /// dataset, to which the events are appended, and <see cref="Rows"/> counts all its rows.
+    /// </summary>
+    [Id(14)]
+    public string? Topic { get; init; }
 }

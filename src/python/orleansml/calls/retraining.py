@@ -42,6 +42,9 @@ class RetrainingCalls(TaskCalls):
 
         Without `continuous`, one cycle runs now on all acknowledged outcomes. With `accept`, it also learns the rows of
         the last incident that were held back. `follow` waits for the cycle, and raises TaskFailedError if it fails.
+
+        A recommender learns the events of its topic instead, and takes no settings. `accept` resumes its updates after
+        a rollback.
         """
         named = given(
             key=key, keep=keep, wait=wait, default_outcome=default_outcome, min_outcomes=min_outcomes, durable=durable

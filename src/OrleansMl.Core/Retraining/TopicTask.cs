@@ -1,0 +1,42 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training.Configuration;
+
+namespace OrleansMl.Core.Retraining;
+
+/// <summary>A version whose task has its own updates, and whose own feature view appends a topic's events to its dataset.</summary>
+/// <param name="View">The name of that view.</param>
+public sealed record TopicTask(
+    ModelVersionSnapshot Version,
+    TrainingConfig Config,
+    string Topic,
+    string View
+)
+{
+    public DatasetVersionId Dataset => Version.Lineage.Dataset!.Value;
+
+    /// <summary>Returns null if the version does not learn from a topic.</summary>
+    public static TopicTask? Find(ModelVersionSnapshot version) =>
+        ReadConfig(version) is { } config
+        && config.Task!.FindView(config) is { Topic: { } topic } view
+            ? new(version, config, topic, view.Name)
+            : null;
+
+    /// <summary>Checks whether a version's task learns from a topic instead of outcomes, even if the version has none.</summary>
+    public static bool AppliesTo(ModelVersionSnapshot version) => ReadConfig(version) is not null;
+
+    /// <exception cref="InvalidInputException">The version has no topic.</exception>
+    public static TopicTask Of(ModelVersionSnapshot version) =>
+        Find(version)
+        ?? throw new InvalidInputException(
+            $"Continuous training of '{version.Id.Name}' learns the events of a topic, but {version.Id} reads none. Train it with 'topic: NAME' in its output feature, and without a 'history' view of your own."
+        );
+
+    private static TrainingConfig? ReadConfig(ModelVersionSnapshot version) =>
+        version.Lineage is { Config: { } yaml, Dataset: not null, Bundle: null }
+        && TrainingConfigParser.TryParse(yaml, out var config, out _)
+        && config.Task is { HasOwnUpdates: true, HasOwnView: true }
+            ? config
+            : null;
+}

@@ -1,0 +1,53 @@
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Retraining;
+using OrleansMl.Services.Flows;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Retraining;
+
+/// <summary>A step of continuous training. It runs inside its flow's task, and starts again if that is interrupted.</summary>
+internal abstract class RetrainingStep<TDocument>(TimeProvider time) : DocumentStep<TDocument>
+    where TDocument : CycleStepDocument
+{
+    private const int MaxAttempts = 3;
+
+    protected TimeProvider Time => time;
+
+    public override Task CancelAsync(string id) => Task.CompletedTask;
+
+    protected static StepResult Describe(object value, IEnumerable<string?> notes) =>
+        new(JsonSerializer.SerializeToElement(value, ContractsJson.Options))
+        {
+            Note = string.Join(' ', notes.OfType<string>()) is [_, ..] note ? note : null,
+        };
+
+    protected abstract Task<StepResult> AttemptAsync(
+        StepCall call,
+        TDocument document,
+        CancellationToken stop
+    );
+
+    protected sealed override async Task<StepResult> RunAsync(
+        StepCall call,
+        TDocument document,
+        CancellationToken stop
+    )
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await GrainRetry.CallAsync(
+                    () => AttemptAsync(call, document, stop),
+                    time,
+                    stop
+                );
+            }
+            catch (ConflictException) when (attempt < MaxAttempts)
+            {
+                // An erasure or an earlier attempt has changed a dataset meanwhile.
+            }
+        }
+    }
+}
