@@ -237,6 +237,15 @@ def test_versions_keep_their_view_when_a_later_run_defines_another(silo, client)
     assert "served-views" in silo.oml("feature-view", "delete", "served-views-history", check=False).stderr
 
 
+def test_histories_follow_appended_rows_without_a_run(silo, client):
+    model = train(client, "served-appended", make_shop(), topic="served-appended")
+    publish(silo, "served-appended", {"user": "new", "item": "c1"})
+
+    client.import_dataset(model.name, pd.DataFrame({"user": ["new"], "item": ["c2"], "time": [START]}), append=True)
+
+    until(lambda: model.recommend("new").attrs["events"] == 2, "the appended event")
+
+
 @pytest.mark.parametrize(
     ("body", "message"),
     [
