@@ -478,6 +478,19 @@ def test_pseudonymized_and_erased_rows_are_recognized_in_a_rewritten_file(lake):
     assert (len(before), lake.history()[:-1]) == (49, before)
 
 
+def test_hundreds_of_files_keep_their_lineage_and_can_be_erased(lake):
+    for n in range(300):
+        lake.write(f"{n}.parquet", pa.table({"shopper": [f"shopper-{n:06}"], "amount": [n]}))
+    lake.client.import_dataset(lake.name, lake.path)
+
+    [step] = lake.silo.http("GET", f"/api/v1/lineage/data/{lake.name}@1")[1]["steps"]
+    uses = lake.silo.http("GET", f"/api/v1/lineage/{step['inputs'][7]}?from=true")[1]["steps"]
+    lake.client.erase("shopper", "shopper-000007")
+
+    assert (len(step["inputs"]), [use["made"] for use in uses]) == (300, [step["made"]])
+    assert lake.read().num_rows == 299
+
+
 def test_the_guide_works_as_printed(lake, tmp_path):
     write_changed_orders(tmp_path / "orders", ["region"])
     for file in (tmp_path / "orders").rglob("*.*"):

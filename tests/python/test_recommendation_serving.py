@@ -241,9 +241,66 @@ def test_histories_follow_appended_rows_without_a_run(silo, client):
     model = train(client, "served-appended", make_shop(), topic="served-appended")
     publish(silo, "served-appended", {"user": "new", "item": "c1"})
 
-    client.import_dataset(model.name, pd.DataFrame({"user": ["new"], "item": ["c2"], "time": [START]}), append=True)
+    client.append_dataset(model.name, pd.DataFrame({"user": ["new"], "item": ["c2"], "time": [START]}))
 
     until(lambda: model.recommend("new").attrs["events"] == 2, "the appended event")
+
+
+def test_a_text_user_in_an_integer_column_counts_at_once_and_splits_no_id(silo, client):
+    rows = make_shop()
+    rows = rows.assign(user=rows.user.str[1:].astype(int), item=pd.factorize(rows.item)[0])
+    model = train(client, "served-guests", rows, topic="served-guests")
+
+    publish(silo, "served-guests", {"user": "guest-1", "item": 3}, {"user": 7, "item": "gift"})
+    assert model.recommend("guest-1").attrs["events"] == 1
+
+    # Both columns are text now, and a data frame with a missing value writes 7 as 7.0.
+    until(lambda: set(client.get_dataset(model.name).to_pandas().item) >= {"gift"}, "the wider columns")
+    again = rows.assign(user=rows.user.astype(float).astype(str), item=rows.item.astype(float).astype(str))
+    client.append_dataset(model.name, again)
+    output = {"name": "item", "type": "recommendation", "user": "user", "topic": model.name}
+    run = client.train(model=model.name, dataset=model.name, output_features=[output], time="time", progress=False)
+
+    listed = client.get_model(run).recommend(history=[], top=1_000)
+    assert sorted(map(str, listed.item)) == sorted([*map(str, range(180)), "gift"])
+    assert client.get_model(run).recommend(7).attrs["events"] == 9
+
+
+@pytest.mark.parametrize("fraction", [0, 0.25])
+def test_event_times_of_any_form_keep_their_order(silo, client, fraction):
+    name = f"served-times-{int(100 * fraction)}"
+    rows = make_shop()
+    train(client, name, rows.assign(time=rows.time + fraction), topic=name)
+    times = {"c1": 1_750_000_002_000, "c2": "2025-06-15T15:06:41Z", "c3": 1_750_000_003, "c4": "2099-01-01"}
+
+    publish(silo, name, *({"user": "new", "item": item, "time": each} for item, each in times.items()))
+    publish(silo, name, {"user": "new", "item": ["c5", "c6"]})
+
+    def read():
+        history = client.read_features(f"{name}-history", pd.DataFrame({"user": ["new"]})).history[0]
+        return {item: microseconds / 1e6 for item, microseconds in json.loads(history)}
+
+    expected = {"c1": 1_750_000_002, "c2": 1_750_000_001, "c3": 1_750_000_003, "c4": pytest.approx(time.time(), abs=600)}
+    assert read() == expected
+    silo.oml("feature-view", "publish", f"{name}-history")
+    assert read() == expected
+    shown = silo.oml("feature-view", "show", f"{name}-history")
+    assert "2099-01-01" in shown.stdout + shown.stderr
+    assert '["c5"' in shown.stdout + shown.stderr
+
+
+def test_the_chosen_item_of_an_outcome_may_be_an_integer(silo, client):
+    rows = make_shop()
+    model = train(client, "served-outcomes", rows.assign(item=pd.factorize(rows.item)[0]))
+    silo.http("PATCH", f"/api/v1/models/{model.name}/serving", {"policy": {"watch": {"quality": {}}}})
+    listed = until(lambda: (each := recommend(silo, model.name, user="u7")).get("predictionId") and each, "an ID")
+
+    outcome = {"prediction": listed["predictionId"], "label": items_of(listed)[0]}
+    status, body = silo.http("POST", f"/api/v1/models/{model.name}/feedback", {"outcomes": [outcome]})
+
+    assert status < 300, body
+    until(lambda: list(client.get_quality(model.name).get("ndcg_at_10", [])) == [1], "the outcome")
+    assert list(client.recommend(model.name, "u7").item) == items_of(listed)
 
 
 @pytest.mark.parametrize(

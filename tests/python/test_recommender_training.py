@@ -246,7 +246,7 @@ def test_an_erased_user_is_unknown_and_leaves_no_count_behind(start_silo):
     assert shop.scores(user="u7") == shop.scores(user="nobody")
 
     shop.train(dataset="erased@2", start_from="erased@1", rows="new")
-    assert "rows were removed" in shop.notes
+    assert "earlier rows were removed" in shop.notes
     assert shop.scores(user="u1", top=180) == without.scores(user="u1", top=180)
 
     receipt = shop.client.erase("user", "u8", retrain=True)

@@ -78,10 +78,7 @@ internal static class DatasetImportCommand
             "File format. Default: detected from the file names and first bytes."
         );
         format.AcceptOnlyFromAmong("idx", "csv", "xlsx", "json", "parquet", "exported-csv");
-        var columns = command.Option<string[]>(
-            "--column NAME=KIND",
-            "Override the data type that is inferred for a column, for example --column zip=text. Use --column photo=image for a column of image paths."
-        );
+        var columns = ColumnKindsOption.AddTo(command);
         var table = TableFlags.AddToImport(command);
         var personalData = PersonalDataFlags.AddTo(command);
         var classes = command.Option<string?>(
@@ -103,7 +100,7 @@ internal static class DatasetImportCommand
                 new DatasetImportOptions
                 {
                     Format = session.Get(format),
-                    ColumnKinds = Kinds(session.Get(columns) ?? []),
+                    ColumnKinds = ColumnKindsOption.Parse(session.Get(columns) ?? []),
                     Table = table(session),
                     ClassNames = session.Get(classes)?.Split(',', StringSplitOptions.TrimEntries),
                     Splits = splits?.Invoke(session),
@@ -186,26 +183,5 @@ internal static class DatasetImportCommand
             $"{manifest.Id} is blocked: it is stored, but its rows are not used. If the rows are correct, run: oml dataset unblock {manifest.Id} --reason WHY"
         );
         return ExitCodes.Failed;
-    }
-
-    private static Dictionary<string, ColumnKind>? Kinds(string[] columns)
-    {
-        if (columns.Length == 0)
-            return null;
-        var kinds = new Dictionary<string, ColumnKind>();
-        foreach (var column in columns)
-        {
-            var equals = column.LastIndexOf('=');
-            if (
-                equals < 1
-                || !Enum.TryParse<ColumnKind>(column[(equals + 1)..], true, out var kind)
-                || !Enum.IsDefined(kind)
-            )
-                throw new InvalidInputException(
-                    $"--column: expected NAME=KIND, where KIND is one of {string.Join(", ", Enum.GetNames<ColumnKind>().Select(k => k.ToLowerInvariant()))}, got '{column}'."
-                );
-            kinds[column[..equals]] = kind;
-        }
-        return kinds;
     }
 }

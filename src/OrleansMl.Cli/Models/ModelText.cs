@@ -56,7 +56,10 @@ internal static class ModelText
 
     public static void Show(CliSession session, ModelVersionSnapshot version)
     {
-        var task = version.Signature.Task == "unknown" ? "unknown task" : version.Signature.Task;
+        var task =
+            version.Signature.Task == "unknown"
+                ? version.Signature.Objective ?? "unknown task"
+                : version.Signature.Task;
         session.Line($"{version.Id}: {task}, created {TextFormat.Time(version.CreatedAt)}");
         var lineage = version.Lineage;
         if (lineage.QuantizedFrom is { } original)

@@ -107,6 +107,7 @@ internal static class AutoCommand
             targets,
             [forecast.HorizonOption, .. searchOptions]
         );
+        var columns = ColumnKindsOption.AddTo(command);
         var table = TableFlags.AddToImport(command);
         command.Validates(result =>
         {
@@ -126,6 +127,7 @@ internal static class AutoCommand
                 session.Get(group)
             )
             {
+                ColumnKinds = ColumnKindsOption.Parse(session.Get(columns) ?? []),
                 SplitsItself = forecast.IsRequested(session) || recommendation.IsRequested(session),
             };
             var predicted = session.Get(targets) ?? [];

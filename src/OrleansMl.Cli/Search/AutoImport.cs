@@ -31,6 +31,9 @@ internal sealed class AutoImport(
     /// <summary>Whether the run holds rows out by itself, as a forecast does, whose time may be text or span several columns.</summary>
     public bool SplitsItself { get; init; }
 
+    /// <summary>The value of <c>--column</c>.</summary>
+    public Dictionary<string, ColumnKind>? ColumnKinds { get; init; }
+
     /// <summary>Returns the dataset version for a file, a folder or a dataset's name.</summary>
     public async Task<DatasetManifest> ResolveAsync(string source)
     {
@@ -48,6 +51,11 @@ internal sealed class AutoImport(
             throw new FileNotFoundException(
                 $"'{source}' is neither an existing file nor a valid dataset name."
             );
+        if (ColumnKinds is not null)
+            throw new InvalidInputException(
+                $"--column applies to the import of a file, but '{source}' is a dataset."
+            );
+
         var reference = Core.Datasets.DatasetReference.Parse(source);
         return await session.Client.Datasets.GetVersionAsync(
             reference.Name,
@@ -99,14 +107,15 @@ internal sealed class AutoImport(
     )
     {
         // A file that only happens to share its name with a dataset in use must not change that dataset's columns.
-        var keepsColumns = name is null && latest is { Statistics.Count: > 1 };
+        var keepsColumns =
+            name is null && ColumnKinds is null && latest is { Statistics.Count: > 1 };
         var options = new DatasetImportOptions
         {
             Table = table,
             Splits = SplitsAfter(latest),
             ColumnKinds = keepsColumns
                 ? latest!.Schema.ToDictionary(column => column.Name, column => column.Kind)
-                : null,
+                : ColumnKinds,
         };
         try
         {
@@ -179,7 +188,11 @@ internal sealed class AutoImport(
 
     private async Task<DatasetManifest?> FindSameFileAsync(DatasetSnapshot dataset, string file)
     {
-        if (table is not null || dataset.Latest?.Form?.Unpivot is not null)
+        if (
+            table is not null
+            || ColumnKinds is not null
+            || dataset.Latest?.Form?.Unpivot is not null
+        )
             return null;
 
         Dictionary<bool, List<string>> uploads = [];

@@ -65,14 +65,19 @@ internal static class EventTimes
         if (column.Kind is ColumnKind.Date)
             return TimeSpan.MicrosecondsPerSecond;
 
-        var newest = table
-            ?.Statistics.SelectMany(split => split.Columns)
-            .Where(statistics => statistics.Column == column.Name)
-            .Max(statistics => statistics.Maximum);
+        var newest = FindNewest(table, column);
         return newest is > 0 and < long.MaxValue ? FindUnitsPerSecond((decimal)newest) ?? 1 : 1;
     }
 
-    private static decimal? FindUnitsPerSecond(decimal unix)
+    /// <summary>Returns the largest value of a table's column of times, in its unit.</summary>
+    public static double? FindNewest(DatasetManifest? table, DatasetColumn column) =>
+        table
+            ?.Statistics.SelectMany(split => split.Columns)
+            .Where(statistics => statistics.Column == column.Name)
+            .Max(statistics => statistics.Maximum);
+
+    /// <summary>Returns the unit of a Unix time; null if the number is none.</summary>
+    public static decimal? FindUnitsPerSecond(decimal unix)
     {
         foreach (var units in UnitsPerSecond)
         {

@@ -53,16 +53,7 @@ public sealed class JsonColumns
     {
         ArgumentNullException.ThrowIfNull(column);
         ArgumentNullException.ThrowIfNull(rows);
-        JsonElement?[] values =
-        [
-            .. rows.Select(row =>
-                row.RootElement.ValueKind is JsonValueKind.Object
-                && row.RootElement.TryGetProperty(column.Name, out var value)
-                && value.ValueKind is not JsonValueKind.Null
-                    ? value
-                    : (JsonElement?)null
-            ),
-        ];
+        JsonElement?[] values = [.. rows.Select(row => Find(row, column.Name))];
         switch (column.Kind)
         {
             case ColumnKind.Number:
@@ -112,24 +103,39 @@ public sealed class JsonColumns
         }
     }
 
-    /// <summary>Counts a value that is present but could not be parsed.</summary>
+    /// <summary>Returns an object's field; null if it is absent or null.</summary>
+    internal static JsonElement? Find(JsonDocument row, string name) =>
+        row.RootElement.ValueKind is JsonValueKind.Object
+        && row.RootElement.TryGetProperty(name, out var value)
+        && value.ValueKind is not JsonValueKind.Null
+            ? value
+            : null;
+
+    /// <summary>Counts a value that could not be parsed, unless it is absent or blank.</summary>
+    internal void CountUnreadable(DatasetColumn column, JsonElement? value)
+    {
+        if (string.IsNullOrWhiteSpace(Text(value)))
+            return;
+
+        Unread++;
+        var known =
+            _unreadable.GetValueOrDefault(column.Name)
+            ?? new UnreadableValues
+            {
+                Column = column.Name,
+                Count = 0,
+                Example = Shorten(JsonSerializer.Serialize(value, Readable)),
+            };
+        _unreadable[column.Name] = known with { Count = known.Count + 1 };
+        FirstUnread ??= $"{column.Name} {known.Example}";
+    }
+
     private T? CountIfUnparsable<T>(DatasetColumn column, JsonElement? value, T? read)
         where T : struct
     {
-        if (read is null && !string.IsNullOrWhiteSpace(Text(value)))
-        {
-            Unread++;
-            var known =
-                _unreadable.GetValueOrDefault(column.Name)
-                ?? new UnreadableValues
-                {
-                    Column = column.Name,
-                    Count = 0,
-                    Example = Shorten(JsonSerializer.Serialize(value, Readable)),
-                };
-            _unreadable[column.Name] = known with { Count = known.Count + 1 };
-            FirstUnread ??= $"{column.Name} {known.Example}";
-        }
+        if (read is null)
+            CountUnreadable(column, value);
+
         return read;
     }
 
@@ -157,7 +163,7 @@ public sealed class JsonColumns
     {
         var cell = TensorText.Parse(Text(value), new TensorBuilder());
         if (cell is null)
-            CountIfUnparsable<double>(column, value, null);
+            CountUnreadable(column, value);
         return cell;
     }
 
@@ -174,7 +180,7 @@ public sealed class JsonColumns
             Add(there);
         if (all.Count == length)
             return all;
-        CountIfUnparsable<double>(column, value, null);
+        CountUnreadable(column, value);
         _unusable.Add(row);
         return new double[length];
 

@@ -76,7 +76,7 @@ public static class TopicSchema
         }
     }
 
-    private static bool Identifies(FeatureViewDocument view, string column) =>
+    internal static bool Identifies(FeatureViewDocument view, string column) =>
         view.Keys.Contains(column)
         || view.EventId.Contains(column)
         || view.Features.Any(feature =>

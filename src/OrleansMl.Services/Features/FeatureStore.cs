@@ -303,7 +303,7 @@ public sealed partial class FeatureStore(
                     next,
                     events,
                     signals,
-                    new SourceRowConverter(view.Plan!, sql, published.HasExactKeys()),
+                    plan => new SourceRowConverter(plan, sql, published.HasExactKeys()),
                     token => RepublishAsync(published, token),
                     time,
                     logger

@@ -37,6 +37,7 @@ internal sealed partial class TopicTail : IDisposable
     private readonly EventSignals _signals;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private readonly Func<FeatureViewPlan, SourceRowConverter> _createConverter;
     private readonly SourceRowConverter _rows;
     private readonly string _topic;
     private readonly FeatureLayout _layout;
@@ -54,7 +55,7 @@ internal sealed partial class TopicTail : IDisposable
         TopicPosition from,
         IEventLog events,
         EventSignals signals,
-        SourceRowConverter rows,
+        Func<FeatureViewPlan, SourceRowConverter> createConverter,
         Func<CancellationToken, Task> republish,
         TimeProvider time,
         ILogger logger
@@ -70,7 +71,8 @@ internal sealed partial class TopicTail : IDisposable
         _topic = view.Document.Topic!;
         _layout = view.Plan!.Layout;
         _republish = republish;
-        _rows = rows;
+        _createConverter = createConverter;
+        _rows = createConverter(view.Plan);
     }
 
     /// <summary>Catches up with the topic, then follows it in the background.</summary>
@@ -231,8 +233,8 @@ internal sealed partial class TopicTail : IDisposable
     }
 
     /// <summary>
-    /// Adds events to their keys. One that needs a wider column type does not fit the file's layout: it counts from the next file on,
-    /// which is requested at once. Unusable events are counted when a file is published, once for all silos.
+    /// Adds events to their keys. A wider column type needs a new file, which is requested at once. An event with a wider value
+    /// counts from that file on; one with a wider key counts now, because keys are stored as text. Unusable events are counted when a file is published, once for all silos.
     /// </summary>
     private void Add(IReadOnlyList<LoggedEvent> events)
     {
@@ -242,21 +244,38 @@ internal sealed partial class TopicTail : IDisposable
 
         using var parsed = new ParsedEvents(events);
         var table = _view.Table!;
-        if (TopicSchema.Widen(table, parsed.Rows, _view.Document).SequenceEqual(table.Schema))
+        var schema = TopicSchema.Widen(table, parsed.Rows, _view.Document);
+        var widened = schema.Except(table.Schema).ToList();
+        if (widened.Count == 0)
         {
-            _rows.Read(
-                parsed.ToColumns(_view.Plan!.Columns, new JsonColumns(), _view.Document, table),
-                events.Count,
-                Add
-            );
+            Read(_view.Plan!, _rows);
             return;
         }
 
         _needsWiderColumns = true;
-        if (events.Count == 1)
+        if (events.Count > 1)
+        {
+            foreach (var logged in events)
+                Add([logged]);
+
             return;
-        foreach (var logged in events)
-            Add([logged]);
+        }
+
+        var plan = FeatureViewPlan.Of(_view.Document, $"{table.Id}", schema);
+        if (
+            widened.TrueForAll(plan.Keys.Contains) && plan.Layout.Kinds.SequenceEqual(_layout.Kinds)
+        )
+        {
+            using var rows = _createConverter(plan);
+            Read(plan, rows);
+        }
+
+        void Read(FeatureViewPlan of, SourceRowConverter converter) =>
+            converter.Read(
+                parsed.ToColumns(of.Columns, new JsonColumns(), _view.Document, table),
+                events.Count,
+                Add
+            );
     }
 
     private void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> content)

@@ -20,6 +20,9 @@ public sealed class Derivations(ICatalog catalog)
 
     private const int ConcurrentRows = 16;
 
+    // With more files, a file's row lists no other file. The rows would otherwise grow with the square of their number.
+    private const int MaxRepeatedFiles = 100;
+
     /// <summary>Hashes an operation's parts, in order.</summary>
     public static string HashOf(params IEnumerable<string> parts)
     {
@@ -38,13 +41,16 @@ public sealed class Derivations(ICatalog catalog)
     {
         ArgumentNullException.ThrowIfNull(derivation);
         var json = JsonSerializer.Serialize(derivation, ContractsJson.Options);
-        var rows = KeysOf(derivation)
-            .Select(key => new CatalogEntry(
+        var byFile = SplitByFile(derivation);
+        var rows = NodesOf(derivation)
+            .Select(node => new CatalogEntry(
                 CatalogKinds.Derivation,
-                key,
+                $"{node} {derivation.Made}",
                 derivation.Operation,
                 derivation.At,
-                json
+                byFile.TryGetValue(node, out var part)
+                    ? JsonSerializer.Serialize(part, ContractsJson.Options)
+                    : json
             ));
 
         // Concurrent rows share a commit.
@@ -56,8 +62,12 @@ public sealed class Derivations(ICatalog catalog)
     public async Task RemoveAsync(Derivation derivation, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(derivation);
-        foreach (var key in KeysOf(derivation))
-            await catalog.RemoveAsync(CatalogKinds.Derivation, key, cancellationToken);
+        foreach (var node in NodesOf(derivation))
+            await catalog.RemoveAsync(
+                CatalogKinds.Derivation,
+                $"{node} {derivation.Made}",
+                cancellationToken
+            );
     }
 
     /// <summary>Finds the latest derivation with this hash, or null.</summary>
@@ -177,10 +187,28 @@ public sealed class Derivations(ICatalog catalog)
             JsonSerializer.Deserialize<Derivation>(row.Summary, ContractsJson.Options)!
         );
 
-    private static IEnumerable<string> KeysOf(Derivation derivation) =>
-        derivation
-            .Inputs.Append(derivation.Made)
-            .Append(derivation.Hash)
+    private static IEnumerable<string> NodesOf(Derivation derivation) =>
+        derivation.Inputs.Append(derivation.Made).Append(derivation.Hash).Distinct();
+
+    private static Dictionary<string, Derivation> SplitByFile(Derivation derivation)
+    {
+        var inputs = derivation.Inputs.ToLookup(input =>
+            input.StartsWith("file/", StringComparison.Ordinal)
+        );
+        if (inputs[true].Count() <= MaxRepeatedFiles)
+            return [];
+
+        var sources = derivation.Sources?.ToLookup(file => $"file/{file.Content.Hex}");
+        return inputs[true]
             .Distinct()
-            .Select(nodeId => $"{nodeId} {derivation.Made}");
+            .ToDictionary(
+                file => file,
+                file =>
+                    derivation with
+                    {
+                        Inputs = [file, .. inputs[false]],
+                        Sources = sources?[file].ToList(),
+                    }
+            );
+    }
 }

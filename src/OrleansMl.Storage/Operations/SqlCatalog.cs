@@ -13,15 +13,19 @@ namespace OrleansMl.Storage.Operations;
 internal sealed class SqlCatalog(Database database) : ICatalog
 {
     private const int MaxSummaryBytes = 16 * 1024;
+
+    // An import's lineage lists each of its files, by default up to 10,000.
+    private const int MaxDerivationBytes = 32 * 1024 * 1024;
     private const int MaxLimit = 1000;
 
     public Task UpsertAsync(CatalogEntry entry, CancellationToken cancellationToken)
     {
         var bytes = Encoding.UTF8.GetByteCount(entry.Summary);
-        if (bytes > MaxSummaryBytes)
+        var limit = entry.Kind == CatalogKinds.Derivation ? MaxDerivationBytes : MaxSummaryBytes;
+        if (bytes > limit)
             throw new InvalidInputException(
                 Invariant(
-                    $"Cannot store the summary of {entry.Kind} '{entry.Key}': it has {bytes} bytes, which exceeds the limit of {MaxSummaryBytes}. Shorten the summary."
+                    $"Cannot store the summary of {entry.Kind} '{entry.Key}': it has {bytes} bytes, which exceeds the limit of {limit}. Shorten the summary."
                 )
             );
         return database.RunGroupedAsync(

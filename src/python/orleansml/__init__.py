@@ -90,6 +90,7 @@ export_bundle = _default.export_bundle
 import_bundle = _default.import_bundle
 copy_model = _default.copy_model
 predict = _default.predict
+recommend = _default.recommend
 report_outcomes = _default.report_outcomes
 get_quality = _default.get_quality
 retrain = _default.retrain
@@ -211,6 +212,7 @@ __all__ = [
     "quantize",
     "read_features",
     "remove_retention",
+    "recommend",
     "report_outcomes",
     "restore",
     "retrain",

@@ -18,7 +18,10 @@ History = pd.DataFrame | Iterable[Id] | Iterable[dict[str, Any]]
 
 @dataclass(frozen=True)
 class Call:
-    """A call on a version that was looked up by `reference`, which is None for the model's name alone."""
+    """A call on a version that was looked up by `reference`, which is None for the model's name alone.
+
+    Without a lookup, the version's `id` is only the name, and the server resolves the reference.
+    """
 
     transport: Transport
     version: Json
@@ -27,8 +30,9 @@ class Call:
     wants_ids: bool
 
     def send(self, action: str, body: Json) -> Json:
-        name, _, number = self.version["id"].rpartition("@")
-        reference = self.reference if has_traffic_policy(self.transport, name, self.reference) else number
+        name, _, number = self.version["id"].partition("@")
+        is_routed = not number or has_traffic_policy(self.transport, name, self.reference)
+        reference = self.reference if is_routed else number
         path = api("models", name, action) if reference is None else api("models", name, "versions", reference, action)
         headers = key_headers(self.request_key)
         response: Json = self.transport.call(

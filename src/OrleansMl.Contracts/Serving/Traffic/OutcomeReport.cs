@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Serving.Recommendations;
 
 namespace OrleansMl.Contracts.Serving.Traffic;
 
@@ -37,6 +38,7 @@ public sealed record OutcomeReport
     /// <see cref="Prediction"/>.
     /// </summary>
     [Id(4)]
+    [JsonConverter(typeof(ItemIdConverter))]
     public string? Label { get; init; }
 
     /// <summary>The ground truth for a numeric prediction, or the grade of a ranked candidate. For a class, use <see cref="Label"/>.</summary>

@@ -78,7 +78,7 @@ public sealed class RunDigester(FeatureViewPlan plan)
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void AddTimes(DatasetBatch batch)
     {
-        var times = batch.Columns[_time];
+        var times = EventTimes.ToDates(plan.Time!, batch.Columns[_time]);
         var knowns = _known < 0 ? times : batch.Columns[_known];
         for (var row = 0; row < batch.Rows; row++)
         {

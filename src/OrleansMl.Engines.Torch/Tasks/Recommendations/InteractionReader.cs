@@ -8,6 +8,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Tasks.Recommendations;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Updates.Numbers;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Engines.Torch.Tasks.Recommendations;
 
@@ -57,11 +58,11 @@ internal sealed class InteractionReader(
 
     private static ulong? HashOf(ColumnBatch users, int row) =>
         IsMissing(users, row) ? null
-        : users.Texts is { } texts ? HashOf(texts[row]!)
+        : users.Texts is { } texts ? HashOf(ValueText.ToKey(texts[row]!))
         : new SplitMix64((ulong)users.Integers![row]).Next();
 
     private static bool IsMissing(ColumnBatch ids, int row) =>
-        ids.Texts is { } texts ? string.IsNullOrEmpty(texts[row]) : ids.Missing?[row] is true;
+        ids.Texts is { } texts ? string.IsNullOrWhiteSpace(texts[row]) : ids.Missing?[row] is true;
 
     private Interactions Read(int? since, HashSet<ulong>? users, IReadOnlyList<string> known)
     {
@@ -138,7 +139,7 @@ internal sealed class InteractionReader(
     private int IndexOf(ColumnBatch items, int row)
     {
         if (items.Texts is { } texts)
-            return IndexOf(texts[row]!);
+            return IndexOf(ValueText.ToKey(texts[row]!));
 
         ref var index = ref CollectionsMarshal.GetValueRefOrAddDefault(
             _byInteger,

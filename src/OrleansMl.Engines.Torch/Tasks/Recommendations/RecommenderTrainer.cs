@@ -176,7 +176,7 @@ internal sealed class RecommenderTrainer(
         var added = start.NewRowsOf(_dataset);
         var obstacle =
             earlier.ErasedAt != _dataset.ErasedAt || earlier.Rows + added != _dataset.Rows
-                ? "rows were removed from the dataset"
+                ? "earlier rows were removed or rewritten"
             : earlier.HalfLife == 0 ? "the earlier events have no order in time"
             : _dataset.Rows > MaxGrowth * earlier.FittedRows
                 ? "the dataset has doubled since the weights were fitted"

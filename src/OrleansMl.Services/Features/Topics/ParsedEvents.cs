@@ -20,46 +20,11 @@ internal sealed class ParsedEvents(IReadOnlyList<LoggedEvent> events) : IDisposa
         JsonColumns reader,
         FeatureViewDocument view,
         DatasetManifest? table
-    ) =>
-        [
-            .. schema.Select(column =>
-            {
-                var values = reader.Read(column, Rows);
-                if (
-                    column.Name == FeatureColumns.Published
-                    || (view.Consistent is true && column.Name == view.Time)
-                )
-                    FillPublicationTimes(values, EventTimes.FindUnitsPerSecond(table, column));
-                return values;
-            }),
-        ];
+    ) => [.. schema.Select(new TopicColumns(events, Rows, reader, view, table).Read)];
 
     public void Dispose()
     {
         foreach (var row in Rows)
             row.Dispose();
-    }
-
-    // A backfill can state in each event when it was first published.
-    private void FillPublicationTimes(ColumnBatch values, decimal unitsPerSecond)
-    {
-        for (var row = 0; row < events.Count; row++)
-        {
-            if (values.Numbers is { } numbers ? !double.IsNaN(numbers[row]) : !values.Missing![row])
-                continue;
-
-            var time =
-                DatasetDates.Of(events[row].PublishedAt.UtcDateTime)
-                * unitsPerSecond
-                / TimeSpan.MicrosecondsPerSecond;
-            if (values.Numbers is not null)
-            {
-                values.Numbers[row] = (double)time;
-                continue;
-            }
-
-            values.Integers![row] = (long)time;
-            values.Missing![row] = false;
-        }
     }
 }

@@ -49,6 +49,25 @@ class ModelCalls(TaskCalls):
         name, reference = _references.split(model_id(model))
         return _predictions.predict(self._transport, name, reference, rows, errors, request_key, ids)
 
+    def recommend(
+        self,
+        model: Model,
+        user: _tasks.Id | None = None,
+        history: _tasks.History | None = None,
+        *,
+        top: int | None = None,
+        exclude: Iterable[_tasks.Id] | None = None,
+        candidates: Iterable[_tasks.Id] | None = None,
+        repeats: bool | None = None,
+        request_key: str | None = None,
+        ids: bool = False,
+    ) -> pd.DataFrame:
+        """Like `ModelVersion.recommend`, but follows an alias on each call, and needs only the role `predictor`."""
+        name, reference = _references.split(model_id(model))
+        call = _tasks.Call(self._transport, {"id": name}, reference, request_key, ids)
+        filters = {"exclude": _tasks.list_ids(exclude), "candidates": _tasks.list_ids(candidates)}
+        return _tasks.recommend(call, user, history, top=top, repeats=repeats, **filters)
+
     def report_outcomes(
         self,
         model: Model,

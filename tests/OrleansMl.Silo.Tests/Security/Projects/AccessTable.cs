@@ -486,14 +486,6 @@ internal static class AccessTable
         POST /api/v1/federated/devices/{number:long}/block => /api/v1/federated/devices/999/block
         POST /api/v1/federated/devices/{number:long}/forget => /api/v1/federated/devices/999/forget
         POST /api/v1/retention/apply
-
-        admin | any | all models
-        GET /api/v1/audit
-        GET /api/v1/erasures
-        GET /api/v1/keys
-        GET /api/v1/keys/{id}/usage
-        POST /api/v1/keys/{id}/rotate
-        DELETE /api/v1/keys/{id}
         """;
 
     public static IReadOnlyList<Entrance> Entrances { get; } =

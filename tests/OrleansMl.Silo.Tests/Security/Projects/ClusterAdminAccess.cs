@@ -14,5 +14,13 @@ internal static class ClusterAdminAccess
         POST /api/v1/storage/compact
         POST /api/v1/storage/verify
         POST /api/v1/upgrade/finish
+
+        admin | any | all models
+        GET /api/v1/audit
+        GET /api/v1/erasures
+        GET /api/v1/keys
+        GET /api/v1/keys/{id}/usage
+        POST /api/v1/keys/{id}/rotate
+        DELETE /api/v1/keys/{id}
         """;
 }

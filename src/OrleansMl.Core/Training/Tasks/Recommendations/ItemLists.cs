@@ -4,10 +4,11 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Training.Tasks.Recommendations;
 
-/// <summary>Reads and writes the JSON of a recommender's inputs and outputs. An ID is a string or an integer, and is compared as text.</summary>
+/// <summary>Reads and writes the JSON of a recommender's inputs and outputs. An ID is a string or an integer, and is compared in the form of a key.</summary>
 public static class ItemLists
 {
     private const int MaxQuoted = 60;
@@ -123,7 +124,9 @@ public static class ItemLists
     }
 
     private static string ReadId(ref Utf8JsonReader json) =>
-        json.TokenType is JsonTokenType.String ? json.GetString()! : Format(json.GetInt64());
+        json.TokenType is JsonTokenType.String
+            ? ValueText.ToKey(json.GetString()!)
+            : Format(json.GetInt64());
 
     private static string Format(long id) => id.ToString(CultureInfo.InvariantCulture);
 

@@ -1,5 +1,6 @@
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Training.Tasks.Recommendations;
 
@@ -21,7 +22,7 @@ internal sealed record RecommendationContext(string User, string Time, InterestC
         && Interest?.IsMet(columns(Interest.Column), row) is not false
             ? prediction with
             {
-                Unit = user,
+                Unit = ValueText.ToKey(user),
                 Time = time,
             }
             : null;

@@ -6,6 +6,7 @@ using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Updates.Numbers;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Training.Tasks.Recommendations;
 
@@ -78,7 +79,7 @@ public sealed class RecommendationEvaluator : TaskEvaluator
         if (prediction.Items is not { } items || !Accepts(truth))
             return null;
 
-        var item = truth.AsText()!;
+        var item = ValueText.ToKey(truth.AsText()!);
         var rank = items.TakeWhile(other => other != item).Count();
         var hash = XxHash3.HashToUInt64(MemoryMarshal.AsBytes(item.AsSpan())) >> DroppedHashBits;
         return new(
