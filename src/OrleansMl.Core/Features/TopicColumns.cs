@@ -18,7 +18,7 @@ public sealed class TopicColumns(
     DatasetManifest? table
 )
 {
-    // A consistent view serves an event before its time, so a mistyped year would keep it the newest for good.
+    // A consistent view serves an event before its time, so a mistyped year would keep it the newest permanently.
     private static readonly TimeSpan MaxLead = TimeSpan.FromDays(366);
 
     public ColumnBatch Read(DatasetColumn column)

@@ -58,6 +58,9 @@ internal static class OpenApiDescription
                     schema.Type = JsonSchemaType.Number;
                     schema.AnyOf = null;
                 }
+                // A converter that also reads integers hides the type.
+                if (type == typeof(string))
+                    schema.Type ??= JsonSchemaType.String | JsonSchemaType.Null;
                 // Tools expect an explicit statement that any value is allowed.
                 if (type == typeof(JsonElement))
                     schema.Description ??= "Any JSON value.";
