@@ -100,6 +100,24 @@ def test_inverted_labels_are_held_back_until_they_are_corrected(silo):
     assert list(loop.rows().y) == list(predicted.y)
 
 
+def test_a_correction_to_an_implausible_label_is_held_back(silo):
+    loop = Loop(silo, draw(1_000, 0))
+    predicted = loop.predict(draw(300, 1))
+    loop.report(predicted)
+    promoted = loop.cycle().champion
+
+    loop.report(predicted[:2].assign(y=[99_999_999.0, 11.5]), correct=True)
+    held = loop.cycle()
+    (alert,) = loop.alerts()
+    loop.report(predicted[:1], correct=True)
+    restored = loop.cycle()
+
+    assert (held.rows, held.held_rows, alert["cause"]) == (299, 1, "implausible_labels")
+    assert f"The cycle before: Promoted {loop.name}@{promoted}" in held.summary
+    assert (restored.rows, restored.held_rows) == (300, 0)
+    assert sorted(loop.rows().y) == sorted([predicted.y[0], 11.5, *predicted.y[2:]])
+
+
 def test_three_exchanged_classes_are_held_back(silo):
     def draw_sizes(count, seed, names):
         rows = draw(count, seed)

@@ -8,6 +8,7 @@ import time
 
 import pandas as pd
 import pytest
+from test_recommendation_serving import make_shop, publish, train
 from topic_loop import TopicLoop
 from waiting import eventually
 
@@ -191,6 +192,20 @@ def test_a_text_among_integer_ids_does_not_stop_the_loop(silo):
         status = loop.cycle([odd, *loop.draw(3, 5)])
         assert "are strings from now on" in status.summary
         assert status.champion == number, status.summary
+
+
+def test_an_integer_recommender_with_an_interest_survives_wider_events(silo):
+    client = orleansml.Client(silo.url, silo.key)
+    rows = make_shop().assign(item=lambda rows: rows.item.factorize()[0], stars=5)
+    model = train(client, "wider", rows, topic="wider", interest={"column": "stars", "min": 4})
+    client.retrain(model.name, continuous=True)
+
+    publish(silo, "wider", {"user": "new", "item": 3, "stars": 4.5})
+    assert model.recommend("new").attrs["events"] == 1
+    publish(silo, "wider", {"user": "u7", "item": "gift", "stars": 5})
+
+    assert client.retrain(model.name).champion > 1
+    assert "gift" in set(client.recommend(model.name, history=[], top=1_000).item)
 
 
 def test_a_kill_during_a_cycle_loses_and_doubles_nothing(start_silo):

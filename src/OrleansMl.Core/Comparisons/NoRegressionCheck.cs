@@ -30,6 +30,9 @@ internal sealed record NoRegressionCheck(
     /// <summary>Whether the versions' own test scores decide, because a comparison on the same rows is biased or impossible.</summary>
     public bool UsesOwnScores { get; init; }
 
+    /// <summary>Whether the served version's test covers only its last events, so that its score says nothing about a full training's.</summary>
+    public bool HasPartialServedTest { get; init; }
+
     /// <summary>Whether the served version has learned from events or devices, and the candidate has not.</summary>
     public bool DiscardsLearning { get; init; }
 
@@ -153,6 +156,9 @@ internal sealed record NoRegressionCheck(
         if (IsUpdate && slice.Rows < MinRows)
             return false;
 
+        if (slice.Rows >= MinRows && RegressionLimit.IsFarWorse(slice))
+            return true;
+
         var limit = IsUpdate ? RegressionLimit.OfUpdate(slice.Rows) : RegressionLimit.OfRetraining;
         if (Promotions.CorrectedConfidence(Comparison!.Slices, slice) is { } corrected)
             limit = limit with { Confidence = corrected };
@@ -182,7 +188,7 @@ internal sealed record NoRegressionCheck(
 
     private string? CompareOwnScores()
     {
-        if (FindOwnMetric() is not { Name: var name } metric)
+        if (HasPartialServedTest || FindOwnMetric() is not { Name: var name } metric)
             return null;
 
         var own = TestOf(Candidate)!;

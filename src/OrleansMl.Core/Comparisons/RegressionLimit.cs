@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Metrics;
 
@@ -12,6 +13,7 @@ internal sealed record RegressionLimit(double Confidence, double Tolerance, doub
     public const int ManyRows = 500;
 
     private const int FewRows = 100;
+    private const double FarWorseMae = 3;
 
     /// <summary>The limit of a full retraining. Its rejection leaves the new rows unlearned, so it needs significant evidence.</summary>
     public static RegressionLimit OfRetraining { get; } =
@@ -30,6 +32,16 @@ internal sealed record RegressionLimit(double Confidence, double Tolerance, doub
             MinLogLossChange: 0.001
         );
     }
+
+    /// <summary>
+    /// Checks whether a regression's typical error is several times the reference's. A few huge errors make the variance of the squared
+    /// errors so large that no test finds them significant.
+    /// </summary>
+    public static bool IsFarWorse(SliceScore slice) =>
+        ComparedMetrics.FindDeciding(slice) == CommonMetrics.Rmse
+        && slice.Gain < 0
+        && CommonMetrics.Mae.LossIn(ComparedMetrics.FromWire(slice.Metrics))
+            > FarWorseMae * CommonMetrics.Mae.LossIn(ComparedMetrics.FromWire(slice.Against));
 
     /// <summary>Checks whether a comparison, in the unit of its metric, shows a regression from the reference's loss.</summary>
     public bool IsExceeded(LossComparison comparison, MetricInfo metric, double referenceLoss) =>

@@ -45,16 +45,22 @@ internal sealed class LabelScreen(
     /// <summary>Returns the fault of each row that shows one alone or as a part of a run; null for the others.</summary>
     public HoldReason?[] CheckRows()
     {
-        var reasons = new HoldReason?[rows.Count];
-        if (!task.IsClassifier)
-        {
-            FindOutliers(reasons);
-            return reasons;
-        }
-
-        FindUnknownClasses(reasons);
-        if (task.Classes.Count == 2)
+        var reasons = CheckValues();
+        if (task is { IsClassifier: true, Classes.Count: 2 })
             FindInvertedRuns(reasons);
+
+        return reasons;
+    }
+
+    /// <summary>Returns the fault of each label that is implausible whatever was predicted; null for the others.</summary>
+    public HoldReason?[] CheckValues()
+    {
+        var reasons = new HoldReason?[rows.Count];
+        if (task.IsClassifier)
+            FindUnknownClasses(reasons);
+        else
+            FindOutliers(reasons);
+
         return reasons;
     }
 

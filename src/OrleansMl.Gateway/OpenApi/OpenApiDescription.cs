@@ -59,8 +59,8 @@ internal static class OpenApiDescription
                     schema.AnyOf = null;
                 }
                 // A converter that also reads integers hides the type.
-                if (type == typeof(string))
-                    schema.Type ??= JsonSchemaType.String | JsonSchemaType.Null;
+                if (context.JsonPropertyInfo is { Name: "label", CustomConverter: not null })
+                    schema.Type = JsonSchemaType.String | JsonSchemaType.Null;
                 // Tools expect an explicit statement that any value is allowed.
                 if (type == typeof(JsonElement))
                     schema.Description ??= "Any JSON value.";

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Models;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Comparisons;
@@ -101,6 +102,8 @@ internal sealed class NoRegressionJudge(
         )
         {
             IsUpdate = VersionKinds.IsUpdate(candidate),
+            HasPartialServedTest =
+                VersionKinds.IsUpdate(served) && TaskRegistry.Of(served.Signature).HasOwnUpdates,
             DiscardsLearning =
                 VersionKinds.LearnedOutsideDataset(served)
                 && !VersionKinds.LearnedOutsideDataset(candidate)

@@ -233,8 +233,8 @@ internal sealed partial class TopicTail : IDisposable
     }
 
     /// <summary>
-    /// Adds events to their keys. A wider column type needs a new file, which is requested at once. An event with a wider value
-    /// counts from that file on; one with a wider key counts now, because keys are stored as text. Unusable events are counted when a file is published, once for all silos.
+    /// Adds events to their keys. A wider column type needs a new file, which is requested at once. An event that changes the
+    /// type of a stored value counts from that file on. Unusable events are counted when a file is published, once for all silos.
     /// </summary>
     private void Add(IReadOnlyList<LoggedEvent> events)
     {
@@ -245,8 +245,7 @@ internal sealed partial class TopicTail : IDisposable
         using var parsed = new ParsedEvents(events);
         var table = _view.Table!;
         var schema = TopicSchema.Widen(table, parsed.Rows, _view.Document);
-        var widened = schema.Except(table.Schema).ToList();
-        if (widened.Count == 0)
+        if (schema.SequenceEqual(table.Schema))
         {
             Read(_view.Plan!, _rows);
             return;
@@ -262,9 +261,7 @@ internal sealed partial class TopicTail : IDisposable
         }
 
         var plan = FeatureViewPlan.Of(_view.Document, $"{table.Id}", schema);
-        if (
-            widened.TrueForAll(plan.Keys.Contains) && plan.Layout.Kinds.SequenceEqual(_layout.Kinds)
-        )
+        if (plan.Layout.Kinds.SequenceEqual(_layout.Kinds))
         {
             using var rows = _createConverter(plan);
             Read(plan, rows);

@@ -229,25 +229,49 @@ internal sealed class RetrainingStatuses(
             : $"Did not promote {version}: {step.Reason?.TrimEnd('.')}.";
     }
 
+    private static bool IsVerdict(FlowStep step) =>
+        step.Phase is FlowStepPhase.Failed or FlowStepPhase.Refused
+        || (
+            step.Result is { ValueKind: JsonValueKind.Object } result
+            && result.TryGetProperty("isPromoted", out _)
+        );
+
+    private static string Describe(IEnumerable<FlowStep> steps) =>
+        string.Join(' ', steps.Select(Describe).OfType<string>().Distinct());
+
     private async Task<string?> DescribeLastAsync(
         FlowSnapshot? flow,
         CancellationToken cancellationToken
     )
     {
-        if (
-            flow?.Firings.FirstOrDefault(firing => firing.Succeeded is not null)?.Job is not { } id
-            || await grains.GetGrain<IWorkGrain>(id).GetAsync(cancellationToken) is not { } task
-            || (task.Result ?? task.Checkpoint) is not { } json
-        )
+        var ended = (flow?.Firings ?? [])
+            .Where(firing => firing.Succeeded is not null)
+            .Select(firing => firing.Job);
+        if (await FindRunAsync(ended.FirstOrDefault(), cancellationToken) is not var (at, steps))
             return null;
 
-        var steps = JsonSerializer
-            .Deserialize<FlowRun>(json, ContractsJson.Options)!
-            .Steps.Select(Describe)
-            .OfType<string>()
-            .Distinct();
-        return Invariant(
-            $"Last cycle ({task.SubmittedAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC): {string.Join(' ', steps)}"
+        var last = Invariant(
+            $"Last cycle ({at.UtcDateTime:yyyy-MM-dd HH:mm} UTC): {Describe(steps)}"
         );
+        // A requested cycle finds nothing to do if the outcomes have just started another one.
+        return
+            !steps.Any(IsVerdict)
+            && await FindRunAsync(ended.ElementAtOrDefault(1), cancellationToken) is var (_, before)
+            && before.Any(IsVerdict)
+            ? $"{last} The cycle before: {Describe(before.Where(IsVerdict))}"
+            : last;
     }
+
+    private async Task<(DateTimeOffset At, IReadOnlyList<FlowStep> Steps)?> FindRunAsync(
+        string? id,
+        CancellationToken cancellationToken
+    ) =>
+        id is not null
+        && await grains.GetGrain<IWorkGrain>(id).GetAsync(cancellationToken) is { } task
+        && (task.Result ?? task.Checkpoint) is { } json
+            ? (
+                task.SubmittedAt,
+                JsonSerializer.Deserialize<FlowRun>(json, ContractsJson.Options)!.Steps
+            )
+            : null;
 }

@@ -137,15 +137,8 @@ internal sealed class ReviewStep(
         );
         if (
             comparison.Slices
-            is not [
-                {
-                    Rows: >= MinRows,
-                    Gain: < 0,
-                    PValue: < MaxPValue,
-                    DecidingMetric: { } metric
-                } all,
-                ..,
-            ]
+                is not [{ Rows: >= MinRows, Gain: < 0, DecidingMetric: { } metric } all, ..]
+            || !(all.PValue < MaxPValue || RegressionLimit.IsFarWorse(all))
         )
             return null;
 

@@ -9,7 +9,7 @@ namespace OrleansMl.Services.Retraining;
 /// <summary>Applies outcomes whose predictions a dataset may have already, because they were corrected or a cycle was interrupted.</summary>
 internal sealed class RowCorrections(OutcomeDatasets datasets)
 {
-    /// <summary>Changes the training rows in place, and removes held rows, which are checked again.</summary>
+    /// <summary>Changes the training rows in place, and removes held rows and those with an implausible new label, which are checked again.</summary>
     /// <returns>The two datasets, the outcomes that need a new row, and how many training rows were changed.</returns>
     public async Task<(
         DatasetManifest Rows,
@@ -44,6 +44,15 @@ internal sealed class RowCorrections(OutcomeDatasets datasets)
             repeated.Keys.Except(wereHeld.Keys).ToHashSet(),
             cancellationToken
         );
+        var labeled = repeated
+            .Values.Where(row => row.Truth is not null && stored.ContainsKey(row.Identity))
+            .ToList();
+        var faults = new LabelScreen(cycle.Champion, labeled, rows).CheckValues();
+        var suspects = labeled
+            .Where((_, row) => faults[row] is not null)
+            .Select(row => row.Identity)
+            .ToHashSet();
+
         var schema = rows.Schema;
         var changed = 0;
         if (stored.Count > 0)
@@ -51,7 +60,12 @@ internal sealed class RowCorrections(OutcomeDatasets datasets)
         return (
             rows,
             held,
-            [.. outcomes.Where(row => row.Truth is not null && !stored.ContainsKey(row.Identity))],
+            [
+                .. outcomes.Where(row =>
+                    row.Truth is not null
+                    && (!stored.ContainsKey(row.Identity) || suspects.Contains(row.Identity))
+                ),
+            ],
             changed
         );
 
@@ -60,7 +74,7 @@ internal sealed class RowCorrections(OutcomeDatasets datasets)
             var kept = Remove(
                 batch,
                 schema,
-                row => repeated.GetValueOrDefault(row) is { Truth: null }
+                row => repeated.GetValueOrDefault(row) is { Truth: null } || suspects.Contains(row)
             );
             var predictions = OutcomeColumns.Identify(kept, schema);
             var corrected = OutcomeBatches.Replace(

@@ -89,6 +89,42 @@ public sealed class NoRegressionCheckTests
         ScoredPrediction Score(double value) => new(evaluator, evaluator.Score([value], [0]));
     }
 
+    [Theory]
+    [InlineData(100_000, true)]
+    [InlineData(20, false)]
+    public void A_few_huge_errors_reject_an_update_although_they_are_not_significant(
+        double huge,
+        bool isRejected
+    )
+    {
+        var evaluator = new RegressionEvaluator(null);
+        var slice = new SliceComparisonAccumulator("all");
+        for (var row = 0; row < 80; row++)
+            slice.Add(Score(row < 2 ? huge : 1), Score(1));
+
+        var check = new NoRegressionCheck(CommonMetrics.Rmse, [], [], Compare(slice.ToScore()))
+        {
+            IsUpdate = true,
+        };
+
+        Assert.Equal(isRejected, check.FindObjection() is not null);
+
+        ScoredPrediction Score(double value) => new(evaluator, evaluator.Score([value], [0]));
+    }
+
+    [Fact]
+    public void A_test_of_only_the_last_events_does_not_keep_the_served_version()
+    {
+        var check = Check(0.4, 0.4, 0.2, rows: 0) with
+        {
+            Candidate = [Scores(0.4)],
+            UsesOwnScores = true,
+        };
+
+        Assert.NotNull(check.FindObjection());
+        Assert.Null((check with { HasPartialServedTest = true }).FindObjection());
+    }
+
     private static NoRegressionCheck Check(
         double candidate,
         double served,

@@ -52,9 +52,10 @@ internal static class HistoryView
         {
             var ofInterest = Feature(
                 HistoryInput,
-                $"CASE WHEN {ToSql(interest, KindOf(interest.Column))} THEN {Quote(output.Column, '"')} END"
+                $"CASE WHEN {ToSql(interest, KindOf(interest.Column))} THEN CAST({Quote(output.Column, '"')} AS VARCHAR) END"
             );
-            ofInterest["type"] = KindOf(output.Column) is ColumnKind.Integer ? "integer" : "text";
+            // An event can turn a column of integers into text, and the view must still be valid then.
+            ofInterest["type"] = "text";
             features.Insert(0, ofInterest);
         }
 
