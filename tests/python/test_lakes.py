@@ -481,7 +481,7 @@ def test_pseudonymized_and_erased_rows_are_recognized_in_a_rewritten_file(lake):
 def test_hundreds_of_files_keep_their_lineage_and_can_be_erased(lake):
     for n in range(300):
         lake.write(f"{n}.parquet", pa.table({"shopper": [f"shopper-{n:06}"], "amount": [n]}))
-    lake.client.import_dataset(lake.name, lake.path)
+    lake.load(*lake.path.iterdir())
 
     [step] = lake.silo.http("GET", f"/api/v1/lineage/data/{lake.name}@1")[1]["steps"]
     uses = lake.silo.http("GET", f"/api/v1/lineage/{step['inputs'][7]}?from=true")[1]["steps"]
