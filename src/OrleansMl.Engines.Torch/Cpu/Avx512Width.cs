@@ -22,6 +22,10 @@ internal readonly unsafe struct Avx512Width : IVectorWidth<Vector512<float>>
     ) => Vector512.MultiplyAddEstimate(left, right, addend);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static void AddProduct(Vector512<float> left, Vector512<float> right, float* target) =>
+        MultiplyAdd(left, right, Load(target)).Store(target);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void StoreSum(Vector512<float> value, float* addend, float* target) =>
         (Vector512.Load(addend) + value).Store(target);
 }

@@ -22,6 +22,10 @@ internal readonly unsafe struct DefaultWidth : IVectorWidth<Vector<float>>
     ) => Vector.MultiplyAddEstimate(left, right, addend);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static void AddProduct(Vector<float> left, Vector<float> right, float* target) =>
+        MultiplyAdd(left, right, Load(target)).Store(target);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void StoreSum(Vector<float> value, float* addend, float* target) =>
         (Vector.Load(addend) + value).Store(target);
 }

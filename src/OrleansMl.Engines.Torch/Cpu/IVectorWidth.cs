@@ -1,6 +1,6 @@
 namespace OrleansMl.Engines.Torch.Cpu;
 
-/// <summary>The vector operations of <see cref="ProductKernels{TWidth, TVector}"/>, so that one kernel compiles for several vector widths.</summary>
+/// <summary>The vector operations of the kernels, so that one kernel compiles for several vector widths.</summary>
 /// <typeparam name="TVector">A vector of floats.</typeparam>
 internal unsafe interface IVectorWidth<TVector>
     where TVector : struct
@@ -16,6 +16,9 @@ internal unsafe interface IVectorWidth<TVector>
 
     /// <summary>Returns left × right + addend.</summary>
     static abstract TVector MultiplyAdd(TVector left, TVector right, TVector addend);
+
+    /// <summary>Adds left × right to the values at an address.</summary>
+    static abstract void AddProduct(TVector left, TVector right, float* target);
 
     /// <summary>Stores the sum of a vector and the values at another address, or at the same.</summary>
     static abstract void StoreSum(TVector value, float* addend, float* target);

@@ -28,11 +28,11 @@ internal sealed unsafe class Workspace(long maxBytes) : IDisposable
     }
 
     /// <summary>Allocates zeros.</summary>
-    public float* AllocateZeros(int count)
+    public float* AllocateZeros(long count)
     {
         var memory = Allocate(count);
         if (memory is not null)
-            new Span<float>(memory, count).Clear();
+            NativeMemory.Clear(memory, (nuint)count * sizeof(float));
         return memory;
     }
 

@@ -11,8 +11,8 @@ internal sealed class BenchObserver(Action<MetricPoint>? onPoint = null)
 {
     private readonly CancellationTokenSource _stop = new();
 
-    /// <summary>Steps done and the clock then.</summary>
-    public List<(long Step, long Timestamp)> Steps { get; } = [];
+    /// <summary>Steps done, and the clock and the process's CPU time then.</summary>
+    public List<(long Step, long Timestamp, TimeSpan CpuTime)> Steps { get; } = [];
 
     public int Checkpoints { get; private set; }
 
@@ -25,7 +25,7 @@ internal sealed class BenchObserver(Action<MetricPoint>? onPoint = null)
 
     public void OnProgress(TrainingProgress progress, IReadOnlyList<MetricPoint> points)
     {
-        Steps.Add((progress.Step, Stopwatch.GetTimestamp()));
+        Steps.Add((progress.Step, Stopwatch.GetTimestamp(), Environment.CpuUsage.TotalTime));
         foreach (var point in points)
             onPoint?.Invoke(point);
     }
@@ -37,11 +37,14 @@ internal sealed class BenchObserver(Action<MetricPoint>? onPoint = null)
     }
 
     /// <summary>Steps a second, from a step on.</summary>
-    public double StepsPerSecond(long from)
+    public double StepsPerSecond(long from, bool countsCpuTime)
     {
         var first = Steps.First(s => s.Step >= from);
-        return (Steps[^1].Step - first.Step)
-            / Stopwatch.GetElapsedTime(first.Timestamp, Steps[^1].Timestamp).TotalSeconds;
+        var last = Steps[^1];
+        var time = countsCpuTime
+            ? last.CpuTime - first.CpuTime
+            : Stopwatch.GetElapsedTime(first.Timestamp, last.Timestamp);
+        return (last.Step - first.Step) / time.TotalSeconds;
     }
 
     public void Dispose() => _stop.Dispose();

@@ -37,7 +37,7 @@ internal static class TrainingBench
             ["mlp"] = async (_, _, _) =>
                 [await SpeedAsync(options, "mlp", "MLP 784-128-10", 3_600, 1.5, stop)],
             ["cnn"] = async (_, _, _) =>
-                [await SpeedAsync(options, "cnn", "CNN 32-64-128-10", 300, 1.2, stop)],
+                [await SpeedAsync(options, "cnn", "CNN 32-64-128-10", 300, 1.5, stop)],
             ["time-to-accuracy"] = async (_, folder, _) =>
                 [await AccuracyAsync(options, folder, stop)],
             ["overhead"] = async (_, _, _) => [await OverheadAsync(options, stop)],
@@ -69,7 +69,7 @@ internal static class TrainingBench
         );
         return BenchRow.Against(
             $"{name}, batch 128",
-            "examples/s",
+            "examples/CPU s",
             ours,
             theirs,
             largerIsBetter: true,

@@ -23,7 +23,8 @@ internal static class TrainingChild
         );
         var result = what switch
         {
-            "speed" or "bare" => Speed(model, steps, seed, data, logEvery: 100, "{}"),
+            "speed" => Speed(model, steps, seed, data, logEvery: 100, "{}", countsCpuTime: true),
+            "bare" => Speed(model, steps, seed, data, logEvery: 100, "{}"),
             "full" => Speed(model, steps, seed, data, logEvery: 20, "{ every_seconds: 5 }"),
             "accuracy" => TimeToAccuracy(
                 model,
@@ -47,7 +48,8 @@ internal static class TrainingChild
         int seed,
         string data,
         int logEvery,
-        string checkpoints
+        string checkpoints,
+        bool countsCpuTime = false
     )
     {
         // The first sixth of the steps is the warm-up, as in the peer. The clock is read when metrics are logged.
@@ -78,7 +80,7 @@ internal static class TrainingChild
         }
         return new()
         {
-            ["value"] = observer.StepsPerSecond(warmUp) * TrainingModels.BatchSize,
+            ["value"] = observer.StepsPerSecond(warmUp, countsCpuTime) * TrainingModels.BatchSize,
             ["checkpoints"] = observer.Checkpoints,
         };
     }

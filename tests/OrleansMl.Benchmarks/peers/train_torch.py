@@ -106,9 +106,9 @@ def speed(model, steps, seed, folder):
             training.step(images, labels)
             done += 1
             if done == warm_up:
-                started = time.perf_counter()
+                started = time.process_time()
             if done == steps:
-                return {"value": (steps - warm_up) * BATCH / (time.perf_counter() - started)}
+                return {"value": (steps - warm_up) * BATCH / (time.process_time() - started)}
 
 
 def accuracy(model, epochs, seed, folder, start, target):

@@ -62,6 +62,36 @@ public sealed class CpuNetworkTests
     }
 
     [Theory]
+    [InlineData(1, 3, 0)]
+    [InlineData(7, 3, 1)]
+    [InlineData(7, 2, 0)]
+    [InlineData(32, 5, 2)]
+    public void Convolutions_before_overlapping_pooling_match_autograd(
+        int channels,
+        int kernel,
+        int padding
+    )
+    {
+        int Side(int side) => ((side + (2 * padding) - kernel - 2) / 2) + 1;
+        Layer[] encoder =
+        [
+            new Conv2dLayer(3, 5, 1, 1, 0),
+            new Conv2dLayer(5, channels, 3, 1, 1),
+            new Conv2dLayer(channels, 10, kernel, 1, padding),
+            new MaxPool2dLayer(3, 2),
+            new ActivationLayer(ActivationKind.Relu),
+            new FlattenLayer(),
+            new LinearLayer(10 * Side(12) * Side(17), 5),
+        ];
+        var image = new ImageTransform(12, 17, 3, [0.5f, 0.5f, 0.5f], [0.3f, 0.3f, 0.3f]);
+        var head = Plans.All["cnn"].Heads[0] with { Layers = [new LinearLayer(5, 5)] };
+
+        AssertSameAsAutograd(
+            new ModelPlan([new("image", "image", image, encoder, 5)], [], 5, [head])
+        );
+    }
+
+    [Theory]
     [InlineData(LossKind.MeanAbsolute, false)]
     [InlineData(LossKind.Huber, true)]
     [InlineData(LossKind.Quantile, false)]

@@ -1,4 +1,3 @@
-using System.Numerics;
 using System.Runtime.CompilerServices;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Engines.Torch.Datasets;
@@ -24,6 +23,9 @@ internal sealed unsafe class CpuConvolution : CpuLayer
     private readonly MatrixMultiplier _multiplier;
     private readonly int _patchSize;
     private readonly Matrix _patches;
+    private readonly PaddedImage _image;
+    private readonly PaddedImage _imageGradient;
+    private readonly PooledGradients? _pooledGradients;
 
     // One row per output channel, channels-last like the patches. The parameter itself is channels-first.
     private readonly Matrix _filters;
@@ -52,6 +54,9 @@ internal sealed unsafe class CpuConvolution : CpuLayer
         _multiplier = multiplier;
         _patchSize = layer.KernelSize * layer.KernelSize * layer.InputChannels;
         _patches = Allocate(ChunkPixels);
+        _image = new(layer, input, convolved, workspace);
+        _imageGradient = new(layer, input, convolved, workspace);
+        _pooledGradients = pool is null ? null : new(layer.KernelSize, _image, pool, workspace);
         _filters = Allocate(layer.OutputChannels);
         _filterGradients = Allocate(layer.OutputChannels);
         _transposedFilters = Allocate(layer.OutputChannels).Data;
@@ -91,18 +96,10 @@ internal sealed unsafe class CpuConvolution : CpuLayer
         if (_bias is { NeedsGradient: true })
             ByPixel(Output.Gradients(batch.Rows)).AddTo(_bias.Gradient.Data, stride: 0);
 
-        _filterGradients.Fill(null);
-        if (_pool is null)
-            Propagate(Output.Gradients(batch.Rows), firstRow: 0);
-
-        for (var first = 0; _pool is not null && first < batch.Rows; first += _groupRows)
-        {
-            var gradients = _convolved.Gradients(Math.Min(_groupRows, batch.Rows - first));
-            gradients.Buffer.Span.Clear();
-            _pool.Unpool(gradients, first);
-            Propagate(gradients, first);
-        }
-
+        if (_pooledGradients is null)
+            Propagate(Output.Gradients(batch.Rows));
+        else
+            PropagatePooled(_pooledGradients, batch.Rows);
         var positions = _layer.KernelSize * _layer.KernelSize;
         TransposeEachFilter(_filterGradients.Data, positions, _weight.Gradient.Data);
     }
@@ -120,30 +117,47 @@ internal sealed unsafe class CpuConvolution : CpuLayer
         }
     }
 
-    /// <summary>Carries the gradients of some consecutive rows of the batch to the parameters and the input.</summary>
+    /// <summary>Carries the batch's gradients to the filters and the input.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private void Propagate(in Matrix results, int firstRow)
+    private void Propagate(in Matrix results)
     {
-        var rows = results.Rows;
-        var end = firstRow + results.Rows;
         var pixels = ByPixel(results);
-        var images = _input.Values(end).Block(firstRow, 0, rows, _input.Size);
-        var imageGradients = _input.Gradients(end).Block(firstRow, 0, rows, _input.Size);
+        _filterGradients.Fill(null);
         for (var first = 0; first < pixels.Rows; first += ChunkPixels)
         {
             var gradients = pixels.Block(first, 0, ChunkPixels, pixels.Columns);
             var patches = _patches.Block(0, 0, gradients.Rows, _patchSize);
             if (_weight.NeedsGradient)
             {
-                MovePatches(images, first, patches, toImages: false);
+                MovePatches(_input.Values(results.Rows), first, patches, toImages: false);
                 _multiplier.AddProduct(gradients.Transposed, patches, _filterGradients);
             }
             if (_input.NeedsGradient)
             {
                 _multiplier.SetProduct(gradients, _filters, bias: null, patches);
-                MovePatches(imageGradients, first, patches, toImages: true);
+                MovePatches(_input.Gradients(results.Rows), first, patches, toImages: true);
             }
         }
+    }
+
+    private void PropagatePooled(PooledGradients gradients, int rows)
+    {
+        gradients.Begin(_filters.Data);
+        for (var row = 0; row < rows; row++)
+        {
+            gradients.Select(row);
+            if (_weight.NeedsGradient)
+            {
+                _image.Load(_input.Values(rows)[row]);
+                gradients.AddToFilters();
+            }
+            if (_input.NeedsGradient)
+            {
+                gradients.AddToImage(_imageGradient);
+                _imageGradient.MoveTo(_input.Gradients(rows)[row]);
+            }
+        }
+        gradients.End(_filterGradients.Data);
     }
 
     private Matrix ByPixel(in Matrix images) =>
@@ -159,87 +173,26 @@ internal sealed unsafe class CpuConvolution : CpuLayer
             );
     }
 
-    /// <summary>Copies the patches of consecutive output pixels from the images, or adds the patches to the images.</summary>
+    /// <summary>Copies the patches of consecutive output pixels from the images, or adds them to the images. Calls must come in the pixels' order.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void MovePatches(in Matrix images, int first, in Matrix patches, bool toImages)
     {
-        var kernel = _layer.KernelSize;
-        var stride = _layer.Stride;
-        var padding = _layer.Padding;
-        var height = _convolved.Height;
-        var width = _convolved.Width;
-        var lastInside = (_input.Width - kernel + padding) / stride;
-        for (int row = 0, count; row < patches.Rows; row += count)
+        var pixels = _convolved.Height * _convolved.Width;
+        for (var row = 0; row < patches.Rows; )
         {
-            var (image, pixel) = Math.DivRem(first + row, height * width);
-            var (y, x) = Math.DivRem(pixel, width);
-            var top = (y * stride) - padding;
-            var left = (x * stride) - padding;
-            var isInside =
-                Math.Min(top, left) >= 0
-                && top + kernel <= _input.Height
-                && left + kernel <= _input.Width;
-            if (isInside && !toImages)
+            var (image, pixel) = Math.DivRem(first + row, pixels);
+            var part = patches.Block(row, 0, pixels - pixel, _patchSize);
+            row += part.Rows;
+            if (toImages)
             {
-                count = Math.Min(lastInside - x + 1, patches.Rows - row);
-                CopyInnerPatches(images[image] + Offset(top, left), patches[row], count);
+                _imageGradient.AddPatches(pixel, part);
+                if (pixel + part.Rows == pixels)
+                    _imageGradient.MoveTo(images[image]);
                 continue;
             }
-
-            count = Math.Min(toImages ? width - x : 1, patches.Rows - row);
-            for (var i = 0; i < count; i++)
-                MovePatch(images[image], top, left + (i * stride), patches[row + i], toImages);
+            if (pixel == 0)
+                _image.Load(images[image]);
+            _image.CopyPatches(pixel, part);
         }
     }
-
-    /// <summary>Copies the patches of neighboring pixels that do not touch the padding.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
-    private void CopyInnerPatches(float* corner, float* target, int count)
-    {
-        var kernel = _layer.KernelSize;
-        var line = Offset(1, 0);
-        var run = Offset(0, kernel);
-        var step = Offset(0, _layer.Stride);
-        for (; count > 0; count--, corner += step)
-        {
-            var source = corner;
-            for (var y = 0; y < kernel; y++, source += line, target += run)
-            {
-                // What a vector writes beyond a short run is overwritten by the next.
-                if (run <= Vector<float>.Count)
-                    Vector.Load(source).Store(target);
-                else
-                    VectorMath.Copy(source, target, run);
-            }
-        }
-    }
-
-    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
-    private void MovePatch(float* image, int top, int left, float* patch, bool toImage)
-    {
-        var kernel = _layer.KernelSize;
-        var fromY = Math.Max(0, top);
-        var toY = Math.Min(_input.Height, top + kernel);
-        var fromX = Math.Max(0, left);
-        var toX = Math.Min(_input.Width, left + kernel);
-        if (!toImage)
-            VectorMath.Clear(patch, _patchSize);
-
-        var run = Offset(0, toX - fromX);
-        var imageLine = Offset(1, 0);
-        var patchLine = Offset(0, kernel);
-        image += Offset(fromY, fromX);
-        patch += ((fromY - top) * patchLine) + Offset(0, fromX - left);
-        for (var y = fromY; y < toY; y++, image += imageLine, patch += patchLine)
-        {
-            if (toImage)
-                VectorMath.Add(patch, image, run);
-            else
-                VectorMath.Copy(image, patch, run);
-        }
-    }
-
-    /// <summary>Returns the position of a pixel's first channel in an input image.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private nint Offset(int y, int x) => ((y * _input.Width) + x) * _input.Channels;
 }
