@@ -74,10 +74,12 @@ internal sealed class FittedTraining : ITrainingAttempt
             batcher,
             record
         );
-        _clock = new TrainingClock(time, job.TrainingSecondsBefore);
         _fingerprint = TrainingCheckpoint.FingerprintOf(job);
         _lastCheckpoint = time.GetTimestamp();
         var rows = tables.GetFoldRows(0);
+
+        // As for a network, the training time does not include loading the rows.
+        _clock = new TrainingClock(time, job.TrainingSecondsBefore);
         if (plan.CrossValidation is { } config)
         {
             _folds = cache.GetOrAdd(

@@ -31,7 +31,8 @@ internal static class TreePredictions
         {
             var count = Math.Min(LeafFinder.ChunkRows, rows - first);
             var chunk = scores.AsSpan(first * classes, count * classes);
-            finder.Load(start + first, count);
+            if (head.Trees.Count > 0)
+                finder.Load(start + first, count);
             foreach (var (_, offset, category) in encoded)
                 finder.WriteMeans(offset, category, count);
             for (var row = 0; row < count; row++)

@@ -42,6 +42,20 @@ public sealed class TreesTests : IDisposable
     }
 
     [Fact]
+    public void The_training_time_does_not_include_loading_the_rows()
+    {
+        var dataset = Examples.Customers(600, 0, 0);
+
+        new TorchTrainingEngine(dataset, new ReadClock(dataset)).Train(
+            _bench.Job(dataset, Yaml),
+            _observer
+        );
+
+        Assert.NotEqual(0, dataset.Reads);
+        Assert.Equal(0, _observer.Points[0].ElapsedSeconds);
+    }
+
+    [Fact]
     public void The_exported_model_matches_LightGBM_on_rows_with_missing_and_unseen_values()
     {
         const int Rows = 100_000;
@@ -300,5 +314,11 @@ public sealed class TreesTests : IDisposable
             HeadTrees.Read(SafetensorsFile.Read(outcome.WeightsPath).Get, "heads.spent").Trees;
         static IReadOnlyDictionary<string, double> Test(TrainingOutcome outcome) =>
             outcome.Evaluations.Single(evaluation => evaluation.Split == "test").Metrics;
+    }
+
+    /// <summary>Advances only when a shard is read.</summary>
+    private sealed class ReadClock(MemoryDataset dataset) : TimeProvider
+    {
+        public override long GetTimestamp() => dataset.Reads * TimestampFrequency;
     }
 }
