@@ -48,7 +48,7 @@ internal static class SiloHost
         AppContext.SetSwitch("Microsoft.AspNetCore.SignalR.Hub.IsCustomAwaitableSupported", false);
 
         var services = builder.Services;
-        services.AddSingleton(TimeProvider.System);
+        services.AddSingleton<TimeProvider>(CoalescingTimeProvider.Instance);
         services.AddSingleton(identity);
         services.Configure<HostOptions>(host =>
         {

@@ -23,6 +23,9 @@ internal sealed partial class LinkTelemetry(ClusterLinks links, ILogger<LinkTele
 
     private void Record(object? sender, EventArgs update)
     {
+        if (_recorded.Count == 0 && links.Status is { Broken: [], Evictions: [] })
+            return;
+
         List<BrokenLink> current = [.. links.Status.Broken, .. links.Status.Evictions];
         foreach (var link in _recorded.ExceptBy(current.Select(EndsOf), EndsOf))
         {

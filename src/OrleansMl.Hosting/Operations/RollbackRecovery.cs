@@ -29,7 +29,7 @@ internal sealed partial class RollbackRecovery(
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    private List<SiloAddress> _members = [];
+    private ClusterMembershipSnapshot? _watched;
     private DatabaseRollback? _recovering;
     private long _recordedAt;
     private DatabaseRollback? _audited;
@@ -58,19 +58,16 @@ internal sealed partial class RollbackRecovery(
     private void WatchMembers()
     {
         var snapshot = membership.CurrentSnapshot;
-        if (
-            _members.Exists(silo =>
-                snapshot.GetSiloStatus(silo) is SiloStatus.Dead or SiloStatus.None
-            )
-        )
-            detector.NoteDeadSilo();
+        if (ReferenceEquals(snapshot, _watched))
+            return;
 
-        _members =
-        [
-            .. snapshot
-                .Members.Values.Where(member => member.Status == SiloStatus.Active)
-                .Select(member => member.SiloAddress),
-        ];
+        var hasSiloDied = _watched?.Members.Values.Any(member =>
+            member.Status == SiloStatus.Active
+            && snapshot.GetSiloStatus(member.SiloAddress) is SiloStatus.Dead or SiloStatus.None
+        );
+        if (hasSiloDied is true)
+            detector.NoteDeadSilo();
+        _watched = snapshot;
     }
 
     private void Exit(DatabaseRollback rollback)

@@ -19,6 +19,8 @@ internal sealed class LinkTracker(
     // An evicted silo that never returns must not keep the alert active forever.
     private static readonly TimeSpan EvictionMemory = TimeSpan.FromHours(1);
 
+    private static readonly LinkStatus Healthy = new();
+
     private readonly LinkHistory _database = new(time);
     private readonly Dictionary<SiloAddress, Peer> _peers = [];
     private readonly Dictionary<string, (BrokenLink Link, long At)> _evictions = [];
@@ -100,6 +102,9 @@ internal sealed class LinkTracker(
 
     private bool IsReconnecting =>
         _databaseBrokenAt is { } at && time.GetElapsedTime(at) < LinkHistory.RecoveryTime;
+
+    private bool IsRecovering =>
+        _lastHalfConnected is var (_, at) && time.GetElapsedTime(at) < LinkHistory.RecoveryTime;
 
     private IEnumerable<Peer> CurrentPeers => _peers.Values.Where(peer => peer.Link.IsCurrent);
 
@@ -186,6 +191,9 @@ internal sealed class LinkTracker(
     public LinkStatus Evaluate()
     {
         var own = Report;
+        if (IsHealthy(own))
+            return Confirm();
+
         var reports = CurrentPeers.ToDictionary(peer => peer.Silo, peer => peer.Report!);
         var suspended = Suspensions.Update(reports);
         var isExcluded = _isRemoved || _isFenced || Suspensions.IsSuspended;
@@ -200,12 +208,7 @@ internal sealed class LinkTracker(
             isExcluded || !hasAskedAll
                 ? null
                 : view.FindEviction(timeout, _evictions.Count, suspended);
-        ConfirmedAt = _cutOff is null ? FindConfirmation() : null;
-        if (_cutOff is null)
-            _lastConfirmedAt = Math.Max(
-                _lastConfirmedAt,
-                Math.Max(ConfirmedAt ?? long.MinValue, DatabaseConfirmedAt ?? long.MinValue)
-            );
+        UpdateConfirmation();
 
         var lacksDatabase = own.DatabaseDown > TimeSpan.Zero;
         if (own.DatabaseDown >= LinkView.BrokenAfter)
@@ -253,21 +256,60 @@ internal sealed class LinkTracker(
         };
     }
 
+    // The usual case, several times a second, in which an evaluation has nothing to explain or decide.
+    private bool IsHealthy(LinkReport own) =>
+        !own.KnowsOfFault
+        && IsQuiet(own)
+        && !_isRemoved
+        && _outdated is null
+        && _writeProblem is null
+        && _evictions.Count == 0
+        && !IsRecovering
+        && _peers.Values.All(peer => !peer.Link.IsCurrent || IsQuiet(peer.Report!));
+
+    private static bool IsQuiet(LinkReport report) =>
+        report
+            is {
+                ShowsFault: false,
+                IsDatabaseFlapping: false,
+                IsReconnecting: false,
+                Suspended: null or { Count: 0 },
+            };
+
+    private LinkStatus Confirm()
+    {
+        _halfConnected.Clear();
+        _cutOff = null;
+        Eviction = null;
+        UpdateConfirmation();
+        return Healthy;
+    }
+
+    private void UpdateConfirmation()
+    {
+        ConfirmedAt = _cutOff is null ? FindConfirmation() : null;
+        if (_cutOff is null)
+            _lastConfirmedAt = Math.Max(
+                _lastConfirmedAt,
+                Math.Max(ConfirmedAt ?? long.MinValue, DatabaseConfirmedAt ?? long.MinValue)
+            );
+    }
+
     // Either all peers confirm the membership, or the database does, because a successor first fences this silo there.
     // The database alone does not count once a peer is silent: removal is then likely, and reads must not be stale.
     private long? FindConfirmation()
     {
-        var links = _peers.Values.Select(peer => peer.Link).ToList();
-        if (links.Exists(link => link.ConfirmedAt is null))
-            return null;
+        var byPeers = _membersReadAt;
+        var byDatabase = Math.Min(_membersReadAt, DatabaseConfirmedAt ?? long.MinValue);
+        foreach (var (_, link) in _peers.Values)
+        {
+            if (link.ConfirmedAt is not { } confirmedAt)
+                return null;
+            byPeers = Math.Min(byPeers, confirmedAt);
+            if (!link.IsAnswered)
+                byDatabase = Math.Min(byDatabase, link.PresumedUpAt);
+        }
 
-        var byPeers = links.Select(link => link.ConfirmedAt!.Value).Append(_membersReadAt).Min();
-        var byDatabase = links
-            .Where(link => !link.IsAnswered)
-            .Select(link => link.PresumedUpAt)
-            .Append(_membersReadAt)
-            .Append(DatabaseConfirmedAt ?? long.MinValue)
-            .Min();
         return Math.Max(byPeers, byDatabase);
     }
 
@@ -289,10 +331,8 @@ internal sealed class LinkTracker(
             return $"Silo {_names[reconnecting]} is still reconnecting to the database.";
 
         // Whether the link has healed or its silo was evicted, calls still wait: for lost messages, or until the grains have moved.
-        return
-            _lastHalfConnected is var (silo, at)
-            && time.GetElapsedTime(at) < LinkHistory.RecoveryTime
-            ? $"The cluster is recovering from a broken link of silo {silo}."
+        return IsRecovering
+            ? $"The cluster is recovering from a broken link of silo {_lastHalfConnected!.Value.Silo}."
             : null;
 
         SiloAddress? Find(Func<LinkReport, bool> matches) =>

@@ -43,6 +43,9 @@ internal static class GroupRows
                 parameters
             )
         ).ToLookup(row => row.Group, row => row.Partition);
+        // Every silo lists the groups every few seconds, and many clusters have none.
+        if (cursors.Count == 0)
+            return [];
         var dead = (
             await connection.QueryAsync(
                 $"SELECT g.topic, g.grp, count(*) FROM oml_event_dead g WHERE {where} GROUP BY g.topic, g.grp",

@@ -217,12 +217,15 @@ internal sealed class SqlSiloFence(
         if (connection.State != System.Data.ConnectionState.Open)
             await connection.OpenAsync(CancellationToken.None);
 
-        var fence = await connection.ScalarAsync(
-            "SELECT 1 FROM oml_fenced_silo WHERE tag = @tag",
+        if (await rollbacks.ReadAsync(connection) is { } position)
+            return (position.IsFenced, position);
+
+        var isFenced = await connection.ScalarAsync(
+            $"SELECT {DatabasePositionReader.IsFenced}",
             CancellationToken.None,
             ("tag", database.Tag)
         );
-        return (fence is not null, await rollbacks.ReadAsync(connection));
+        return (isFenced is true, null);
     }
 
     private static async Task CloseAsync(NpgsqlConnection connection, Task probe)

@@ -20,6 +20,9 @@ internal sealed record DatabasePosition(
 {
     public bool IsReadOnly { get; init; }
 
+    /// <summary>Whether the database rejects the writes of the probing silo.</summary>
+    public bool IsFenced { get; init; }
+
     /// <summary>The receipts that the probe looked for.</summary>
     public IReadOnlyCollection<CommitReceipt> Receipts { get; init; } = [];
 

@@ -5,10 +5,14 @@ using OrleansMl.Core.Operations;
 namespace OrleansMl.Storage.Operations.Failovers;
 
 /// <summary>Reads a <see cref="DatabasePosition"/> in one statement, which needs no privileges beyond the tables.</summary>
-internal sealed class DatabasePositionReader
+/// <param name="tag">The probing silo's <see cref="SiloTag"/>.</param>
+internal sealed class DatabasePositionReader(string tag)
 {
     /// <summary>The condition that selects the catalog's row in which the silos count heartbeats.</summary>
     public const string Heartbeat = $"kind = '{CatalogKinds.Database}' AND key = 'heartbeat'";
+
+    /// <summary>The condition that the silo with the parameter <c>tag</c> is fenced.</summary>
+    public const string IsFenced = "EXISTS (SELECT 1 FROM oml_fenced_silo WHERE tag = @tag)";
 
     // The function oml_check_fence deletes all but the last 100 periods.
     private const string LacksReceipt = """
@@ -79,7 +83,7 @@ internal sealed class DatabasePositionReader
         return ("receipts", DatabaseText.Json(rows));
     }
 
-    private static async Task<DatabasePosition?> QueryAsync(
+    private async Task<DatabasePosition?> QueryAsync(
         DbConnection connection,
         CommitReceipt[] receipts,
         string lacksCommits,
@@ -96,7 +100,8 @@ internal sealed class DatabasePositionReader
                 (SELECT coalesce(max(number), 0) FROM oml_federated_device),
                 (SELECT summary FROM oml_catalogue WHERE kind = '{CatalogKinds.Database}' AND key = '{DatabaseRollbacks.Key}'),
                 current_setting('transaction_read_only') = 'on',
-                {lacksCommits}
+                {lacksCommits},
+                {IsFenced}
             WHERE NOT pg_is_in_recovery()
             """,
             row => new DatabasePosition(
@@ -110,10 +115,12 @@ internal sealed class DatabasePositionReader
             {
                 IsReadOnly = row.GetBoolean(6),
                 LacksCommits = row.GetBoolean(7),
+                IsFenced = row.GetBoolean(8),
                 Receipts = receipts,
             },
             CancellationToken.None,
-            ToParameter(receipts)
+            ToParameter(receipts),
+            ("tag", tag)
         );
         return rows.SingleOrDefault();
     }

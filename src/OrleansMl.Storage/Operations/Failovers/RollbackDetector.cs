@@ -27,7 +27,7 @@ internal sealed class RollbackDetector(PostgreSqlDatabase database, TimeProvider
     private static readonly TimeSpan DeathsAfterPromotion = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
-    private readonly DatabasePositionReader _reader = new();
+    private readonly DatabasePositionReader _reader = new(database.Tag);
     private readonly CommitLedger _ledger = database.Commits;
     private DatabasePosition? _seen;
     private Loss? _unrecorded;
