@@ -56,7 +56,8 @@ internal sealed record DiskPlace(string Name, string Path)
     {
         using var file = File.OpenHandle(
             System.IO.Path.Combine(Path, $".oml-{Environment.ProcessId}-{Name}"),
-            FileMode.Create,
+            // On ext4, truncating a file makes its close write to the disk.
+            FileMode.OpenOrCreate,
             FileAccess.Write,
             FileShare.None,
             FileOptions.DeleteOnClose

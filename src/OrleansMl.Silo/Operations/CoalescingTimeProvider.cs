@@ -89,19 +89,21 @@ internal sealed class CoalescingTimeProvider : TimeProvider
                 ExecutionContext.Run(_context, callback.Invoke, state);
         }
 
-        public void Dispose()
+        public void Dispose() => Stop();
+
+        public ValueTask DisposeAsync()
+        {
+            Stop();
+            return ValueTask.CompletedTask;
+        }
+
+        private void Stop()
         {
             lock (owner._schedule)
             {
                 _isDisposed = true;
                 owner._schedule.Remove(this);
             }
-        }
-
-        public ValueTask DisposeAsync()
-        {
-            Dispose();
-            return ValueTask.CompletedTask;
         }
     }
 }
