@@ -23,6 +23,9 @@ public interface IPredictionJson
         InstanceNames? names = null
     );
 
+    /// <summary>Returns a writer for a number of instances; null unless each input is a scalar with a column of its own.</summary>
+    IInstanceWriter? CreateInstanceWriter(ModelSignature signature, int instances);
+
     /// <summary>Writes a <c>/predict</c> response.</summary>
     void WritePredictions(
         IBufferWriter<byte> target,

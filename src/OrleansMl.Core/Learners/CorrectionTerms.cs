@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -59,6 +60,14 @@ internal sealed class CorrectionTerms
         {
             var tensor = inputs.First(input => input.Name == source.Input);
             var data = tensor.Data.Span;
+            if (source is { Categories: null, Width: 1 } && tensor.Datatype == "FP32")
+            {
+                var numbers = MemoryMarshal.Cast<byte, float>(data);
+                for (var row = 0; row < rows; row++)
+                    values[(row * Count) + source.First] = numbers[row];
+                continue;
+            }
+
             var offset = 0;
             for (var row = 0; row < rows; row++)
             {

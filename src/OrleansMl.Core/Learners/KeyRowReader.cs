@@ -101,7 +101,7 @@ internal sealed class KeyRowReader
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            throw new InvalidInputException($"Expected a JSON object: {error.Message}", error);
+            throw NoObject(error);
         }
     }
 
@@ -111,9 +111,40 @@ internal sealed class KeyRowReader
         ReadOnlySpan<byte> json,
         ArrayBufferWriter<byte> inputs,
         DateTimeOffset published
+    ) => RequireEvent(Read(json, inputs, ignored: null, published), json, published);
+
+    /// <summary>Reads a row that is to be learned, and converts its inputs in the same pass. It does not date features.</summary>
+    /// <exception cref="InvalidInputException">The row is invalid, or the writer does not take one of its values.</exception>
+    public KeyRow ReadEvent(
+        ReadOnlySpan<byte> json,
+        IInstanceWriter inputs,
+        DateTimeOffset published
     )
     {
-        var row = Read(json, inputs, ignored: null, published);
+        try
+        {
+            return RequireEvent(ReadObject(json, inputs), json, published);
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            throw NoObject(error);
+        }
+    }
+
+    /// <summary>Returns a row that has the key in its field.</summary>
+    /// <exception cref="InvalidInputException">The row has another key.</exception>
+    public ReadOnlyMemory<byte> WithKey(ReadOnlyMemory<byte> json, string key)
+    {
+        foreach (var (name, value) in KeyFields.Split(KeyField, key))
+            json = WithValue(json, name, value);
+        return json;
+    }
+
+    private static InvalidInputException NoObject(Exception error) =>
+        new($"Expected a JSON object: {error.Message}", error);
+
+    private KeyRow RequireEvent(KeyRow row, ReadOnlySpan<byte> json, DateTimeOffset published)
+    {
         var missing = row switch
         {
             { Key: null } => FindMissingKeyField(json),
@@ -130,15 +161,6 @@ internal sealed class KeyRowReader
                 $"{_time}: expected a time at most a year ahead, got {row.Time:O}."
             );
         return row with { Time = row.Time ?? published };
-    }
-
-    /// <summary>Returns a row that has the key in its field.</summary>
-    /// <exception cref="InvalidInputException">The row has another key.</exception>
-    public ReadOnlyMemory<byte> WithKey(ReadOnlyMemory<byte> json, string key)
-    {
-        foreach (var (name, value) in KeyFields.Split(KeyField, key))
-            json = WithValue(json, name, value);
-        return json;
     }
 
     private string FindMissingKeyField(ReadOnlySpan<byte> json)
@@ -179,10 +201,7 @@ internal sealed class KeyRowReader
         DateTimeOffset? published
     )
     {
-        var reader = new Utf8JsonReader(json);
-        if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject)
-            throw new InvalidInputException($"Expected a JSON object, got {reader.TokenType}.");
-
+        var reader = Open(json);
         var row = default(KeyRow);
         var keys = new string?[_keyFields.Length];
         var isDated = DatesFeatures ? new bool[_featureTimes.Length] : [];
@@ -196,13 +215,8 @@ internal sealed class KeyRowReader
         {
             var field = FindField(ref reader, place % RememberedFields);
             reader.Read();
-            if (field.KeyIndex >= 0)
-                keys[field.KeyIndex] = ReadKey(ref reader, _keyFields[field.KeyIndex]);
-            else if (field.IsActual && reader.TokenType != JsonTokenType.Null)
-                row = row with { Actual = ReadActual(ref reader) };
-            else if (field.IsTime && reader.TokenType != JsonTokenType.Null)
-                row = row with { Time = ReadTime(ref reader) };
-            else if (field.IsIgnored)
+            ReadValue(ref reader, field, keys, ref row);
+            if (field.IsIgnored)
                 ignored?.Add(field.Name);
 
             var start = (int)reader.TokenStartIndex;
@@ -243,10 +257,59 @@ internal sealed class KeyRowReader
         }
 
         inputs.Write("}"u8);
+        return row with { Key = JoinKey(keys) };
+    }
+
+    private KeyRow ReadObject(ReadOnlySpan<byte> json, IInstanceWriter inputs)
+    {
+        var reader = Open(json);
+        var row = default(KeyRow);
+        var keys = new string?[_keyFields.Length];
+        for (
+            var place = 0;
+            reader.Read() && reader.TokenType == JsonTokenType.PropertyName;
+            place++
+        )
+        {
+            var field = FindField(ref reader, place % RememberedFields);
+            reader.Read();
+            ReadValue(ref reader, field, keys, ref row);
+            if (field.InputIndex >= 0)
+                inputs.Write(field.InputIndex, ref reader);
+            else if (field.Input is null)
+                reader.Skip();
+            else
+                throw new InvalidInputException($"'{field.Name}' names no single input.");
+        }
+
+        inputs.EndInstance();
+        return row with { Key = JoinKey(keys) };
+    }
+
+    private static Utf8JsonReader Open(ReadOnlySpan<byte> json)
+    {
+        var reader = new Utf8JsonReader(json);
+        return reader.Read() && reader.TokenType == JsonTokenType.StartObject
+            ? reader
+            : throw new InvalidInputException($"Expected a JSON object, got {reader.TokenType}.");
+    }
+
+    private void ReadValue(ref Utf8JsonReader reader, Field field, string?[] keys, ref KeyRow row)
+    {
+        if (field.KeyIndex >= 0)
+            keys[field.KeyIndex] = ReadKey(ref reader, _keyFields[field.KeyIndex]);
+        else if (field.IsActual && reader.TokenType != JsonTokenType.Null)
+            row = row with { Actual = ReadActual(ref reader) };
+        else if (field.IsTime && reader.TokenType != JsonTokenType.Null)
+            row = row with { Time = ReadTime(ref reader) };
+    }
+
+    private string? JoinKey(string?[] keys)
+    {
         var key = KeyFields.Join(keys);
         if (key is not null && keys.Length > 1)
             EventChecks.Text(key, 1, KeyField);
-        return row with { Key = key };
+        return key;
     }
 
     private Field FindField(ref Utf8JsonReader reader, int place)
@@ -264,6 +327,7 @@ internal sealed class KeyRowReader
     private Field Describe(ref Utf8JsonReader reader)
     {
         var name = reader.GetString()!;
+        var input = FindInput(name);
         var field = new Field(
             reader.ValueSpan.ToArray(),
             Shorten(name),
@@ -271,13 +335,20 @@ internal sealed class KeyRowReader
             Array.FindIndex(_featureTimes, each => Matches(name, each)),
             Matches(name, ActualField),
             Matches(name, _time),
-            FindInput(name) is { } input
-                ? Encoding.UTF8.GetBytes($",{JsonSerializer.Serialize(input)}:")
-                : null
+            input is null ? null : Encoding.UTF8.GetBytes($",{JsonSerializer.Serialize(input)}:"),
+            input is null ? -1 : IndexOf(input)
         );
         if (reader.ValueSpan.Length <= MaxKnownNameBytes && _fields.Count < MaxKnownNames)
             _fields.TryAdd(field.Spelling, field);
         return field;
+    }
+
+    private int IndexOf(string input)
+    {
+        var inputs = ModelInputs.Of(_signatures[^1]);
+        return inputs.Find(Encoding.UTF8.GetBytes(input), out _) is >= 0 and var index
+            ? index
+            : inputs.FindConverted(input);
     }
 
     private string? FindInput(string name)
@@ -405,7 +476,8 @@ internal sealed class KeyRowReader
         int FeatureTime,
         bool IsActual,
         bool IsTime,
-        byte[]? Input
+        byte[]? Input,
+        int InputIndex
     )
     {
         public bool IsIgnored => KeyIndex < 0 && !IsActual && !IsTime && Input is null;

@@ -81,6 +81,7 @@ internal sealed partial class MixedEffects
         var correction = new KeyCorrection(new double[Terms], Means, new double[Terms], Recent: 0);
         var squaredWeights = new double[Terms];
         var evidence = new double[Terms];
+        var variances = new double[Terms];
         var squaredErrors = 0.0;
         var freedom = 0.0;
         foreach (var (key, scored) in keys)
@@ -88,10 +89,11 @@ internal sealed partial class MixedEffects
             var sums = key.Sums!;
             Eliminate(sums, terms: [], correction.Deviations, equations);
             equations.Solve(correction.Weights);
+            equations.ComputeVariances(variances);
             var parameters = 0.0;
             for (var j = 0; j < Terms; j++)
             {
-                var measured = Measure(sums, equations, j, correction.Weights[j]);
+                var measured = Measure(sums, j, correction.Weights[j], variances[j]);
                 squaredWeights[j] += measured.Squared;
                 evidence[j] += measured.Evidence;
                 parameters += measured.Evidence;

@@ -392,13 +392,15 @@ internal sealed partial class MixedEffects
         var retention = 1 - (1 / Window(Samples, PriorWindow));
         Samples++;
         Span<double> weights = stackalloc double[Terms];
+        Span<double> variances = stackalloc double[Terms];
         equations.Solve(weights);
+        equations.ComputeVariances(variances);
         for (var j = 0; j < Terms; j++)
         {
             if (deviations[j] == 0)
                 continue;
 
-            var (squared, evidence) = Measure(sums, equations, j, weights[j]);
+            var (squared, evidence) = Measure(sums, j, weights[j], variances[j]);
             SquaredWeights[j] = (retention * SquaredWeights[j]) + squared;
             Evidence[j] = (retention * Evidence[j]) + evidence;
         }
@@ -406,16 +408,12 @@ internal sealed partial class MixedEffects
 
     private (double Squared, double Evidence) Measure(
         double[] sums,
-        NormalEquations equations,
         int term,
-        double weight
+        double weight,
+        double variance
     )
     {
-        var evidence = Math.Clamp(
-            1 - (equations.VarianceOf(term) * PriorPrecision(term, sums)),
-            0,
-            1
-        );
+        var evidence = Math.Clamp(1 - (variance * PriorPrecision(term, sums)), 0, 1);
         return (
             Math.Min(
                 weight * weight / Noise,

@@ -15,9 +15,8 @@ internal readonly ref struct NormalEquations(int size, Span<double> cells)
 
     private static int Pair => 2 * Vector<double>.Count;
 
-    public static int CellsFor(int size) => (size + 1) * StrideOf(size);
+    public static int CellsFor(int size) => size * StrideOf(size);
 
-    /// <summary>Returns a row. The one after the last is scratch space.</summary>
     public Span<double> this[int row] => _cells.Slice(row * _stride, _stride);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -62,22 +61,27 @@ internal readonly ref struct NormalEquations(int size, Span<double> cells)
         }
     }
 
-    /// <summary>Returns one element of the diagonal of A⁻¹ after the elimination.</summary>
-    public double VarianceOf(int index)
+    /// <summary>Computes the first elements of the diagonal of A⁻¹ after the elimination, one in each lane.</summary>
+    public void ComputeVariances(Span<double> variances)
     {
-        var unit = this[size];
-        unit.Clear();
-        unit[index] = 1;
-
-        var variance = 0.0;
-        for (var k = index; k < size; k++)
+        Span<Vector<double>> factors = stackalloc Vector<double>[size];
+        for (var first = 0; first < variances.Length; first += Vector<double>.Count)
         {
-            var row = this[k];
-            var factor = unit[k] * row[k];
-            variance += unit[k] * factor;
-            Subtract(unit, row, factor, first: k + 1);
+            var variance = Vector<double>.Zero;
+            for (var k = first; k < size; k++)
+            {
+                var unit =
+                    Vector.Equals<double>(Vector<double>.Indices, Vector.Create<double>(k - first))
+                    & Vector<double>.One;
+                for (var i = first; i < k; i++)
+                    unit -= factors[i] * _cells[(i * _stride) + k];
+                factors[k] = unit * _cells[(k * _stride) + k];
+                variance += unit * factors[k];
+            }
+
+            for (var i = first; i < Math.Min(variances.Length, first + Vector<double>.Count); i++)
+                variances[i] = variance[i - first];
         }
-        return variance;
     }
 
     /// <summary>Returns the length of a row, which consists of whole pairs of vectors.</summary>
@@ -108,20 +112,5 @@ internal readonly ref struct NormalEquations(int size, Span<double> cells)
             low.StoreUnsafe(ref target);
             high.StoreUnsafe(ref target, lanes);
         }
-    }
-
-    // It may also change cells before the first, which nothing reads any more.
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void Subtract(
-        Span<double> target,
-        ReadOnlySpan<double> row,
-        double factor,
-        int first
-    )
-    {
-        var targets = MemoryMarshal.Cast<double, Vector<double>>(target);
-        var rows = MemoryMarshal.Cast<double, Vector<double>>(row);
-        for (var i = first / Vector<double>.Count; i < targets.Length; i++)
-            targets[i] -= rows[i] * factor;
     }
 }

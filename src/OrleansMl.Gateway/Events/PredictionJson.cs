@@ -35,6 +35,11 @@ internal sealed class PredictionJson : IPredictionJson
             return parsed.Inputs;
         });
 
+    public IInstanceWriter? CreateInstanceWriter(ModelSignature signature, int instances) =>
+        ScalarInstanceWriter.Supports(signature)
+            ? new ScalarInstanceWriter(ModelInputs.Of(signature), instances)
+            : null;
+
     public void WritePredictions(
         IBufferWriter<byte> target,
         InferenceResponse response,

@@ -18,19 +18,12 @@ internal sealed class EventBatch
     // Exceeds any model's number of priority levels, so that online requests go first.
     private static readonly InferenceParameters LowestPriority = new() { Priority = 100 };
 
-    private readonly ArrayBufferWriter<byte> _inputs;
-    private readonly List<Range> _rows;
-    private readonly List<Item> _scored;
+    private readonly ArrayBufferWriter<byte> _inputs = new();
+    private readonly List<Range> _rows = [];
+    private readonly List<Item> _scored = [];
 
-    private EventBatch(IReadOnlyList<LoggedEvent> events)
-    {
-        _inputs = new(
-            (int)Math.Min(events.Sum(logged => (long)logged.Message.Data.Length) + 1, ChunkBytes)
-        );
-        _rows = new(events.Count);
-        _scored = new(events.Count);
-        Items = new(events.Count);
-    }
+    private EventBatch(IReadOnlyList<LoggedEvent> events) =>
+        Items = [.. events.Select(logged => new Item(logged))];
 
     public List<Item> Items { get; }
 
@@ -67,60 +60,145 @@ internal sealed class EventBatch
     )
     {
         var batch = new EventBatch(events);
-        foreach (var logged in events)
+        for (var first = 0; first < events.Count; )
         {
-            if (!batch.FitsChunk(logged))
-                await batch.ScoreChunkAsync(binding.Model, services, cancellationToken);
-            batch.Add(logged, binding.Reader, partitions);
+            var chunk = batch.TakeChunk(first);
+            first += chunk.Count;
+            if (
+                !await TryScoreDirectlyAsync(
+                    chunk,
+                    binding,
+                    partitions,
+                    services,
+                    cancellationToken
+                )
+            )
+                await batch.ScoreChunkAsync(
+                    chunk,
+                    binding,
+                    partitions,
+                    services,
+                    cancellationToken
+                );
         }
 
-        await batch.ScoreChunkAsync(binding.Model, services, cancellationToken);
         return batch;
     }
 
-    private bool FitsChunk(LoggedEvent logged) =>
-        _rows.Count < MinChunkRows
-        || (
-            _rows.Count < EventChecks.MaxBatch
-            && _inputs.WrittenCount + logged.Message.Data.Length <= ChunkBytes
-        );
-
-    private async Task ScoreChunkAsync(
-        SharedModel? model,
+    // Parses each event once. An unusual event leaves its chunk to the general path, which also explains what is wrong with it.
+    private static async ValueTask<bool> TryScoreDirectlyAsync(
+        List<Item> chunk,
+        LearnerBinding binding,
+        int? partitions,
         RangeServices services,
         CancellationToken cancellationToken
     )
     {
-        if (model is not null && _rows.Count > 0)
-            await ScoreAsync(0, _rows.Count, model, services, cancellationToken);
+        if (
+            partitions is not { } count
+            || binding is not { Model: { } model, Reader: { DatesFeatures: false } reader }
+            || chunk.Exists(item => item.IsReset)
+            || services.Json.CreateInstanceWriter(model.Signature, chunk.Count) is not { } inputs
+        )
+            return false;
 
+        try
+        {
+            foreach (var item in chunk)
+            {
+                var logged = item.Event;
+                item.Row = reader.ReadEvent(logged.Message.Data.Span, inputs, logged.PublishedAt);
+                RequirePartition(item, reader, count);
+            }
+
+            await PredictAsync(chunk, inputs.ToTensors(), model, services, cancellationToken);
+            return true;
+        }
+        catch (InvalidInputException)
+        {
+            return false;
+        }
+    }
+
+    private static void RequirePartition(Item item, KeyRowReader reader, int partitions)
+    {
+        if (
+            item.Row.Key is not { } key
+            || EventPartitions.Of(key, partitions) != item.Event.Partition
+        )
+            throw new InvalidInputException(
+                $"The event was published with another key than '{item.Row.Key}', the value of its field '{reader.KeyField}'. Publish it again with that key, or without one."
+            );
+    }
+
+    private static async Task PredictAsync(
+        List<Item> items,
+        IReadOnlyList<InferenceTensor> inputs,
+        SharedModel model,
+        RangeServices services,
+        CancellationToken cancellationToken
+    )
+    {
+        var terms = model.Terms.Read(inputs, items.Count);
+        var response = await services.Models.PredictAsync(
+            model.Call with
+            {
+                IsUnmonitored = true,
+            },
+            new InferenceRequest { Inputs = inputs, Parameters = LowestPriority },
+            cancellationToken
+        );
+        var shared = model.Output.Read(response.Outputs, items.Count);
+        response.Release();
+        for (var i = 0; i < items.Count; i++)
+        {
+            items[i].Shared = shared[i];
+            items[i].Terms = terms.AsMemory(i * model.Terms.Count, model.Terms.Count);
+        }
+    }
+
+    private List<Item> TakeChunk(int first)
+    {
+        var count = 0;
+        for (var bytes = 0L; count < Math.Min(Items.Count - first, EventChecks.MaxBatch); count++)
+        {
+            bytes += Items[first + count].Event.Message.Data.Length;
+            if (count >= MinChunkRows && bytes > ChunkBytes)
+                break;
+        }
+
+        return Items.GetRange(first, count);
+    }
+
+    private async Task ScoreChunkAsync(
+        List<Item> chunk,
+        LearnerBinding binding,
+        int? partitions,
+        RangeServices services,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var item in chunk)
+            Read(item, binding.Reader, partitions);
+        if (binding.Model is { } model && _rows.Count > 0)
+            await ScoreAsync(0, _rows.Count, model, services, cancellationToken);
         _inputs.ResetWrittenCount();
         _rows.Clear();
         _scored.Clear();
     }
 
-    private void Add(LoggedEvent logged, KeyRowReader reader, int? partitions)
+    private void Read(Item item, KeyRowReader reader, int? partitions)
     {
-        var item = new Item(logged);
-        Items.Add(item);
         try
         {
-            var json = logged.Message.Data;
+            var json = item.Event.Message.Data;
             var start = _inputs.WrittenCount;
             item.Row =
                 item.IsReset || partitions is null
                     ? reader.Read(json.Span, _inputs)
-                    : reader.ReadEvent(json.Span, _inputs, logged.PublishedAt);
-            if (
-                partitions is { } count
-                && (
-                    item.Row.Key is not { } key
-                    || EventPartitions.Of(key, count) != logged.Partition
-                )
-            )
-                throw new InvalidInputException(
-                    $"The event was published with another key than '{item.Row.Key}', the value of its field '{reader.KeyField}'. Publish it again with that key, or without one."
-                );
+                    : reader.ReadEvent(json.Span, _inputs, item.Event.PublishedAt);
+            if (partitions is { } count)
+                RequirePartition(item, reader, count);
             if (item.IsReset)
                 return;
 
@@ -150,23 +228,13 @@ internal sealed class EventBatch
                 CollectionsMarshal.AsSpan(_rows).Slice(first, count),
                 names: new InstanceNames("data") { IsSingle = true }
             );
-            var terms = model.Terms.Read(inputs, count);
-            var response = await services.Models.PredictAsync(
-                model.Call with
-                {
-                    IsUnmonitored = true,
-                },
-                new InferenceRequest { Inputs = inputs, Parameters = LowestPriority },
+            await PredictAsync(
+                _scored.GetRange(first, count),
+                inputs,
+                model,
+                services,
                 cancellationToken
             );
-            var shared = model.Output.Read(response.Outputs, count);
-            response.Release();
-
-            for (var i = 0; i < count; i++)
-            {
-                _scored[first + i].Shared = shared[i];
-                _scored[first + i].Terms = terms.AsMemory(i * model.Terms.Count, model.Terms.Count);
-            }
         }
         catch (InvalidInputException error) when (count == 1)
         {

@@ -84,11 +84,9 @@ internal sealed record RidgeFit(double[] Weights, double Variance, double Devian
             deviance -= Math.Log(equations[k][k] * penalty);
 
         var weights = new double[size];
+        Span<double> variance = stackalloc double[1];
         equations.Solve(weights);
-        return new(
-            weights,
-            equations.VarianceOf(0) * unexplained / Math.Max(1, count - 1),
-            deviance
-        );
+        equations.ComputeVariances(variance);
+        return new(weights, variance[0] * unexplained / Math.Max(1, count - 1), deviance);
     }
 }

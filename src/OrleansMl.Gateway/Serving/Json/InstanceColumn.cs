@@ -18,7 +18,7 @@ internal sealed class InstanceColumn
     private readonly string _datatype;
     private readonly int _size;
     private readonly TensorMemory _memory;
-    private readonly List<CellNote> _unseen;
+    private readonly List<CellNote>? _unseen;
     private readonly InstanceNames _instances;
     private readonly bool _hasSeveralOpenDimensions;
     private byte[] _data = [];
@@ -30,7 +30,7 @@ internal sealed class InstanceColumn
     public InstanceColumn(
         ModelInput input,
         TensorMemory memory,
-        List<CellNote> unseen,
+        List<CellNote>? unseen,
         InstanceNames instances
     )
     {
@@ -86,6 +86,14 @@ internal sealed class InstanceColumn
             throw new InvalidInputException(
                 $"{_instances.Of(index, Name)}: expected {_expected} values for shape [{string.Join(", ", _inner!)}], got {_written - before}."
             );
+    }
+
+    /// <summary>Appends the reader's token, which is no array or object, to an input with one value per instance.</summary>
+    public void AppendScalar(ref Utf8JsonReader reader, int index, int rows)
+    {
+        if (_inner is null)
+            Measure(default);
+        AppendValue(ref reader, index, rows);
     }
 
     /// <summary>Appends a missing value. Returns false if the input does not allow one.</summary>
@@ -152,16 +160,27 @@ internal sealed class InstanceColumn
                 _instances.Of(index, Name),
                 _input.IsDate ? DateNumbers.Expected : null
             );
-        if (_input.IsImputed(target[..written]))
-            _unseen.Add(
-                new CellNote(index, Name, _input.Signature.ImputedValue!) { IsMissing = true }
-            );
-        else if (_input.KnowsValues && _input.IsUnseen(target[..written]))
-            _unseen.Add(new CellNote(index, Name, Show(ref reader)));
-        else if (_input.IsImplausible(target[..written]))
-            _unseen.Add(new CellNote(index, Name, Show(ref reader)) { IsImplausible = true });
+        if (_unseen is not null)
+            Note(_unseen, target[..written], ref reader, index);
         _length += written;
         _written++;
+    }
+
+    private void Note(
+        List<CellNote> unseen,
+        scoped ReadOnlySpan<byte> value,
+        ref Utf8JsonReader reader,
+        int index
+    )
+    {
+        if (_input.IsImputed(value))
+            unseen.Add(
+                new CellNote(index, Name, _input.Signature.ImputedValue!) { IsMissing = true }
+            );
+        else if (_input.KnowsValues && _input.IsUnseen(value))
+            unseen.Add(new CellNote(index, Name, Show(ref reader)));
+        else if (_input.IsImplausible(value))
+            unseen.Add(new CellNote(index, Name, Show(ref reader)) { IsImplausible = true });
     }
 
     // TensorFlow Serving's {"b64": "…"}. Unlike a plain string, it cannot be mistaken for text.
