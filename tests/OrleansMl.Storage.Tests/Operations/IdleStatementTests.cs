@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
+using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Tests.Operations;
 
