@@ -54,7 +54,6 @@ internal sealed class CommandHelp(HelpAction standard) : SynchronousCommandLineA
                 output.WriteLine($"  {entry.Name, -15}{entry.Summary}");
         }
 
-        output.WriteLine();
         output.WriteLine(
             "Options: --url, --api-key, --json, --no-color, --version. More: oml NOUN --help"
         );

@@ -32,7 +32,11 @@ internal sealed partial class WorkPoolGrain
         _isCheckingTopics = true;
         foreach (var (work, awaited) in _leasing.Suspended.ToList())
         {
-            if (!_leasing.Knows(work) || await awaited.MayHaveArrivedAsync(events, _stopped))
+            if (
+                events is null
+                || !_leasing.Knows(work)
+                || await awaited.MayHaveArrivedAsync(events, _stopped)
+            )
                 _leasing.Resume(work);
         }
         _isCheckingTopics = false;

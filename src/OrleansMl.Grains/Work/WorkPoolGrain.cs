@@ -30,14 +30,14 @@ internal sealed partial class WorkPoolGrain(
     [PersistentState("training-pool-backlog", GrainStorageNames.Default)]
         IPersistentState<QueueBacklog> backlog,
     ICatalog catalog,
-    IEventLog events,
     IProjects projects,
     KeyRing keys,
     WorkCalls calls,
     IOptions<TrainingPoolOptions> options,
     TimeProvider time,
     IGrainContext context,
-    ILogger<WorkPoolGrain> logger
+    ILogger<WorkPoolGrain> logger,
+    IEventLog? events = null
 ) : Grain, ITrainingPoolGrain, IWorkPool, ISlotSharing, IDisposable
 {
     private readonly DurableState<WorkPoolState> _state = new(storage, context, logger);
