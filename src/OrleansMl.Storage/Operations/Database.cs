@@ -11,11 +11,12 @@ namespace OrleansMl.Storage.Operations;
 /// </summary>
 internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
 {
-    private GroupCommit? _grouped;
+    private GroupedStatements? _grouped;
 
     /// <summary>Commits the small writes of concurrent callers together.</summary>
-    public GroupCommit Grouped =>
-        _grouped ?? LazyInitializer.EnsureInitialized(ref _grouped, () => new GroupCommit(this));
+    public GroupedStatements Grouped =>
+        _grouped
+        ?? LazyInitializer.EnsureInitialized(ref _grouped, () => new GroupedStatements(this));
 
     /// <summary>The driver's ADO.NET invariant name, for Orleans' providers.</summary>
     public abstract string Invariant { get; }

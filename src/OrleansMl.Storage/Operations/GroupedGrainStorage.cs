@@ -4,7 +4,7 @@ using Orleans.Storage;
 namespace OrleansMl.Storage.Operations;
 
 /// <summary>
-/// Writes the rows of Orleans' ADO.NET grain storage through <see cref="GroupCommit"/>. Orleans' provider does everything else: reads,
+/// Writes the rows of Orleans' ADO.NET grain storage through <see cref="GroupedStatements"/>. Orleans' provider does everything else: reads,
 /// clears, keys that are not plain strings, and any write that did not succeed here, so conflicts and outages are found as it finds them.
 /// </summary>
 internal sealed class GroupedGrainStorage(

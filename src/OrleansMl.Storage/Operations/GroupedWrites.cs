@@ -4,31 +4,65 @@ using OrleansMl.Contracts;
 namespace OrleansMl.Storage.Operations;
 
 /// <summary>
-/// Group commit for writes that take several statements. The items that arrive for a key during one transaction share the next, and so its
-/// statements, locks and flush to disk. A lone item is written at once. Thread-safe.
+/// Group commit. The items that arrive for a key during one transaction share the next, and so its statements, locks and flush to disk.
+/// A lone item is written at once. Thread-safe.
 /// </summary>
 /// <param name="maxSize">The largest sum of sizes in a group of several items.</param>
-/// <param name="write">Idempotent work that returns a result per item. If it throws, the group is split until the item at fault is alone.</param>
+/// <param name="commit">
+/// Commits the items that its function returns, which are those of callers that still wait, and returns a result per item. If it throws,
+/// the group is split until the item at fault is alone.
+/// </param>
 internal sealed class GroupedWrites<TKey, TItem, TResult>(
     Database database,
     TimeProvider time,
-    string what,
     long maxSize,
-    Func<DbConnection, TKey, IReadOnlyList<TItem>, CancellationToken, Task<TResult[]>> write
+    Func<TKey, Func<IReadOnlyList<TItem>>, CancellationToken, Task<TResult[]>> commit
 )
     where TKey : notnull
 {
-    // A group on a silently broken connection must not block later ones, whose connections may lead to a new primary.
-    private const int StallSeconds = 2;
-
     private const int CallersPerLingerMillisecond = 4;
     private const int MaxLingerMilliseconds = 10;
+
+    // SQLite's other writers poll for its lock, and would never find it free between back-to-back transactions.
+    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(60);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(4);
 
     private readonly Lock _lock = new();
 
     // A key is present for as long as its writer runs.
     private readonly Dictionary<TKey, Queue<Request>> _queues = [];
     private long _pendingSize;
+    private long _turnStart;
+    private long _idleStart;
+
+    /// <summary>Commits each group in a transaction that is retried while the database is unavailable.</summary>
+    /// <param name="write">Idempotent work that returns a result per item.</param>
+    public GroupedWrites(
+        Database database,
+        TimeProvider time,
+        string what,
+        long maxSize,
+        Func<DbConnection, TKey, IReadOnlyList<TItem>, CancellationToken, Task<TResult[]>> write
+    )
+        : this(
+            database,
+            time,
+            maxSize,
+            (key, getItems, cancellationToken) =>
+                database.TransactAsync(
+                    what,
+                    async (connection, token) =>
+                        getItems() is { Count: > 0 } items
+                            ? await write(connection, key, items, token)
+                            : [],
+                    cancellationToken
+                )
+        ) { }
+
+    /// <summary>
+    /// The time after which later groups overtake a running one. Its connection may be silently broken, while theirs lead to a new primary.
+    /// </summary>
+    public TimeSpan StallLimit { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>The most items in a group.</summary>
     public int MaxItems { get; init; } = int.MaxValue;
@@ -40,7 +74,7 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
     public Action<TKey>? OnCommitted { get; init; }
 
     /// <summary>Times the pauses between groups. A silo's simulated clock might never end them.</summary>
-    public TimeProvider PauseClock { get; init; } = GroupCommit.Clock;
+    public TimeProvider PauseClock { get; init; } = TimeProvider.System;
 
     /// <summary>Completes when the item is durable. A canceled item is still written if its transaction is under way and has other callers.</summary>
     public Task<TResult> WriteAsync(
@@ -77,6 +111,14 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
         }
     }
 
+    /// <summary>Like <c>WriteAsync</c>, for a caller that must learn the outcome even after its request's deadline.</summary>
+    public Task<TResult> EnqueueAsync(
+        TKey key,
+        TItem item,
+        long size,
+        CancellationToken cancellationToken
+    ) => WaitAsync(key, new(item, size, isAlone: false), cancellationToken);
+
     private async Task<TResult> WaitAsync(TKey key, Request request, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
@@ -106,24 +148,32 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
 
     private async Task DrainAsync(TKey key)
     {
-        var turnStart = PauseClock.GetTimestamp();
         while (Take(key) is { } group)
         {
+            if (database is SqliteDatabase)
+                await YieldLockAsync();
+
             var began = PauseClock.GetTimestamp();
             await CommitUnlessAbandonedAsync(key, group)
-                .WaitAsync(TimeSpan.FromSeconds(StallSeconds), time)
+                .WaitAsync(StallLimit, time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _idleStart = PauseClock.GetTimestamp();
             await LingerAsync(group, PauseClock.GetElapsedTime(began));
-
-            if (
-                database is SqliteDatabase
-                && PauseClock.GetElapsedTime(turnStart) > GroupCommit.Turn
-            )
-            {
-                await Task.Delay(GroupCommit.Pause, PauseClock);
-                turnStart = PauseClock.GetTimestamp();
-            }
         }
+    }
+
+    /// <summary>Leaves SQLite's lock free for a moment after every turn. Idle time counts towards the pause.</summary>
+    private async Task YieldLockAsync()
+    {
+        var left = Pause - PauseClock.GetElapsedTime(_idleStart);
+        if (left > TimeSpan.Zero)
+        {
+            if (PauseClock.GetElapsedTime(_turnStart) <= Turn)
+                return;
+
+            await Task.Delay(left, PauseClock);
+        }
+        _turnStart = PauseClock.GetTimestamp();
     }
 
     /// <summary>
@@ -176,18 +226,18 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
     private async Task CommitUnlessAbandonedAsync(TKey key, Request[] group)
     {
         var abandon = new CancellationTokenSource();
-        var commit = CommitAsync(key, group, abandon.Token);
+        var running = CommitAsync(key, group, abandon.Token);
         await Task.WhenAll(group.Select(Task (request) => request.Task))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        if (!commit.IsCompleted && group.All(request => request.Task.IsCanceled))
+        if (!running.IsCompleted && group.All(request => request.Task.IsCanceled))
         {
             DatabaseDeadline.CancelInBackground(abandon);
-            await commit;
+            await running;
             return;
         }
 
-        await commit;
+        await running;
         abandon.Dispose();
     }
 
@@ -195,14 +245,13 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
     {
         try
         {
-            var results = await database.TransactAsync(
-                what,
-                async (connection, token) =>
+            var results = await commit(
+                key,
+                () =>
                 {
                     // A retry after an outage must not write for callers who have given up meanwhile.
                     group = Array.FindAll(group, request => !request.Task.IsCanceled);
-                    var items = Array.ConvertAll(group, request => request.Item);
-                    return items.Length == 0 ? [] : await write(connection, key, items, token);
+                    return Array.ConvertAll(group, request => request.Item);
                 },
                 cancellationToken
             );
