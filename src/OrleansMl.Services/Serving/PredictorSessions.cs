@@ -340,7 +340,8 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable, 
             return new NotFoundException(error.Message);
 
         return new UnavailableException(
-            $"Model version {version} could not be loaded: {reason} Loading can be retried in {retryAfter.TotalSeconds:0.#} s."
+            $"Model version {version} could not be loaded: {reason} Loading can be retried in {retryAfter.TotalSeconds:0.#} s.",
+            FindFullDisk(error)!
         )
         {
             RetryAfter =
@@ -349,6 +350,10 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable, 
                     : retryAfter,
         };
     }
+
+    // A warm-up on another silo needs this cause. Others, such as an engine's exceptions, may not be serializable.
+    private static IOException? FindFullDisk(Exception error) =>
+        DiskSpace.FindFull(error) is { } message ? DiskSpace.Full(new IOException(message)) : null;
 
     private async Task<LoadedModel> LoadEntryAsync(ModelVersionId version, SessionEntry entry)
     {
@@ -403,7 +408,8 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable, 
             || SiloFailures.IsSiloFailure(error)
                 ? error
                 : new UnavailableException(
-                    $"Model version {version} could not be loaded: {error.Message}"
+                    $"Model version {version} could not be loaded: {error.Message}",
+                    FindFullDisk(error)!
                 );
         }
     }

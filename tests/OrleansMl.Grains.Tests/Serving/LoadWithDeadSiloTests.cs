@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Services.Serving.Residency;
@@ -63,6 +64,22 @@ public sealed class LoadWithDeadSiloTests
 
         Assert.Contains(outage.Message, error.Message);
         Assert.DoesNotContain("force", error.Message);
+    }
+
+    [Fact]
+    public async Task A_warm_up_on_a_full_disk_is_unavailable_also_during_the_back_off()
+    {
+        var full = DiskSpace.Full(new IOException("No space left on device"));
+        await using var cluster = await ServingAsync(new LostCalls(1, full));
+        var warmUp = cluster.Inner.Silos[0].ServiceProvider.GetRequiredService<VersionWarmUp>();
+
+        for (var call = 0; call < 2; call++)
+        {
+            var error = await Assert.ThrowsAsync<UnavailableException>(() =>
+                warmUp.WarmAsync(Version, GrainCluster.Cancel)
+            );
+            Assert.Contains("a disk is full", error.Message);
+        }
     }
 
     private static async Task<GrainCluster> ServingAsync(LostCalls lost)

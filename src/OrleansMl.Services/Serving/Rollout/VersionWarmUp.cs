@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Residency;
 using OrleansMl.Core.Serving.Routing;
@@ -31,7 +32,7 @@ public sealed class VersionWarmUp(
     /// </summary>
     /// <exception cref="NotFoundException">No such version.</exception>
     /// <exception cref="ConflictException">Some silos cannot serve the version; the message lists them with reasons.</exception>
-    /// <exception cref="UnavailableException">Most silos did not respond. They may have just failed, which the cluster detects within seconds.</exception>
+    /// <exception cref="UnavailableException">A silo's disk is full, or most silos did not respond. They may have just failed, which the cluster detects within seconds.</exception>
     public async Task WarmAsync(ModelVersionId version, CancellationToken cancellationToken)
     {
         var record =
@@ -67,6 +68,7 @@ public sealed class VersionWarmUp(
 
         var passed = 0;
         List<string> rejections = [];
+        List<string> full = [];
         List<string> silent = [];
         foreach (var (silo, attempt) in attempts)
         {
@@ -75,6 +77,8 @@ public sealed class VersionWarmUp(
                 : new SiloUnreachableException("the silo has not responded yet.");
             if (error is null)
                 passed++;
+            else if (DiskSpace.IsFull(error))
+                full.Add($"Silo '{silo}': {error.Message}");
             else if (!SaysNothingAboutVersion(error))
                 rejections.Add($"Silo '{silo}': {error.Message}");
             // Ignore silos that have left, since they serve no requests.
@@ -83,7 +87,11 @@ public sealed class VersionWarmUp(
         }
         if (rejections.Count > 0)
             throw new ConflictException(
-                $"Model version {version} is not ready to serve, so traffic was not switched to it and nothing was changed. {string.Join(' ', rejections.Concat(silent))} Fix the problem, or force the change."
+                $"Model version {version} is not ready to serve, so traffic was not switched to it and nothing was changed. {string.Join(' ', rejections.Concat(full).Concat(silent))} Fix the problem, or force the change."
+            );
+        if (full.Count > 0)
+            throw new UnavailableException(
+                $"Model version {version} could not be loaded because a disk is full, so nothing was changed. {string.Join(' ', full)}"
             );
         if (silent.Count > passed)
             throw new UnavailableException(
