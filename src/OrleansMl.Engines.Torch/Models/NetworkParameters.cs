@@ -79,6 +79,29 @@ internal sealed class NetworkParameters : IDisposable
             parameter.Set(array);
     }
 
+    /// <summary>Copies every array on its device. The copies take no gradients.</summary>
+    public NetworkParameters Clone()
+    {
+        using var scope = torch.NewDisposeScope();
+        return new([
+            .. All.Select(parameter =>
+                parameter with
+                {
+                    Tensor = parameter.Tensor.detach().clone().DetachFromDisposeScope(),
+                }
+            ),
+        ]);
+    }
+
+    /// <summary>Overwrites every array with that of a <see cref="Clone"/>.</summary>
+    public void CopyFrom(NetworkParameters source)
+    {
+        using var scope = torch.NewDisposeScope();
+        using var noGradient = torch.no_grad();
+        foreach (var (parameter, other) in All.Zip(source.All))
+            parameter.Tensor.copy_(other.Tensor);
+    }
+
     /// <summary>The state by name, for the exporter.</summary>
     public IReadOnlyList<NamedParameter> ToNamed() =>
         [

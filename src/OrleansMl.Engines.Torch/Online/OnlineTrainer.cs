@@ -205,6 +205,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
     public override void Dispose()
     {
         _optimizer.Dispose();
+        _published?.Dispose();
         base.Dispose();
     }
 
@@ -369,7 +370,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
             },
             Model = Network.Parameters.ToArrays(),
             Optimizer = _optimizer.Slots.ToDictionary(slot => slot, _optimizer.Read),
-            Best = _published?.Values,
+            Best = _published?.ToArrays(),
         };
 
     private void Restore(TrainingCheckpoint checkpoint)

@@ -8,12 +8,15 @@ namespace OrleansMl.Engines.Torch.Online;
 /// The weights that a warm-started run publishes. Steps that are large enough to follow drift add noise to a converged model, so the weights in
 /// training replace these only once they have predicted unseen events significantly better.
 /// </summary>
-internal sealed class PublishedWeights(NetworkParameters parameters)
+internal sealed class PublishedWeights(NetworkParameters parameters) : IDisposable
 {
     /// <summary>The gain must exceed two standard errors. With fewer, one unusual event could decide.</summary>
     private static readonly double Confidence = LossComparison.ConfidenceOf(2);
 
-    public IReadOnlyList<float[]> Values { get; private set; } = parameters.ToArrays();
+    // On the network's device, because every batch of events is scored with them.
+    private readonly NetworkParameters _published = parameters.Clone();
+
+    public IReadOnlyList<float[]> ToArrays() => _published.ToArrays();
 
     public GainSums Sums { get; private set; } = new();
 
@@ -32,7 +35,7 @@ internal sealed class PublishedWeights(NetworkParameters parameters)
     {
         WereKept = !LossComparison.OfSums(Sums.Gain, Sums.SquaredGain).IsBetter(Confidence);
         if (!WereKept)
-            Values = parameters.ToArrays();
+            _published.CopyFrom(parameters);
 
         // A lead carries over, so that frequent versions gather enough evidence. A deficit would only delay the response to drift.
         if (!WereKept || Sums.Gain <= 0)
@@ -42,16 +45,18 @@ internal sealed class PublishedWeights(NetworkParameters parameters)
     /// <summary>Runs an action while the network has the published weights.</summary>
     public void Use(Action action)
     {
-        var trained = parameters.ToArrays();
-        parameters.Set(Values);
+        using var trained = parameters.Clone();
+        parameters.CopyFrom(_published);
         action();
-        parameters.Set(trained);
+        parameters.CopyFrom(trained);
     }
 
     /// <summary>Resumes from a checkpoint. Those of earlier releases have only the weights in training.</summary>
     public void Restore(TrainingCheckpoint checkpoint)
     {
-        Values = checkpoint.Best ?? checkpoint.Model;
+        _published.Set(checkpoint.Best ?? checkpoint.Model);
         Sums = checkpoint.Header.Gains ?? new();
     }
+
+    public void Dispose() => _published.Dispose();
 }

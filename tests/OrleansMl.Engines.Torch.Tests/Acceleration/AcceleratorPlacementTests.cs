@@ -30,6 +30,7 @@ public sealed class AcceleratorPlacementTests : IDisposable
     [InlineData("resumed")]
     [InlineData("fine-tuning")]
     [InlineData("online")]
+    [InlineData("online-continued")]
     [InlineData("leader")]
     [InlineData("follower")]
     [InlineData("graph")]

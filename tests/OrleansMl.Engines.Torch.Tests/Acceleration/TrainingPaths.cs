@@ -92,6 +92,12 @@ internal sealed class TrainingPaths : IDisposable
             + Bought
             + Small.Replace("epochs: 1, ", "")
             + "online: { topic: t, events: 40, window: 200 }",
+        ["online-continued"] = $$"""
+            {{Inputs}}{{Bought}}
+            trainer: { batch_size: 20, {{Sgd}} }
+            start_from: before@1
+            online: { topic: t, events: 40, window: 200 }
+            """,
         ["leader"] = Inputs + Bought + Small + "workers: { count: 2, steps: 1 }",
         ["follower"] = Inputs + Bought + Small + "workers: { count: 2, encoding: float32 }",
         ["graph"] = Graph + Label,
@@ -160,10 +166,11 @@ internal sealed class TrainingPaths : IDisposable
         var job = Job(Configs[path]);
         var rounds = new Rounds();
 
-        if (path is "fine-tuning")
+        if (path is "fine-tuning" or "online-continued")
         {
             var earlier = Examples.Customers(MemoryDataset.OfVersions(10));
-            var config = $"model: m\ndataset: memory\n{Inputs}{Outputs}{Small}";
+            var outputs = path is "fine-tuning" ? Outputs : Bought;
+            var config = $"model: m\ndataset: memory\n{Inputs}{outputs}{Small}";
             using var observer = new RecordingObserver();
             job = job with
             {
