@@ -109,6 +109,7 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
 
     private static async Task CheckRecommendationsAsync(ShopSilo first, ShopSilo second)
     {
+        await first.SendAsync("GET /Account/Login?name=ada");
         Assert.Equal("200 ", await first.SendAsync("POST /customers/ada/purchases/book-1"));
 
         var response = await second.SendAsync("GET /customers/ada/recommendations");

@@ -42,6 +42,29 @@ public sealed class ShardJobsTests
     }
 
     [Fact]
+    public async Task Canceling_a_job_stops_its_helper()
+    {
+        await using var world = await StartAsync();
+        var helping = new TaskCompletionSource<CancellationToken>();
+        _log.Before = (_, isHelper, stop) =>
+        {
+            if (isHelper)
+                helping.TrySetResult(stop);
+            return Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, stop);
+        };
+        await SubmitAsync(world, "job", "{ from: 1, count: 20 }");
+        var helperStop = await world.Cluster.DriveAsync(helping.Task);
+
+        await world.Work("job").CancelAsync(GrainCluster.Cancel);
+
+        await world.DriveAsync("job", WorkPhase.Cancelled);
+        var stopped = new TaskCompletionSource<bool>();
+        await using var registration = helperStop.Register(() => stopped.SetResult(true));
+        Assert.True(await world.Cluster.DriveAsync(stopped.Task));
+        Assert.Empty(_log.Finished);
+    }
+
+    [Fact]
     public async Task A_shard_that_fails_on_a_helper_fails_the_job_and_resuming_computes_only_the_rest()
     {
         await using var world = await StartAsync();

@@ -35,7 +35,10 @@ public sealed class CancellationTests
     public async Task Cancelling_any_type_of_task_at_a_random_moment_leaves_the_silo_idle()
     {
         await using var tasks = await SampleTasks.StartAsync();
-        Assert.Empty(
+
+        // Only a second silo computes shards for another, so ShardJobsTests cancels that type.
+        Assert.Equal(
+            ["shards"],
             tasks
                 .Services.GetServices<WorkKind>()
                 .Select(kind => kind.Name)
