@@ -2,6 +2,7 @@
 
 import json
 import time
+import warnings
 
 import numpy as np
 import pandas as pd
@@ -72,6 +73,16 @@ def test_auto_forecasts_from_appended_rows_without_retraining(silo, client, tmp_
     assert list(steps.value) == pytest.approx(list(forecast.predicted_units[rome.index]))
     sent = version.forecast(known=rome[["promotion"]], history=history)
     assert list(sent.value) == pytest.approx(list(steps.value))
+    dated = rome.set_index("day")[["promotion"]]
+    with warnings.catch_warnings():
+        warnings.filterwarnings("error", "known:|history:")
+        version.forecast(known=dated, history=history)
+    unfinished = history.assign(units=history.units.where(history.index < history.index.max()))
+    with pytest.warns(orleansml.DataWarning) as caught:
+        version.forecast(known=dated, history=unfinished)
+    messages = " ".join(str(each.message) for each in caught)
+    assert "the last value is missing" in messages
+    assert f"the row dated {dated.index[0]} was used for the step at {history.index.max()}" in messages
     assert "no earlier value" in version.predict(rome.assign(store="Lima")).units_note.iloc[0]
 
     status, page = silo.http("GET", "/console/models/weekly-sales/versions/1?series=Rome")

@@ -229,6 +229,19 @@ def test_a_sentinel_is_limited_and_counted(case, bad):
     assert case.learn(events(seed=1))["warnings"] == []
 
 
+@pytest.mark.parametrize(("lowest", "limited"), [(0, 20), (-5, 0)])
+def test_minus_one_is_a_sentinel_even_within_the_noise_unless_targets_can_be_negative(case, lowest, limited):
+    rows = events()
+    noise = np.random.default_rng(1).normal(0, 6, len(rows))
+    case.start(rows.assign(y=(rows.y + noise).clip(lower=lowest)))
+    before = case.predict().value
+
+    status = case.learn([{"k": "u39", "x": 0, "y": -1}] * 20)
+
+    assert status.get("limited", 0) == limited
+    assert (case.predict().value == before) == (limited > 0)
+
+
 def test_a_sentinel_as_the_first_event_spoils_no_scale(case):
     rows = events(4000)
     rows["y"] += np.where(rows.index % 2, 3, -3) * rows.x

@@ -210,7 +210,7 @@ internal static class TopicCommand
         var topic = Topic(command);
         var from = command.Option(
             "--from",
-            "Where to start reading: earliest, latest, a time (ISO 8601), or a comma-separated list with one position per partition.",
+            "Where to start reading: earliest, latest, a cursor, a time (ISO 8601), or a comma-separated list with one position per partition.",
             otherwise: "earliest"
         );
         var limit = command.Option("--limit", "Maximum number of events.", otherwise: 100);

@@ -43,6 +43,11 @@ internal sealed partial class MixedEffects
         return false;
     }
 
+    // With large errors, -1 is within the plausible range. Learning it would inflate the noise until -9999 is too.
+    private bool IsSentinel(double target, double errorExcess) =>
+        (errorExcess > 1 && Sentinels.Include(target))
+        || (!HasNegativeTarget && Sentinels.IsCodeAmongNonNegative(target, Means[1]));
+
     private double ErrorExcess(double error, double uncertainty)
     {
         if (IsBinary || Events < MinEventsToLimit)

@@ -68,6 +68,9 @@ internal sealed partial class MixedEffects
     /// <summary>Per term, the weight of the events behind its mean and variance; null if that is <see cref="Events"/>.</summary>
     public double[]? ScaleWeights { get; set; }
 
+    /// <summary>Whether a target other than a sentinel has been negative. Earlier releases did not record that.</summary>
+    public bool HasNegativeTarget { get; set; }
+
     public ErrorTail Tail { get; init; } = new();
 
     public long Samples { get; set; }
@@ -170,7 +173,7 @@ internal sealed partial class MixedEffects
             : ErrorExcess(error, uncertainty);
 
         // However often a code for a missing value repeats, it is no new level.
-        if (hasSentinelInput || (errorExcess > 1 && Sentinels.Include(actual)))
+        if (hasSentinelInput || IsSentinel(actual, errorExcess))
             return new(predicted, IsLimited: true, Weight: 0, Moment: 0);
 
         var isRepeated = errorExcess > 1 && Tail.Values.Contains(actual);
@@ -193,6 +196,7 @@ internal sealed partial class MixedEffects
         }
 
         Tail.AddPlausible();
+        HasNegativeTarget |= actual < 0 && !Sentinels.Include(actual);
         var isNewLevel = plausibility is Plausibility.NewLevel;
         var (curvature, gradient) = Link switch
         {

@@ -3,6 +3,9 @@ namespace OrleansMl.Core.Numerics;
 /// <summary>The numbers that sources commonly write in place of a missing value.</summary>
 internal static class Sentinels
 {
+    /// <summary>Among counts up to this size, -1 may well be meant, as for a returned item.</summary>
+    public const double MaxSmallCount = 5;
+
     private static readonly double[] WithEitherSign =
     [
         999,
@@ -24,4 +27,8 @@ internal static class Sentinels
     /// <summary>Returns whether a value is such a code. Only its context shows whether it is also meant as one.</summary>
     public static bool Include(double value) =>
         value is -1 or -99 || WithEitherSign.Contains(Math.Abs(value));
+
+    /// <summary>Returns whether a value is meant as a code among others that are never negative and have a typical size.</summary>
+    public static bool IsCodeAmongNonNegative(double value, double typical) =>
+        value < 0 && typical > MaxSmallCount && Include(value);
 }

@@ -64,6 +64,8 @@ def forecast(
 
     frame = pd.DataFrame(response["points"], columns=["time", "value", "lower", "upper"])
     frame["time"] = _read_times(frame["time"], call.version["signature"]["inputs"])
+    if known is not None:
+        _check_times(known.index, pd.Index(frame["time"]))
     frame.attrs.update(interval=response["interval"])
     return call.identify(frame.set_index("time"), response, range(len(frame)))
 
@@ -103,18 +105,44 @@ def list_ids(ids: Any) -> list[Any] | None:
     return list(ids) if isinstance(ids, Iterable) and not isinstance(ids, str) else [ids]
 
 
+def _check_times(known: "pd.Index[Any]", steps: "pd.Index[Any]") -> None:
+    """Warns if the rows of `known`, which the server matches by position, are dated differently from the steps."""
+    if not isinstance(known, pd.DatetimeIndex) or not isinstance(steps, pd.DatetimeIndex):
+        return
+    if known.tz is None and steps.tz is not None:
+        # The steps are in UTC, and the model's time zone is unknown here.
+        return
+    if steps.tz is None:
+        known = known.tz_localize(None)
+
+    for dated, step in zip(known, steps, strict=False):
+        if dated != step:
+            message = (
+                f"known: the row dated {dated} was used for the step at {step}. "
+                "Rows are matched by position, and the steps follow the last value of the history."
+            )
+            warn(message, DataWarning)
+            return
+
+
+def _drop_missing(values: "pd.Series[Any]") -> "pd.Series[Any]":
+    present = values.dropna()
+    if len(present) > 0 and pd.isna(values.iloc[-1]):
+        warn(f"history: the last value is missing, so the forecast starts after {present.index[-1]}.", DataWarning)
+    return present
+
+
 def _observations(history: "pd.Series[Any] | pd.DataFrame", version: Json) -> list[Json]:
     if isinstance(history, pd.Series):
-        return [_observation(time, value) for time, value in history.dropna().items()]
+        return [_observation(time, value) for time, value in _drop_missing(history).items()]
 
     output = version["signature"]["outputs"][0]
     target = output.get("column") or output["name"]
     if target not in history.columns:
         raise InvalidInputError(f"history: expected the column {target!r}, got {list(history.columns)}.")
 
-    rows = history.dropna(subset=[target])
-    observations = [_observation(time, value) for time, value in rows[target].items()]
-    known = rows.drop(columns=target)
+    observations = _observations(history[target], version)
+    known = history.dropna(subset=[target]).drop(columns=target)
     if known.empty:
         return observations
     return [each | {"known": values} for each, values in zip(observations, _records(known), strict=True)]

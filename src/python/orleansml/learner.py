@@ -11,7 +11,7 @@ from ._bodies import json_body, to_json
 from ._predictions import require_id
 from ._transport import Json, Transport, api, new_id
 from ._warnings import warn
-from .errors import DataWarning, UnavailableError
+from .errors import DataWarning, InvalidInputError, UnavailableError
 
 _MAX_ROWS = 1_000
 _MAX_BYTES = 500_000
@@ -106,6 +106,8 @@ def _text(key: _Key) -> str:
 
 
 def _rows(frame: pd.DataFrame) -> list[Any]:
+    if not isinstance(frame, pd.DataFrame):
+        raise InvalidInputError(f"Expected the rows as a pandas DataFrame, got {type(frame).__name__}.")
     columns = {name: values.to_numpy(object) for name, values in _frames.columns_of(frame).items()}
     return _instances.of(columns) if columns else [{}] * len(frame)
 

@@ -45,6 +45,15 @@ public sealed class DetectorFaultTests
     }
 
     [Fact]
+    public void A_run_of_minus_one_does_not_become_the_level_of_a_noisy_positive_series()
+    {
+        var verdicts = Run(i => i is >= 1600 and < 1610 ? -1 : 60 + 12 * Normal());
+
+        Assert.InRange(verdicts[1610].Expected, 45, 75);
+        Assert.False(verdicts[1610].IsAnomaly);
+    }
+
+    [Fact]
     public void A_pattern_that_moves_by_an_hour_is_learned_again()
     {
         var verdicts = Run(i =>

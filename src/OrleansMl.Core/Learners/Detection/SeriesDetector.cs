@@ -1,3 +1,5 @@
+using OrleansMl.Core.Numerics;
+
 namespace OrleansMl.Core.Learners.Detection;
 
 /// <summary>
@@ -233,7 +235,7 @@ public sealed class SeriesDetector
 
     private void Remember(in Assessment seen, bool isAnomaly)
     {
-        if (OutlierLog.IsErrorCode(seen.Value, seen.Forecast))
+        if (IsErrorCode(seen.Value, seen.Forecast))
             return;
 
         _runs.Add(seen.Value, isReported: isAnomaly || seen is { IsFar: true, IsReportable: true });
@@ -275,7 +277,7 @@ public sealed class SeriesDetector
             forecast,
             IsLate(time)
         );
-        if (isNegativeTotal || OutlierLog.IsErrorCode(assessment.Value, forecast))
+        if (isNegativeTotal || IsErrorCode(assessment.Value, forecast))
             assessment.Treatment = Treatment.Fault;
         var verdict = IsWarmingUp
             ? WarmingUp(forecast.Expected, forecast.Noise, rules.FalseAlarmRate)
@@ -364,6 +366,13 @@ public sealed class SeriesDetector
         );
     }
 
+    private bool IsErrorCode(double value, in EnsembleForecast forecast) =>
+        OutlierLog.IsErrorCode(value, forecast)
+        || (
+            _scorer is { IsNonNegative: true }
+            && Sentinels.IsCodeAmongNonNegative(value, forecast.Expected)
+        );
+
     private bool IsLate(long time) => (double)_clock - time > Interval;
 
     private double Distance(long time) => Math.Abs((double)time - _clock) / Interval;
@@ -402,7 +411,7 @@ public sealed class SeriesDetector
         {
             var local = rules.ToLocal(time);
             var forecast = _forecaster.Predict(local, 1);
-            if (OutlierLog.IsErrorCode(value, forecast))
+            if (IsErrorCode(value, forecast))
                 continue;
 
             _forecaster.Learn(local, value, forecast, (double)time - previous, Interval);

@@ -189,7 +189,7 @@ public static class TrainingPlanner
                     .. allRowsNew,
                     .. refitNotes,
                     .. start is null ? [] : StartNotes.OfFolds(config, start),
-                    .. start is null || config.IsUpdate
+                    .. start is null || config.IsUpdate || config.Online is not null
                         ? []
                         : StartNotes.OfSeenRows(start, dataset),
                     .. start is null ? [] : StartNotes.OfOtherDataset(plan, start, dataset),

@@ -16,9 +16,6 @@ internal sealed class SeriesRepair(
 {
     private const string IncompleteEnd = "Left out until the last step is complete";
 
-    /// <summary>Among counts up to this size, -1 may be a return.</summary>
-    private const double MaxSmallCount = 5;
-
     private readonly List<SeriesNote> _notes = [];
     private readonly Dictionary<string, (long Rows, long Time)> _totals = [];
     private long _unread;
@@ -245,7 +242,8 @@ internal sealed class SeriesRepair(
         {
             const int Count = StrayRows.MinValues;
             var start = Math.Clamp(index - (Count / 2), 0, others.Count - Count);
-            return others.GetRange(start, Count).Order().ElementAt(Count / 2) <= MaxSmallCount;
+            return others.GetRange(start, Count).Order().ElementAt(Count / 2)
+                <= Sentinels.MaxSmallCount;
         }
     }
 
