@@ -7,6 +7,8 @@ namespace OrleansMl.Core.Learners;
 // Measures inputs and errors as multiples of their plausible range.
 internal sealed partial class MixedEffects
 {
+    private const double MaxMultipleOfLowest = 3;
+
     private double InputExcess(ReadOnlySpan<double> terms)
     {
         var excess = 0.0;
@@ -46,7 +48,10 @@ internal sealed partial class MixedEffects
     // With large errors, -1 is within the plausible range. Learning it would inflate the noise until -9999 is too.
     private bool IsSentinel(double target, double errorExcess) =>
         (errorExcess > 1 && Sentinels.Include(target))
-        || (!HasNegativeTarget && Sentinels.IsCodeAmongNonNegative(target, Means[1]));
+        || (
+            target < MaxMultipleOfLowest * LowestTarget
+            && Sentinels.IsNegativeCode(target, Means[1])
+        );
 
     private double ErrorExcess(double error, double uncertainty)
     {

@@ -68,8 +68,8 @@ internal sealed partial class MixedEffects
     /// <summary>Per term, the weight of the events behind its mean and variance; null if that is <see cref="Events"/>.</summary>
     public double[]? ScaleWeights { get; set; }
 
-    /// <summary>Whether a target other than a sentinel has been negative. Earlier releases did not record that.</summary>
-    public bool HasNegativeTarget { get; set; }
+    /// <summary>The lowest negative target other than a sentinel, or 0. Earlier releases did not record it.</summary>
+    public double LowestTarget { get; set; }
 
     public ErrorTail Tail { get; init; } = new();
 
@@ -196,7 +196,8 @@ internal sealed partial class MixedEffects
         }
 
         Tail.AddPlausible();
-        HasNegativeTarget |= actual < 0 && !Sentinels.Include(actual);
+        if (actual < LowestTarget && !Sentinels.Include(actual))
+            LowestTarget = actual;
         var isNewLevel = plausibility is Plausibility.NewLevel;
         var (curvature, gradient) = Link switch
         {

@@ -28,7 +28,7 @@ internal static class Sentinels
     public static bool Include(double value) =>
         value is -1 or -99 || WithEitherSign.Contains(Math.Abs(value));
 
-    /// <summary>Returns whether a value is meant as a code among others that are never negative and have a typical size.</summary>
-    public static bool IsCodeAmongNonNegative(double value, double typical) =>
+    /// <summary>Returns whether a value is meant as a code among others of a typical size that are never nearly as negative.</summary>
+    public static bool IsNegativeCode(double value, double typical) =>
         value < 0 && typical > MaxSmallCount && Include(value);
 }

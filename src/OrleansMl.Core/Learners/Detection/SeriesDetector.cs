@@ -369,8 +369,7 @@ public sealed class SeriesDetector
     private bool IsErrorCode(double value, in EnsembleForecast forecast) =>
         OutlierLog.IsErrorCode(value, forecast)
         || (
-            _scorer is { IsNonNegative: true }
-            && Sentinels.IsCodeAmongNonNegative(value, forecast.Expected)
+            _scorer is { IsNonNegative: true } && Sentinels.IsNegativeCode(value, forecast.Expected)
         );
 
     private bool IsLate(long time) => (double)_clock - time > Interval;
