@@ -12,6 +12,7 @@ using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving.Acceleration;
 using OrleansMl.Services.Serving.Batching;
+using OrleansMl.Services.Serving.Residency;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Work.Shards;
 
@@ -301,7 +302,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable, 
                     if (LoadQuarantine.Caused(failed.Exception!.InnerException!))
                         _loader.ThrowIfQuarantined(version);
                     else if (now < entry.RetryAt)
-                        throw CreateBackoffError(
+                        throw LoadErrors.DuringBackoff(
                             version,
                             failed.Exception!.InnerException!,
                             entry.Error,
@@ -327,33 +328,6 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable, 
             }
         }
     }
-
-    /// <summary>Creates the error for a request that arrives during the backoff delay after a failed load.</summary>
-    private static Exception CreateBackoffError(
-        ModelVersionId version,
-        Exception error,
-        string reason,
-        TimeSpan retryAfter
-    )
-    {
-        if (error is NotFoundException)
-            return new NotFoundException(error.Message);
-
-        return new UnavailableException(
-            $"Model version {version} could not be loaded: {reason} Loading can be retried in {retryAfter.TotalSeconds:0.#} s.",
-            FindFullDisk(error)!
-        )
-        {
-            RetryAfter =
-                error is UnavailableException { RetryAfter: { } asked } && asked > retryAfter
-                    ? asked
-                    : retryAfter,
-        };
-    }
-
-    // A warm-up on another silo needs this cause. Others, such as an engine's exceptions, may not be serializable.
-    private static IOException? FindFullDisk(Exception error) =>
-        DiskSpace.FindFull(error) is { } message ? DiskSpace.Full(new IOException(message)) : null;
 
     private async Task<LoadedModel> LoadEntryAsync(ModelVersionId version, SessionEntry entry)
     {
@@ -404,13 +378,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable, 
 
             GrainTelemetry.Loads.Add(1, GrainTelemetry.Tag("result", "failed"));
             LogLoadFailed(error, version);
-            throw error is NotFoundException or UnavailableException
-            || SiloFailures.IsSiloFailure(error)
-                ? error
-                : new UnavailableException(
-                    $"Model version {version} could not be loaded: {error.Message}",
-                    FindFullDisk(error)!
-                );
+            throw LoadErrors.Describe(version, error);
         }
     }
 
