@@ -70,7 +70,7 @@ public sealed class LoadWithDeadSiloTests
     public async Task A_warm_up_on_a_full_disk_is_unavailable_also_during_the_back_off()
     {
         var full = DiskSpace.Full(new IOException("No space left on device"));
-        await using var cluster = await ServingAsync(new LostCalls(1, full));
+        await using var cluster = await ServingAsync(new LostCalls(int.MaxValue, full));
         var warmUp = cluster.Inner.Silos[0].ServiceProvider.GetRequiredService<VersionWarmUp>();
 
         for (var call = 0; call < 2; call++)
