@@ -145,6 +145,27 @@ public readonly ref struct FeatureBlock
             ? 0
             : BinaryPrimitives.ReadUInt128LittleEndian(Ids[(index * EventRevision.IdSize)..]);
 
+    /// <summary>Checks whether another block has the same events and corrections. It may also keep identities that this block lacks.</summary>
+    internal bool HasEventsOf(FeatureBlock other)
+    {
+        if (Count != other.Count || !Retractions.SequenceEqual(other.Retractions))
+            return false;
+        if (!Ids.IsEmpty && !Ids.SequenceEqual(other.Ids))
+            return false;
+
+        var mine = new ArrayBufferWriter<byte>();
+        var theirs = new ArrayBufferWriter<byte>();
+        for (var i = 0; i < Count; i++)
+        {
+            if (ReplacedAt(i) != other.ReplacedAt(i))
+                return false;
+
+            CopyEvent(i, mine);
+            other.CopyEvent(i, theirs);
+        }
+        return mine.WrittenSpan.SequenceEqual(theirs.WrittenSpan);
+    }
+
     /// <summary>Whether an event lacks a value.</summary>
     public bool IsMissing(int index, int value) =>
         (Event(index)[_layout.MissingAt + (value / 8)] >> (value % 8) & 1) != 0;

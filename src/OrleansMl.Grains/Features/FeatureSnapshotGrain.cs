@@ -98,7 +98,7 @@ internal sealed partial class FeatureSnapshotGrain(
         if (published is null || published.Table?.Version < current.Table?.Version)
             return current;
 
-        // A file that was recomputed to the same bytes keeps its snapshot number.
+        // A file that was recomputed to the same events keeps its snapshot number.
         var metadata = published.Facts!;
         if (metadata.Snapshot == 0)
             metadata = metadata with { Snapshot = Snapshot.Number + 1 };

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Lineage;
@@ -22,6 +23,7 @@ public sealed class PublishWork(
     IGrainFactory grains,
     FeatureViews views,
     ViewBuilder builder,
+    ViewFiles viewFiles,
     IArtifactReferences references,
     IEventLog events,
     IProjects projects,
@@ -154,11 +156,13 @@ public sealed class PublishWork(
                 progress => work.ReportAsync(progress),
                 stop
             );
+            var isUnchanged =
+                view.Table == met.Table.Id && await HasSameEventsAsync(view, files, stop);
+            if (isUnchanged)
+                (files, bytes) = (view.GetFiles(), view.Facts!.Bytes);
             await references.AddAsync(holder, [.. files.Distinct()], stop);
             FeatureTelemetry.CountUnusable(view.Name, view.Facts?.Notes ?? [], notes);
 
-            // The file of an earlier release had the right values.
-            var isUnchanged = view.GetFiles().SequenceEqual(files) && view.Table == met.Table.Id;
             return view with
             {
                 File = files[0],
@@ -208,6 +212,22 @@ public sealed class PublishWork(
                 Facts = known with { Error = error.Message },
             };
         }
+    }
+
+    // The file of an earlier release stays if it has the right events. A topic's file also needs the identities that new events correct.
+    private async Task<bool> HasSameEventsAsync(
+        PublishedView view,
+        IReadOnlyList<ArtifactId> built,
+        CancellationToken stop
+    )
+    {
+        if (view.GetFiles().SequenceEqual(built))
+            return true;
+
+        return view.Topic is null
+            && view.GetFiles() is [var earlier]
+            && built is [var later]
+            && await viewFiles.HaveSameEventsAsync(earlier, later, stop);
     }
 
     // A view without a list of features takes every column, so a renamed column would break the models that read it.

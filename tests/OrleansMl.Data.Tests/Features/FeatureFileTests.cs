@@ -3,6 +3,8 @@ using System.Text;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Features.Corrections;
+using OrleansMl.Core.Features.Segments;
 using OrleansMl.Data.Features;
 
 namespace OrleansMl.Data.Tests.Features;
@@ -133,12 +135,45 @@ public sealed class FeatureFileTests
         File.Delete(path);
     }
 
-    private static FeatureFileWriter Write(List<Row> rows, bool hasKnown, long memory)
+    /// <summary>An upgrade keeps a view's file, and so its snapshot and publication time, unless the events would change.</summary>
+    [Fact]
+    public void Files_are_compared_by_their_events_and_not_by_their_layout()
+    {
+        Row first = new(Key: 1, Time: 5, Known: 5, Amount: 2.5, Place: "north", Visits: 3);
+        var second = first with { Time = 6 };
+        using var earlier = Write([first, second], hasKnown: true, memory: 0);
+
+        Assert.True(IsSame(first, second));
+        Assert.False(IsSame(first));
+        Assert.False(IsSame(first, second with { Place = "south" }));
+        Assert.False(IsSame(first with { Key = 2 }, second with { Key = 2 }));
+        Assert.False(IsSame(first, second, first with { Key = 2 }));
+
+        bool IsSame(params List<Row> rows)
+        {
+            using var later = Write(rows, hasKnown: true, memory: 0, CorrectionRule.Inferred);
+            Assert.NotEqual(File.ReadAllBytes(earlier.FilePath), File.ReadAllBytes(later.FilePath));
+            return FileComparison.HaveSameEvents(
+                new FeatureFile(earlier.FilePath),
+                new FeatureFile(later.FilePath)
+            );
+        }
+    }
+
+    private static FeatureFileWriter Write(
+        List<Row> rows,
+        bool hasKnown,
+        long memory,
+        CorrectionRule corrections = CorrectionRule.None
+    )
     {
         var layout = new FeatureLayout(
             [ColumnKind.Number, ColumnKind.Text, ColumnKind.Integer],
             hasKnown
-        );
+        )
+        {
+            Corrections = corrections,
+        };
         var writer = new FeatureFileWriter(layout, 100_000, false, Path.GetTempPath(), memory);
         var events = new FeatureEventWriter(layout);
         ColumnBatch[] values =

@@ -81,6 +81,29 @@ public sealed class ViewFiles(
         }
     }
 
+    /// <summary>Checks whether two stored files have the same events; false if one is lost.</summary>
+    internal async Task<bool> HaveSameEventsAsync(
+        ArtifactId earlier,
+        ArtifactId later,
+        CancellationToken stop
+    )
+    {
+        try
+        {
+            using var first = await artifacts.AcquireAsync(earlier, stop);
+            using var second = await artifacts.AcquireAsync(later, stop);
+            return await ScoringCalls.OffPoolAsync(
+                () =>
+                    FileComparison.HaveSameEvents(files.Open(first.Path), files.Open(second.Path)),
+                stop
+            );
+        }
+        catch (ArtifactNotFoundException)
+        {
+            return false;
+        }
+    }
+
     internal async Task<ShardDigest> DigestAsync(
         ResolvedFeatureView view,
         DatasetShard shard,
