@@ -37,6 +37,16 @@ public sealed class TrainingPoolGrainTests
         Assert.Equal(2, (await cluster.Run("r3").GetAsync(GrainCluster.Cancel))!.QueuePosition);
         await cluster.ReportAsync();
         var pool = await cluster.Pool.GetAsync(GrainCluster.Cancel);
+        // The slot receives its attempt before the pool learns the attempt's number.
+        for (var tries = 0; tries < 100 && pool.Slots is [{ Attempt: 0 }]; tries++)
+        {
+            await Task.Delay(
+                TimeSpan.FromMilliseconds(50),
+                TimeProvider.System,
+                GrainCluster.Cancel
+            );
+            pool = await cluster.Pool.GetAsync(GrainCluster.Cancel);
+        }
         var slot = Assert.Single(pool.Slots);
         Assert.Equal(("silo-0/cpu:0", "r1", 1), (slot.Slot, slot.Run.ToString(), slot.Attempt));
         Assert.Equal(["r2", "r3"], pool.Queue.Select(run => run.Value));
