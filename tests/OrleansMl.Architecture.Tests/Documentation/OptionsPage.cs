@@ -2,13 +2,14 @@ using System.Collections;
 using System.Globalization;
 using System.Reflection;
 using System.Text;
+using System.Text.RegularExpressions;
 using OrleansMl.Core.Operations;
 using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Architecture.Tests.Documentation;
 
 /// <summary>docs/reference/configuration.md: every key that a silo reads, from the options classes and their doc comments.</summary>
-internal static class OptionsPage
+internal static partial class OptionsPage
 {
     private const string Head = """
         # Options of a silo
@@ -48,10 +49,41 @@ internal static class OptionsPage
                 $"\n## `{section}`\n\n{about}\n\n| key | type | default | meaning |\n|---|---|---|---|\n"
             );
             foreach (var key in Keys(section, options))
-                page.Append($"| `{key.Path}` | {key.Type} | {key.Default} | {key.Meaning} |\n");
+                page.Append($"| `{key.Path}` | {key.Type} | {key.Default} | {Describe(key)} |\n");
         }
         return page.ToString();
     }
+
+    /// <summary>Returns a key's meaning without a sentence that only repeats the column of defaults.</summary>
+    private static string Describe(OptionKey key) =>
+        DefaultSentence()
+            .Replace(
+                key.Meaning,
+                found => ValueOf(found) == key.Default.Trim('`') ? "" : found.Value
+            );
+
+    private static string ValueOf(Match sentence)
+    {
+        var value = sentence
+            .Groups["value"]
+            .Value.Trim('`')
+            .Replace(",", "", StringComparison.Ordinal);
+        return sentence.Groups["unit"].Value switch
+        {
+            "s" => Repeat(TimeSpan.FromSeconds(1)),
+            "minute" => Repeat(TimeSpan.FromMinutes(1)),
+            "hour" => Repeat(TimeSpan.FromHours(1)),
+            _ => value,
+        };
+
+        string Repeat(TimeSpan unit) =>
+            $"{unit * double.Parse(value, CultureInfo.InvariantCulture):c}";
+    }
+
+    [GeneratedRegex(
+        @"(?<=\.) Default:? (?:(?<value>\d+) (?<unit>s|minute|hour)s?|(?<value>\S+))\.(?= |$)"
+    )]
+    private static partial Regex DefaultSentence();
 
     /// <summary>Every key of a section, those of nested options too.</summary>
     public static IEnumerable<OptionKey> Keys(string section, object options)
