@@ -159,7 +159,10 @@ public sealed class PublishWork(
             var isUnchanged =
                 view.Table == met.Table.Id && await HasSameEventsAsync(view, files, stop);
             if (isUnchanged)
-                (files, bytes) = (view.GetFiles(), view.Facts!.Bytes);
+            {
+                files = view.GetFiles();
+                bytes = view.Facts!.Bytes;
+            }
             await references.AddAsync(holder, [.. files.Distinct()], stop);
             FeatureTelemetry.CountUnusable(view.Name, view.Facts?.Notes ?? [], notes);
 
