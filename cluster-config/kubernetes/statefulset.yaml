@@ -43,7 +43,7 @@ spec:
               app.kubernetes.io/name: orleansml
       containers:
         - name: silo
-          image: orleansml/silo:0.8.0
+          image: orleansml/silo:0.9.0
           args: ["--config", "/etc/orleansml/silo.json"]
           securityContext:
             allowPrivilegeEscalation: false

@@ -6,16 +6,16 @@ namespace OrleansMl.Architecture.Tests;
 /// <summary>The analyzer holds each library to its PublicAPI.Shipped.txt. These tests keep a break from being accepted by editing the lists.</summary>
 public sealed class PublicApiTests
 {
-    /// <summary>The start of each list's SHA-256 at release 0.7.0. Only a release changes them.</summary>
+    /// <summary>The start of each list's SHA-256 at release 0.8.0. Only a release changes them.</summary>
     private static readonly Dictionary<string, string> Released = new()
     {
         ["OrleansMl.Aspire.Hosting"] = "4dcaf7f193c8e1b2",
-        ["OrleansMl.Client"] = "23634501a4cfb579",
-        ["OrleansMl.Contracts"] = "54fe76a62edf18ec",
-        ["OrleansMl.Devices"] = "0d937dc7f8a40daf",
+        ["OrleansMl.Client"] = "b2bef4e5f64f4a04",
+        ["OrleansMl.Contracts"] = "6ac0eb36ccbd0cc5",
+        ["OrleansMl.Devices"] = "7bb23aba8d916dea",
         ["OrleansMl.Hosting"] = "93c7576fed7f6ad0",
-        ["OrleansMl.Testing"] = "cbfa22de31fda9cb",
-        ["OrleansMl.Updates"] = "7b38e3b96765466b",
+        ["OrleansMl.Testing"] = "11ec9c4061965d63",
+        ["OrleansMl.Updates"] = "7c28182c47dd83fe",
     };
 
     /// <summary>The packages that applications compile against.</summary>

@@ -31,7 +31,7 @@ spec:
         - { key: nvidia.com/gpu, operator: Exists, effect: NoSchedule }
       containers:
         - name: silo
-          image: orleansml/silo-cuda:0.8.0
+          image: orleansml/silo-cuda:0.9.0
           args:
             - --config=/etc/orleansml/silo.json
             - --roles=train

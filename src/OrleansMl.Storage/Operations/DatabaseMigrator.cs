@@ -21,10 +21,10 @@ internal sealed partial class DatabaseMigrator(
     private const int MigrationTimeoutSeconds = 600;
 
     /// <summary>The oldest release whose silos work next to this build's.</summary>
-    private const string PreviousRelease = "0.7.0";
+    private const string PreviousRelease = "0.8.0";
 
     /// <summary>A migration that came with <see cref="PreviousRelease"/>. Once its number is positive, no older silo can start.</summary>
-    private const int PreviousReleaseMigration = 112;
+    private const int PreviousReleaseMigration = 123;
 
     private static readonly TimeSpan DefaultHeartbeatTimeout = TimeSpan.FromSeconds(15);
 

@@ -12,8 +12,8 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
     /// <summary>The last migration of release 0.1.0.</summary>
     private const int Released = 35;
 
-    /// <summary>The last migration of release 0.7.0.</summary>
-    private const int PreviousRelease = 112;
+    /// <summary>The last migration of release 0.8.0.</summary>
+    private const int PreviousRelease = 123;
 
     private const string Join =
         "INSERT INTO OrleansMembershipVersionTable (DeploymentId) VALUES ('old'); INSERT INTO OrleansMembershipTable (DeploymentId, Address, Port, Generation, SiloName, HostName, Status, ProxyPort, StartTime, IAmAliveTime) VALUES ('old', '127.0.0.1', 1, 1, 'silo-1', 'here', 3, 0, '2026-01-01', '2026-01-01')";
@@ -61,7 +61,7 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
     [InlineData(59, null)]
     [InlineData(40, 59)]
     [InlineData(105, null)]
-    [InlineData(105, 112)]
+    [InlineData(112, 123)]
     public async Task Older_silos_and_unfinished_upgrades_need_a_full_stop(int finished, int? open)
     {
         await using var db = await TestDatabase.CreateAsync(

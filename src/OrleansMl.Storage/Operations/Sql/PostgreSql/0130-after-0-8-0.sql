@@ -1,0 +1,1 @@
+-- Changes no table. Its row in oml_migration records whether silos of release 0.8.0 may still run.
