@@ -5,6 +5,7 @@ using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Events;
 using OrleansMl.Storage.Operations;
+using OrleansMl.Storage.Upgrades;
 
 namespace OrleansMl.Storage.Erasure;
 
@@ -39,11 +40,7 @@ internal sealed class SqlDatabaseSearch(Database database, EventRows events)
         return await database.QueryAsync(
             "read grain states",
             $"SELECT {Identity}, PayloadBinary FROM OrleansStorage WHERE GrainTypeString = @type AND PayloadBinary IS NOT NULL",
-            row =>
-                (
-                    KeyOf(row, spellings),
-                    DatabaseText.Parse<T>(Encoding.UTF8.GetString(row.GetFieldValue<byte[]>(4)))
-                ),
+            row => (KeyOf(row, spellings), StoredState<T>.Read(row.GetFieldValue<byte[]>(4))!),
             cancellationToken,
             ("type", stateName)
         );

@@ -1,25 +1,21 @@
-using System.Text.Json;
 using Orleans.Storage;
-using OrleansMl.Contracts;
+using OrleansMl.Storage.Upgrades;
 
 namespace OrleansMl.Storage.Operations;
 
 /// <summary>
-/// Serializes grain state as contract JSON without .NET type names, so classes can be renamed. Ignores unknown members, so older silos can read
+/// Serializes grain state as contract JSON without .NET type names, so namespaces can change. Ignores unknown members, so older silos can read
 /// newer state.
 /// </summary>
 public sealed class ContractsGrainStorageSerializer : IGrainStorageSerializer
 {
-    private static readonly JsonSerializerOptions Options = ContractsJson.Options;
-
     /// <inheritdoc/>
-    public BinaryData Serialize<T>(T? input) =>
-        new(JsonSerializer.SerializeToUtf8Bytes(input, Options));
+    public BinaryData Serialize<T>(T? input) => new(StoredState<T>.Write(input));
 
     /// <inheritdoc/>
     public T? Deserialize<T>(BinaryData input)
     {
         ArgumentNullException.ThrowIfNull(input);
-        return JsonSerializer.Deserialize<T>(input.ToMemory().Span, Options);
+        return StoredState<T>.Read(input.ToMemory().Span);
     }
 }
