@@ -13,10 +13,6 @@ internal static class NatsEventIds
     public static string MessageId(NatsRoute route, LoggedEvent logged) =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"{route.Topic}:{route.Name}:{logged.PublishedAt.ToUnixTimeMilliseconds()}:{UnqualifiedMessageId(logged)}"
+            $"{route.Topic}:{route.Name}:{logged.PublishedAt.ToUnixTimeMilliseconds()}:{Uri.EscapeDataString(logged.Message.Id)}"
         );
-
-    /// <summary>Returns the <c>Nats-Msg-Id</c> that release 0.2.0 sends.</summary>
-    public static string UnqualifiedMessageId(LoggedEvent logged) =>
-        Uri.EscapeDataString(logged.Message.Id);
 }

@@ -75,8 +75,7 @@ internal sealed class NatsForwarder : IEventHandler
         foreach (var e in events)
         {
             var qualified = NatsEventIds.MessageId(route, e);
-            var unqualified = NatsEventIds.UnqualifiedMessageId(e);
-            if (!sent.Contains(qualified) && !sent.Contains(unqualified))
+            if (!sent.Contains(qualified))
                 await PublishAsync(route, e.Message, qualified, cancellationToken);
         }
         _next[partition] = events[^1].Position + 1;

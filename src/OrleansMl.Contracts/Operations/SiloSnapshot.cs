@@ -41,10 +41,7 @@ public sealed record SiloSnapshot
     [Id(7)]
     public string? GatewayUrl { get; init; }
 
-    /// <summary>
-    /// The silo's software version, with the abbreviated commit hash if known. Null if the silo has left the cluster. Silos on release
-    /// 0.1.0 do not report a version either.
-    /// </summary>
+    /// <summary>The silo's software version, with the abbreviated commit hash if known. Null if the silo has left the cluster.</summary>
     [Id(8)]
     public string? Version { get; init; }
 }

@@ -33,16 +33,12 @@ public sealed record SiloSlotsReport
     public string? Problem { get; init; }
 
     /// <summary>
-    /// The slots for background tasks that run inside the silo's own process. Each background-task slot serves one kind of task. Silos of
-    /// release 0.1.0 report no background-task slots.
+    /// The slots for background tasks that run inside the silo's own process. Each background-task slot serves one kind of task.
     /// </summary>
     [Id(6)]
     public IReadOnlyList<SlotReport> WorkSlots { get; init; } = [];
 
-    /// <summary>
-    /// The idle compute slots whose device is unavailable. Unavailable slots are omitted from <see cref="Slots"/>, because release 0.2.0
-    /// would assign work to every slot in that list.
-    /// </summary>
+    /// <summary>The idle compute slots whose device is unavailable. They get no work.</summary>
     [Id(7)]
     public IReadOnlyList<SlotReport> UnavailableSlots { get; init; } = [];
 }

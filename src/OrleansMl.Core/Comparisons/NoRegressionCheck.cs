@@ -163,7 +163,6 @@ internal sealed record NoRegressionCheck(
         if (Promotions.CorrectedConfidence(Comparison!.Slices, slice) is { } corrected)
             limit = limit with { Confidence = corrected };
 
-        // A silo of release 0.7.0 does not name the metric.
         var metric = ComparedMetrics.FindDeciding(slice) ?? Metric;
         var comparison = LossComparison.Of(slice);
         var (own, served) = LossesOf(slice, metric);

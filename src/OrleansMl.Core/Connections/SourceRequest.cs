@@ -15,9 +15,6 @@ public sealed record SourceRequest(
     /// <summary>The version that the rows are appended to; null if they replace the dataset's rows.</summary>
     public DatasetManifest? Parent { get; init; }
 
-    /// <summary>Whether a new position may record the sources of rows, which silos of release 0.7.0 cannot read.</summary>
-    public bool RecordsSources { get; init; }
-
     /// <summary>Finds the versions that synced rows without recording their sources.</summary>
     public Func<
         CancellationToken,

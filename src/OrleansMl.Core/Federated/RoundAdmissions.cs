@@ -19,7 +19,7 @@ public sealed record RoundAdmissions
     [Id(3)]
     public bool Refused { get; init; }
 
-    /// <summary>The admitted devices, packed by <see cref="DeviceNumbers"/>. Empty if the silo runs an earlier release.</summary>
+    /// <summary>The admitted devices, packed by <see cref="DeviceNumbers"/>.</summary>
     [Id(4)]
     public ReadOnlyMemory<byte> Numbers { get; init; }
 }

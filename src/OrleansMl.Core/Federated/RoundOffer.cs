@@ -46,7 +46,7 @@ public sealed record RoundOffer
     [Id(9)]
     public RoundTimetable? Timetable { get; init; }
 
-    /// <summary>The job's <c>cohort.deadline_seconds</c>, or 0 if an earlier release runs the job.</summary>
+    /// <summary>The job's <c>cohort.deadline_seconds</c>.</summary>
     [Id(10)]
     public double DeadlineSeconds { get; init; }
 

@@ -6,7 +6,7 @@ public static class SiloMetadataKeys
     /// <summary>The silo's name, which prefixes its slot IDs.</summary>
     public const string Name = "oml.name";
 
-    /// <summary>The software version, with the short commit hash if known. Release 0.1.0 does not publish it.</summary>
+    /// <summary>The software version, with the short commit hash if known.</summary>
     public const string Version = "oml.version";
 
     /// <summary>The silo's comma-separated <see cref="SiloRoles"/>.</summary>
@@ -38,7 +38,4 @@ public static class SiloMetadataKeys
 
     /// <summary>Present if the silo responds to link probes.</summary>
     public const string ProbesLinks = "oml.links";
-
-    /// <summary>Always present. A silo of release 0.7.0 rejects some federated jobs if a peer lacks it.</summary>
-    public const string MeasuresOnDevices = "oml.measurements";
 }

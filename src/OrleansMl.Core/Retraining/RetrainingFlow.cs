@@ -11,9 +11,6 @@ public static class RetrainingFlow
     public const string LearnEvents = "learn-events";
     public const string Prune = "prune-versions";
 
-    public static IReadOnlyList<string> StepTypes { get; } =
-    [Collect, Review, Update, LearnEvents, Prune];
-
     public static string Write(string model) =>
         $$"""
             triggers:

@@ -9,7 +9,7 @@ public static class Accelerators
     /// <summary>An NVIDIA GPU slot.</summary>
     public const string Cuda = "cuda";
 
-    /// <summary>A free GPU slot if there is one, otherwise a CPU slot. Release 0.2.0 does not know this value.</summary>
+    /// <summary>A free GPU slot if there is one, otherwise a CPU slot.</summary>
     public const string Auto = "auto";
 
     /// <summary>The environment variable that determines how CUDA numbers GPUs.</summary>

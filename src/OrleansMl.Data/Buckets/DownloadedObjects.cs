@@ -51,10 +51,6 @@ internal sealed class DownloadedObjects(
     )
     {
         table.SelectPartition(partition);
-        if (partition.Length > 0 && !ledger.RecordsSources && !request.Options.Append)
-            throw new ConflictException(
-                $"Silos of the previous release would misread a partition of the Delta Lake table '{table.Name}'. Run 'oml upgrade finish' first."
-            );
 
         var files = table.RequireFiles().ToDictionary(file => file.Path);
         var state = DeltaPosition.Of(table);
@@ -70,10 +66,7 @@ internal sealed class DownloadedObjects(
         }
 
         ledger.Table = state;
-        var unread = await OffPool.RunAsync(
-            () => ledger.Follow(current, mayLoseRows: true),
-            cancellationToken
-        );
+        var unread = await OffPool.RunAsync(() => ledger.Follow(current), cancellationToken);
         _notes.AddRange(table.Notes);
         AddFiles(
             await table.FetchAsync(

@@ -1,6 +1,5 @@
 using System.IO.Compression;
 using System.Text.Json;
-using OrleansMl.Contracts;
 using OrleansMl.Core.Connections;
 using OrleansMl.Core.Connections.Buckets;
 using OrleansMl.Core.Datasets.Lakes;
@@ -26,7 +25,7 @@ internal sealed class ObjectLedger
     private ObjectLedger(SourceRequest request)
     {
         _request = request;
-        RecordsSources = request.RecordsSources;
+        RecordsSources = !request.Options.Append;
         if (request.Position.IsEmpty)
         {
             _unrecordedVersions = [];
@@ -51,8 +50,8 @@ internal sealed class ObjectLedger
                 );
     }
 
-    /// <summary>Whether rows get sources, without which a sync can only append.</summary>
-    public bool RecordsSources { get; private set; }
+    /// <summary>Whether rows get sources. Those of a one-time append, of images and of IDX files get none.</summary>
+    private bool RecordsSources { get; set; }
 
     public IReadOnlyCollection<string> Keys => _imported.Keys;
 
@@ -99,17 +98,10 @@ internal sealed class ObjectLedger
     }
 
     /// <summary>Moves the ledger to the current objects, and returns those that must be read.</summary>
-    /// <param name="mayLoseRows">Whether a lost object is an error even without new ones, if sources are not recorded.</param>
-    public List<BucketObject> Follow(IReadOnlyList<BucketObject> current, bool mayLoseRows)
+    public List<BucketObject> Follow(IReadOnlyList<BucketObject> current)
     {
         if (!RecordsSources)
-        {
-            if (HasLost(current) && (mayLoseRows || current.Any(IsNew)))
-                throw new ConflictException(
-                    "Imported objects were changed or deleted, which a sync can follow only after 'oml upgrade finish'. Finish the upgrade, or run a full sync (--full)."
-                );
             return Append(current);
-        }
 
         var changes = new SourceChanges
         {
@@ -172,7 +164,7 @@ internal sealed class ObjectLedger
         using var bytes = new MemoryStream();
         using (var json = new GZipStream(bytes, CompressionLevel.Fastest, leaveOpen: true))
         {
-            // Release 0.7.0 stores an object of ETags by key. An array cannot be mistaken for it.
+            // Without sources, the position is an object of ETags by key. An array cannot be mistaken for it.
             if (RecordsSources)
                 JsonSerializer.Serialize<Stored[]>(
                     json,

@@ -34,7 +34,7 @@ internal sealed class ObjectSelection
 
         // A row of an image folder or of IDX files does not come from one object.
         var hasRowsByObject = images.Count == 0 && !tables.Exists(table => IsIdx(table, request));
-        if (!hasRowsByObject || !ledger.RecordsSources)
+        if (!hasRowsByObject)
             Notes.AddRange(ledger.FindDifferences(listing));
         if (skipped.Count > 0)
             Notes.Add(
@@ -42,9 +42,7 @@ internal sealed class ObjectSelection
             );
 
         ImportedFolders = [.. ledger.Keys.Select(ObjectLedger.FolderOf).Distinct()];
-        Tables = hasRowsByObject
-            ? ledger.Follow(tables, mayLoseRows: false)
-            : ledger.Append(tables);
+        Tables = hasRowsByObject ? ledger.Follow(tables) : ledger.Append(tables);
         Images = hasRowsByObject ? [] : ledger.Append(images);
         if (
             !request.Position.IsEmpty

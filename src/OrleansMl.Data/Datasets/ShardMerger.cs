@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets.Shards;
-using OrleansMl.Core.Operations;
 using OrleansMl.Data.Datasets.Splitting;
 
 namespace OrleansMl.Data.Datasets;
@@ -13,8 +12,7 @@ namespace OrleansMl.Data.Datasets;
 internal sealed class ShardMerger(
     IShardSink sink,
     ILocalArtifacts local,
-    IOptions<DataOptions> options,
-    IClusterUpgrade? upgrade = null
+    IOptions<DataOptions> options
 ) : IShardMerger
 {
     public async Task<IReadOnlyList<DatasetShard>?> MergeAsync(
@@ -25,10 +23,6 @@ internal sealed class ShardMerger(
         var limits = options.Value;
         var groups = MergePlan.Create(version, limits.MaxRowsPerShard, limits.MaxBytesPerShard);
         if (groups.Count == version.Shards.Count)
-            return null;
-
-        // The previous release would take all rows of a merged shard for those of one version.
-        if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
             return null;
 
         using var directory = new ImportDirectory(limits.TemporaryDirectory ?? Path.GetTempPath());

@@ -13,7 +13,7 @@ internal sealed class ExchangedWeights(NetworkParameters parameters, WorkersConf
     /// <summary>The metadata key for the number of examples behind an update.</summary>
     public const string ExamplesKey = "examples";
 
-    /// <summary>The metadata key of the sender's place in a change's file. Release 0.2.0 does not write it.</summary>
+    /// <summary>The metadata key of the sender's place in a change's file.</summary>
     public const string PlaceKey = "place";
 
     /// <summary>The arrays' names and shapes.</summary>

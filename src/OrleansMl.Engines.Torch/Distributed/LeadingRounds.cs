@@ -104,8 +104,9 @@ internal sealed class LeadingRounds
                 _weights.Codec
             );
             file.Read(0, 0, own);
-            if (file.Metadata.TryGetValue(ExchangedWeights.PlaceKey, out var sender))
-                _senders.Add(int.Parse(sender, CultureInfo.InvariantCulture));
+            _senders.Add(
+                int.Parse(file.Metadata[ExchangedWeights.PlaceKey], CultureInfo.InvariantCulture)
+            );
             Add(
                 own,
                 long.Parse(

@@ -18,7 +18,6 @@ internal sealed class EventReading(
     EventSignals signals,
     EventStreams streams,
     ITrafficRandom random,
-    IClusterUpgrade upgrade,
     TimeProvider time
 )
 {
@@ -35,7 +34,7 @@ internal sealed class EventReading(
         CancellationToken cancellationToken
     )
     {
-        var at = await ResolveAsync(topic, from, cancellationToken);
+        var at = await log.ResolveCursorAsync(topic, from, cancellationToken);
         var (events, next) = await WaitAsync(
             topic,
             wait,
@@ -55,7 +54,7 @@ internal sealed class EventReading(
     public async Task StreamAsync(HttpContext context, string topic, string from)
     {
         var stop = context.RequestAborted;
-        var at = await ResolveAsync(topic, from, stop);
+        var at = await log.ResolveCursorAsync(topic, from, stop);
 
         // A cursor that does not fit the topic must fail before the response starts.
         (_, at) = await log.ReadAsync(topic, at, max: 0, stop);
@@ -98,7 +97,7 @@ internal sealed class EventReading(
     }
 
     /// <summary>Fetches events for an external consumer, waiting if there are none.</summary>
-    public Task<FetchAnswer> FetchAsync(
+    public Task<FetchResponse> FetchAsync(
         GroupId id,
         FetchRequest request,
         CancellationToken cancellationToken
@@ -127,17 +126,7 @@ internal sealed class EventReading(
         return start;
     }
 
-    // Silos of the previous release reject a cursor with a watermark.
-    private async Task<TopicPosition> ResolveAsync(
-        string topic,
-        string from,
-        CancellationToken cancellationToken
-    ) =>
-        await upgrade.IsOpenAsync(cancellationToken)
-            ? await log.ResolveAsync(topic, from, cancellationToken)
-            : await log.ResolveCursorAsync(topic, from, cancellationToken);
-
-    private async Task<FetchAnswer> FetchOnceAsync(
+    private async Task<FetchResponse> FetchOnceAsync(
         GroupId id,
         FetchRequest request,
         CancellationToken cancellationToken
@@ -177,7 +166,7 @@ internal sealed class EventReading(
                 }
             );
         }
-        return new FetchAnswer { Partitions = fetched };
+        return new FetchResponse { Partitions = fetched };
 
         bool IsWaiting(PartitionLease lease) => group.Partitions[lease.Partition].Lag > 0;
     }

@@ -68,7 +68,6 @@ internal sealed partial class FeatureViewGrain(
         if (!FeatureViewDocument.TryParse(document, out var view, out var errors))
             throw DocumentError.ToException("feature view", errors);
         await scope.RequireAsync(ChangeNotes.Grant, view.GetUses(), cancellationToken);
-        await views.RequireReadableAsync(view, cancellationToken);
 
         var state = _state.Current;
         var newest = state.Versions is [.., var last] ? last : null;

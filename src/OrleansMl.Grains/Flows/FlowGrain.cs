@@ -86,7 +86,6 @@ internal sealed partial class FlowGrain(
         );
         steps.Require(plan);
         steps.RequireProject(Name, plan);
-        await steps.RequireReadableAsync(plan, cancellationToken);
         await causes.RequireNoCycleAsync(Name, plan, cancellationToken);
 
         await PurgeAsync(version: null, cancellationToken);
@@ -160,16 +159,19 @@ internal sealed partial class FlowGrain(
             return await FireAsync(commandId, cancellationToken, ask, Initiators.Current);
 
         var request = JsonSerializer.Deserialize<FlowRunRequest>(ask, ContractsJson.Options)!;
-        if (request.Values is not null)
-            steps.Require(Plan, request.Values);
+        if (request.Parameters is not null)
+            steps.Require(Plan, request.Parameters);
         if (request.From is { } from)
         {
             Plan.From(from);
-            projects.Require(Name, ResourceUse.Read(ResourceKind.Task, request.Of ?? Name));
+            projects.Require(
+                Name,
+                ResourceUse.Read(ResourceKind.Task, request.SourceRunId ?? Name)
+            );
             request = request with
             {
-                Of =
-                    request.Of
+                SourceRunId =
+                    request.SourceRunId
                     ?? State.Job
                     ?? throw new InvalidInputException(
                         $"Flow '{Name}' has not run yet, so it cannot start at step '{from}'. Run the whole flow first, so that the earlier steps have results to reuse."

@@ -14,11 +14,7 @@ using OrleansMl.Services.Monitoring;
 namespace OrleansMl.Grains.Flows;
 
 /// <summary>Handles a flow's triggers other than its schedule: subscribes to their sources and checks them for changes.</summary>
-internal sealed class FlowTriggerSources(
-    IGrainFactory grains,
-    CycleTriggers cycles,
-    IClusterUpgrade? upgrade = null
-)
+internal sealed class FlowTriggerSources(IGrainFactory grains, CycleTriggers cycles)
 {
     /// <summary>Records the current value of each newly added trigger, so that existing data does not start a run.</summary>
     public async Task<IReadOnlyDictionary<string, string>> InitializeLastSeenAsync(
@@ -231,12 +227,9 @@ internal sealed class FlowTriggerSources(
         if (trigger.Topic is not null)
             return null;
 
-        // During an upgrade, the monitor may run on the previous release, and silences nothing.
-        var monitor = grains.GetGrain<IModelWatchGrain>(trigger.Alert!);
-        var alerts =
-            upgrade is not null && await upgrade.IsOpenAsync(cancellationToken)
-                ? await monitor.GetAlertsAsync(cancellationToken)
-                : await monitor.GetTriggersAsync(cancellationToken);
+        var alerts = await grains
+            .GetGrain<IModelWatchGrain>(trigger.Alert!)
+            .GetTriggersAsync(cancellationToken);
         var kinds = trigger.Kinds ?? [AlertTriggerKind.Rule, AlertTriggerKind.Drift];
         var newest = alerts
             .Where(alert => kinds.Any(kind => IsOf(kind, alert)))

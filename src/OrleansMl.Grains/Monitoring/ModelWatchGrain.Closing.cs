@@ -11,7 +11,6 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.History;
 using OrleansMl.Services.Monitoring;
-using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Grains.Monitoring;
@@ -47,10 +46,7 @@ internal sealed partial class ModelWatchGrain
             _hasPendingOutcomes = false;
             if (route.Serving.Policy.Watch is { } watch)
             {
-                // Silos of the previous release would take a diagnosis for drift, and start flows on it.
-                var diagnoses =
-                    DiagnosedAlerts.AreEnabled(watch)
-                    && !(upgrade is not null && await upgrade.IsOpenAsync(cancellationToken));
+                var diagnoses = DiagnosedAlerts.AreEnabled(watch);
                 await RestoreAsync(cancellationToken);
                 await CloseAsync(watch, route.Model, diagnoses, cancellationToken);
                 await RaiseEarlyAsync(watch, diagnoses, cancellationToken);

@@ -38,8 +38,7 @@ internal sealed partial class ModelWatchGrain(
     IGrainContext context,
     ILogger<ModelWatchGrain> logger,
     HistoryRecorder? history = null,
-    Suppressions? suppressions = null,
-    IClusterUpgrade? upgrade = null
+    Suppressions? suppressions = null
 ) : Grain, IModelWatchGrain
 {
     private readonly DurableState<ModelWatchState> _state = new(storage, context, logger);

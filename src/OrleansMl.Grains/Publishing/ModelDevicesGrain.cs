@@ -6,7 +6,7 @@ using OrleansMl.Services.Publishing;
 
 namespace OrleansMl.Grains.Publishing;
 
-/// <summary>Has a state of its own, because a silo of the previous release would drop these settings from the model's.</summary>
+/// <inheritdoc cref="IModelDevicesGrain"/>
 [GrainType("model-devices")]
 internal sealed class ModelDevicesGrain(
     [PersistentState("model-devices", GrainStorageNames.Default)]

@@ -89,31 +89,6 @@ internal sealed class InferenceJobGrain(
         return Snapshot();
     }
 
-    // No silo calls the next four methods, but the public interface has them. Each ends an attempt of release 0.1.0, so that the job is requeued.
-    public async Task<InferenceJobSnapshot?> BeginAttemptAsync(
-        string silo,
-        CancellationToken cancellationToken
-    )
-    {
-        if (State.LeaseId.Length == 0)
-            await TakeOverAsync(State.Attempt, cancellationToken);
-        return null;
-    }
-
-    public Task<AttemptDirective> ReportChunkAsync(
-        int attempt,
-        JobChunk chunk,
-        CancellationToken cancellationToken
-    ) => TakeOverAsync(attempt, cancellationToken);
-
-    public Task<AttemptDirective> CompleteAsync(
-        JobResult result,
-        CancellationToken cancellationToken
-    ) => TakeOverAsync(result.Attempt, cancellationToken);
-
-    public Task EndAttemptAsync(JobFailure failure, CancellationToken cancellationToken) =>
-        TakeOverAsync(failure.Attempt, cancellationToken);
-
     protected override void RequireCaller() => ChangeNotes.RequireModel(State.Spec!.Model.Name);
 
     protected override WorkStart Start(IReadOnlyList<string> slots) =>
@@ -226,23 +201,6 @@ internal sealed class InferenceJobGrain(
                     new DatasetHold { Holder = Owner, Version = dataset.Version },
                     cancellationToken
                 );
-    }
-
-    private async Task<AttemptDirective> TakeOverAsync(
-        int attempt,
-        CancellationToken cancellationToken
-    )
-    {
-        await EndAttemptAsync(
-            new AttemptEnd
-            {
-                Attempt = attempt,
-                Outcome = AttemptOutcome.HandedOver,
-                Error = "A silo running a newer release took over the job.",
-            },
-            cancellationToken
-        );
-        return AttemptDirective.Stale;
     }
 
     private static ScoringStep? ParseStep(string? json) =>

@@ -21,7 +21,6 @@ internal static class PublishedMetadata
         {
             [SiloMetadataKeys.Name] = options.Name,
             [SiloMetadataKeys.Version] = ReadVersion(),
-            [SiloMetadataKeys.MeasuresOnDevices] = "true",
             [SiloMetadataKeys.Roles] = string.Join(',', options.Roles),
             [SiloMetadataKeys.Accelerators] = string.Join(
                 ',',

@@ -223,7 +223,7 @@ internal sealed partial class OnlineRun(
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
-            // The pool may be moving, or on a silo of the previous release, which cannot suspend a run.
+            // The pool may be moving to another silo.
             LogUnasked(error, Assignment.Run);
         }
     }

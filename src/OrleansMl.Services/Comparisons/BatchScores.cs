@@ -6,7 +6,6 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets.Shards;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.WarmStart;
@@ -20,11 +19,7 @@ namespace OrleansMl.Services.Comparisons;
 /// Scores each version of a history on the batch of rows that followed it. The first reader submits an <c>evaluate</c> task per version, and
 /// later readers find its result.
 /// </summary>
-public sealed class BatchScores(
-    IGrainFactory grains,
-    IProjects projects,
-    IClusterUpgrade? upgrade = null
-)
+public sealed class BatchScores(IGrainFactory grains, IProjects projects)
 {
     private const int HashDigits = 24;
 
@@ -49,11 +44,7 @@ public sealed class BatchScores(
             .. versions.Append(oldest).OfType<ModelVersionSnapshot>().Where(IsTrainedOnRows),
         ];
 
-        // The previous release cannot read the tasks' split.
-        if (
-            trained.Count == 0
-            || (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
-        )
+        if (trained.Count == 0)
             return history;
 
         var metric = VersionKinds.DecidingMetricOf(trained[0]).Name;

@@ -8,7 +8,6 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Effects;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Security;
 using OrleansMl.Services.Serving.Rollout;
@@ -29,8 +28,7 @@ public sealed class PromoteWork(
     PromotionReports reports,
     RuleAudit audit,
     TimeProvider time,
-    Lazy<IChangeEffects>? effects = null,
-    IClusterUpgrade? upgrade = null
+    Lazy<IChangeEffects>? effects = null
 ) : IWork<PromoteDocument, PromotedVersion>, IDerivedWork<PromoteDocument, PromotedVersion>
 {
     public const string Kind = "promote";
@@ -38,7 +36,7 @@ public sealed class PromoteWork(
     private const int MaxReason = 500;
     private const int MaxNewerVersions = 3;
 
-    private readonly PromotionComparisons _comparisons = new(grains, versions, upgrade);
+    private readonly PromotionComparisons _comparisons = new(grains, versions);
 
     public static WorkTraits Traits =>
         new()
@@ -215,7 +213,7 @@ public sealed class PromoteWork(
             };
 
         var (blocks, change) = await CheckCallersAsync(id, request.Alias, stop);
-        var comparisons = new PromotionComparisons(grains, versions.InTask(new(work.Id)), upgrade);
+        var comparisons = new PromotionComparisons(grains, versions.InTask(new(work.Id)));
         var check = await comparisons.CheckAsync(
             things,
             request,

@@ -1,17 +1,11 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
-using OrleansMl.Core.Operations;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Comparisons;
 
 /// <summary>Checks the <c>if</c> of a <c>promote</c> task.</summary>
-internal sealed class PromotionComparisons(
-    IGrainFactory grains,
-    ComparedVersions versions,
-    IClusterUpgrade? upgrade
-)
+internal sealed class PromotionComparisons(IGrainFactory grains, ComparedVersions versions)
 {
     public const string NoRegression = "no_regression";
     public const string PrivateRows = "its rows are private";
@@ -24,7 +18,6 @@ internal sealed class PromotionComparisons(
     {
         if (request.If is PromotionRequirement.NoRegression)
         {
-            await upgrade.RequireFinishedAsync("if", NoRegression, cancellationToken);
             var named = await FindAsync(request with { If = PromotionRequirement.Any });
             var candidate = await GetAsync(
                 ComparedVersions.ModelsOf(named).First(),

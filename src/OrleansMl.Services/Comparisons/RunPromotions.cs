@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Work;
@@ -21,8 +20,7 @@ internal sealed class RunPromotions(
     IModelSource source,
     RoutePush push,
     IProjects projects,
-    TimeProvider time,
-    IClusterUpgrade? upgrade = null
+    TimeProvider time
 )
 {
     private const int MaxAliasConflicts = 10;
@@ -219,17 +217,15 @@ internal sealed class RunPromotions(
 
         // Keyed by the revision, because online learning may replace the served version faster than a comparison ends.
         var key = $"{classes.Revision}";
-        var isUpgrading = upgrade is not null && await upgrade.IsOpenAsync(cancellationToken);
 
         // A silo that still has an earlier class must not take the champion from the callers of the new one. Approvals and rules guard
         // only the alias, so with them the version must go through it.
         var keepsChampion =
             !always
-            && !isUpgrading
             && !model.Review.IsRequired
             && run.Spec.PromotionRules.Count == 0
             && classes.FindEarlier(version.RowClass!) is not null;
-        if (served is not null && !checkOnly && !isUpgrading && !keepsChampion)
+        if (served is not null && !checkOnly && !keepsChampion)
             return await PromoteAsync(run, tasks, $"{key} compared", served.Id, cancellationToken);
 
         var check = served is null
@@ -274,7 +270,7 @@ internal sealed class RunPromotions(
                 State = Running,
             };
 
-    /// <summary>Applies <c>no_regression</c> through an <c>evaluate</c> task, which moves no alias, and which silos of release 0.7.0 can run.</summary>
+    /// <summary>Applies <c>no_regression</c> through an <c>evaluate</c> task, which moves no alias.</summary>
     private async Task<RunPromotion> CheckAsync(
         RunTasks tasks,
         string key,

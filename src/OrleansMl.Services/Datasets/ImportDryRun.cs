@@ -3,7 +3,6 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.DryRuns;
 using OrleansMl.Core.Effects;
 using OrleansMl.Core.Features;
-using OrleansMl.Core.Operations;
 using OrleansMl.Services.Datasets.Browsing;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Validation;
@@ -20,8 +19,7 @@ public sealed class ImportDryRun(
     IRowExpressions sql,
     TimeProvider time,
     ImportSuppression? suppression = null,
-    Lazy<IChangeEffects>? effects = null,
-    IClusterUpgrade? upgrade = null
+    Lazy<IChangeEffects>? effects = null
 )
 {
     private const int ShownRows = 5;
@@ -54,7 +52,6 @@ public sealed class ImportDryRun(
             await ImportRequests.ChooseRepeatsAsync(
                 import.Dataset,
                 privateDatasets,
-                upgrade,
                 cancellationToken
             )
         );

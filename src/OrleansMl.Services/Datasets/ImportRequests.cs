@@ -4,7 +4,6 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Datasets.Splitting.Repeats;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Core.Operations;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Datasets;
@@ -32,16 +31,11 @@ internal static class ImportRequests
     public static async Task<RepeatHandling> ChooseRepeatsAsync(
         string dataset,
         PrivateDatasets privateDatasets,
-        IClusterUpgrade? upgrade,
         CancellationToken cancellationToken
-    )
-    {
-        if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
-            return RepeatHandling.KeepTogether;
-        return await privateDatasets.ContainsAsync(dataset, cancellationToken)
+    ) =>
+        await privateDatasets.ContainsAsync(dataset, cancellationToken)
             ? RepeatHandling.Spread
             : RepeatHandling.Analyze;
-    }
 
     public static DatasetImportRequest Create(
         ImportSpec import,

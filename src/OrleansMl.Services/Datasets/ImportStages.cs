@@ -27,7 +27,6 @@ internal sealed class ImportStages(
     DataValidation validation,
     ImportSuppression? suppression,
     PrivateDatasets privateDatasets,
-    IClusterUpgrade? upgrade,
     IShardMerger? merger,
     TimeProvider time
 )
@@ -42,13 +41,7 @@ internal sealed class ImportStages(
     public Task<RepeatHandling> ChooseRepeatsAsync(
         ImportSpec import,
         CancellationToken cancellationToken
-    ) =>
-        ImportRequests.ChooseRepeatsAsync(
-            import.Dataset,
-            privateDatasets,
-            upgrade,
-            cancellationToken
-        );
+    ) => ImportRequests.ChooseRepeatsAsync(import.Dataset, privateDatasets, cancellationToken);
 
     public async Task<DatasetImportResult> ReadAsync(
         DatasetImportRequest request,

@@ -9,7 +9,6 @@ using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Datasets.Splitting.Repeats;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Datasets.Parts;
@@ -35,7 +34,6 @@ public sealed class ImportWork(
     TimeProvider time,
     ImportSuppression? suppression = null,
     SourceImport? sources = null,
-    IClusterUpgrade? upgrade = null,
     IShardMerger? merger = null,
     ImportParts? parts = null
 ) : IWork<ImportSpec, ImportedDataset>
@@ -51,7 +49,6 @@ public sealed class ImportWork(
         validation,
         suppression,
         privateDatasets,
-        upgrade,
         merger,
         time
     )

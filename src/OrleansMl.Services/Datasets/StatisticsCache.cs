@@ -2,14 +2,12 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets.Splitting;
-using OrleansMl.Core.Operations;
 using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Datasets;
 
 /// <summary>Keeps statistics among a dataset's cached results, which an erasure or a deletion drops.</summary>
-internal sealed class StatisticsCache(ShardCache cache, IClusterUpgrade? upgrade = null)
-    : IStatisticsCache
+internal sealed class StatisticsCache(ShardCache cache) : IStatisticsCache
 {
     private const string Kind = "held-out-statistics";
 
@@ -24,15 +22,11 @@ internal sealed class StatisticsCache(ShardCache cache, IClusterUpgrade? upgrade
             ? ShardCache.ClearAsync(references, $"dataset/{dataset}/{Kind}", cancellationToken)
             : Task.CompletedTask;
 
-    public async Task<ICachedStatistics?> OpenAsync(
+    public async Task<ICachedStatistics> OpenAsync(
         string dataset,
         CancellationToken cancellationToken
     )
     {
-        // An erasure on a silo of the previous release would miss the entries.
-        if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
-            return null;
-
         var prefix = ShardCache.PrefixOf($"dataset/{dataset}", Kind);
         return new Entries(cache, prefix, await cache.ListAsync(prefix, cancellationToken));
     }

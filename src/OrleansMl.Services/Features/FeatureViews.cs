@@ -10,7 +10,6 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
@@ -32,8 +31,7 @@ public sealed class FeatureViews(
     ViewFiles files,
     IRowExpressions sql,
     TopicTables topics,
-    IProjects projects,
-    IClusterUpgrade? upgrade = null
+    IProjects projects
 )
 {
     private const int MaxDepth = 8;
@@ -51,18 +49,6 @@ public sealed class FeatureViews(
         if (current is null)
             return 1;
         return resolved.Continues(current) ? current.Version : current.Version + 1;
-    }
-
-    /// <summary>Throws if a silo of the previous release might have to read a definition that it cannot parse.</summary>
-    internal async Task RequireReadableAsync(
-        FeatureViewDocument view,
-        CancellationToken cancellationToken
-    )
-    {
-        if (view.HasHistory)
-            await upgrade.RequireFinishedAsync("aggregation", "history", cancellationToken);
-        if (view.Consistent is not null)
-            await upgrade.RequireFinishedAsync("consistent", "consistent", cancellationToken);
     }
 
     /// <summary>Resolves a view document, which may be unsaved, against its source.</summary>

@@ -9,7 +9,6 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Features.Segments;
@@ -28,8 +27,7 @@ public sealed class PublishWork(
     IEventLog events,
     IProjects projects,
     Derivations derivations,
-    TimeProvider time,
-    IClusterUpgrade? upgrade = null
+    TimeProvider time
 ) : IWork<PublishDocument, PublishResult>
 {
     public const string Kind = "features";
@@ -98,10 +96,6 @@ public sealed class PublishWork(
         CancellationToken stop
     )
     {
-        // The previous release's grain lacks the method.
-        if (upgrade is not null && await upgrade.IsOpenAsync(stop))
-            return;
-
         var project = projects.OwnerOf(work.Id);
         var id = await GrainRetry.CallAsync(() => snapshots.GetTaskAsync(project), time, stop);
         if (id is null || id == work.Id)

@@ -66,7 +66,7 @@ internal sealed record PublishedView
     [Id(13)]
     public DateTimeOffset? ErasedAt { get; init; }
 
-    /// <summary>The files that follow <see cref="File"/>, which release 0.7.0 would ignore; null if there are none.</summary>
+    /// <summary>The files that follow <see cref="File"/>; null if there are none.</summary>
     [Id(14)]
     public IReadOnlyList<ArtifactId>? LaterFiles { get; init; }
 

@@ -7,7 +7,6 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
-using OrleansMl.Core.Operations;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Features.Topics;
 using OrleansMl.Services.Lineage;
@@ -25,8 +24,7 @@ public sealed class TopicTables(
     IDatasetShardWriter writer,
     IDatasetReader reader,
     ILocalArtifacts artifacts,
-    LineageStubs lineages,
-    IClusterUpgrade? upgrade = null
+    LineageStubs lineages
 )
 {
     // Events per read and per file.
@@ -179,7 +177,7 @@ public sealed class TopicTables(
                     cancellationToken
                 )
             ).Shard;
-        if (last is not null && (upgrade is null || !await upgrade.IsOpenAsync(cancellationToken)))
+        if (last is not null)
             shard = shard.WithRuns([
                 .. await ListRunsAsync(dataset, last, cancellationToken),
                 new() { Rows = rows.Rows, SinceVersion = 0 },

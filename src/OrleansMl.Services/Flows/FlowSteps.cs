@@ -6,12 +6,10 @@ using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Search;
 using OrleansMl.Services.Work;
 
@@ -25,8 +23,7 @@ public sealed class FlowSteps(
     WorkResultCache earlier,
     PromotionGatedModels gatedModels,
     IProjects projects,
-    TimeProvider time,
-    IClusterUpgrade? upgrade = null
+    TimeProvider time
 )
 {
     private readonly Dictionary<string, StepKind> _steps = steps.ToDictionary(step => step.Name);
@@ -64,43 +61,6 @@ public sealed class FlowSteps(
                 throw new InvalidInputException($"steps.{step.Name}.with: {error.Message}", error);
             }
         }
-    }
-
-    /// <summary>Rejects a flow that a silo of the previous release could not run, while the upgrade is unfinished.</summary>
-    /// <exception cref="ConflictException">A trigger has <c>kinds</c>, or a step promotes with <c>no_regression</c>.</exception>
-    public async Task RequireReadableAsync(FlowPlan plan, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(plan);
-        if (plan.Document.Triggers.Any(trigger => trigger.Kinds is not null))
-            await upgrade.RequireFinishedAsync("triggers", "kinds", cancellationToken);
-
-        if (plan.Document.Triggers.Any(trigger => trigger.Outcomes is not null))
-            await upgrade.RequireFinishedAsync("triggers", "outcomes", cancellationToken);
-        if (plan.Document.IfNewEvents is not null)
-            await upgrade.RequireFinishedAsync("flow", "if_new_events", cancellationToken);
-        if (
-            plan
-                .Steps.Select(step => step.Document.Do)
-                .Intersect(RetrainingFlow.StepTypes)
-                .FirstOrDefault() is
-            { } type
-        )
-            await upgrade.RequireFinishedAsync("do", type, cancellationToken);
-
-        var known = StepValues.Of(plan);
-        var promotions = plan
-            .Steps.Where(step => step.Document.Do == PromoteWork.Kind)
-            .Select(step => step.Document.With?.Draft(known).Document ?? "");
-        if (
-            promotions.Any(draft =>
-                draft.Contains(PromotionComparisons.NoRegression, StringComparison.Ordinal)
-            )
-        )
-            await upgrade.RequireFinishedAsync(
-                "if",
-                PromotionComparisons.NoRegression,
-                cancellationToken
-            );
     }
 
     /// <summary>

@@ -26,7 +26,7 @@ internal sealed record RangeReport(
     [Id(1)]
     public string? HeldBack { get; init; }
 
-    /// <summary>The keys that lose most; null from a silo of an earlier release.</summary>
+    /// <summary>The keys that lose most; null if the keys could not be opened.</summary>
     [Id(2)]
     public KeySnapshot[]? Worst { get; init; }
 }

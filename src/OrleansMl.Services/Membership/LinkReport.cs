@@ -46,7 +46,7 @@ internal sealed record LinkReport
     [Id(9)]
     public bool IsReconnecting { get; init; }
 
-    /// <summary>Like <see cref="SuspectsFault"/>, but also for a silo of release 0.5, which reports only failed probes.</summary>
+    /// <summary>Like <see cref="SuspectsFault"/>, but also if probes have failed before a response was overdue.</summary>
     public bool ShowsFault =>
         SuspectsFault || DatabaseDown > TimeSpan.Zero || Unreachable.Count > 0;
 }

@@ -1,7 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Monitoring.Quality;
-using OrleansMl.Core.Operations;
 using OrleansMl.Services.Serving.Residency;
 
 namespace OrleansMl.Services.Monitoring;
@@ -11,8 +10,7 @@ internal sealed class OutcomeMatcher(
     IQualityStore store,
     PendingPredictions pending,
     Lazy<PeerReports> peers,
-    TimeProvider time,
-    IClusterUpgrade? upgrade = null
+    TimeProvider time
 )
 {
     /// <summary>After this long, a prediction has either been written or been lost.</summary>
@@ -73,14 +71,6 @@ internal sealed class OutcomeMatcher(
         CancellationToken cancellationToken
     )
     {
-        // Silos of the previous release cannot be asked.
-        if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
-            return await store.JoinAsync(
-                context,
-                [.. outcomes.Select(outcome => outcome with { IsEarly = true })],
-                cancellationToken
-            );
-
         var ids = Array.ConvertAll(outcomes, IdOf);
         var responses = await Task.WhenAll(
             peers.Value.Peers.Select(silo =>

@@ -8,7 +8,6 @@ using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Monitoring.Quality;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Services.Operations;
 
@@ -21,8 +20,7 @@ internal sealed class RetrainingSwitch(
     TopicCycles topics,
     IOutcomeRowStore store,
     FirstRows firstRows,
-    TimeProvider time,
-    IClusterUpgrade? upgrade = null
+    TimeProvider time
 )
 {
     /// <summary>Marks a change of the serving policy whose section <c>retraining</c> has been checked.</summary>
@@ -37,7 +35,6 @@ internal sealed class RetrainingSwitch(
         CancellationToken cancellationToken
     )
     {
-        await upgrade.RequireFinishedAsync("continuous training", "retraining", cancellationToken);
         var (_, served) = await cycles.FindServedAsync(model, cancellationToken);
         if (TopicTask.AppliesTo(served))
             return await StartOnTopicAsync(TopicTask.Of(served), policy, by, cancellationToken);

@@ -14,7 +14,7 @@ namespace OrleansMl.Services.Scoring;
 internal static class ScoringIncrements
 {
     /// <exception cref="InvalidInputException">The request cannot select new rows.</exception>
-    public static void Check(BatchAsk request, bool isUpgrading)
+    public static void Check(BatchScoringRequest request)
     {
         if (request.Output is null)
             throw new InvalidInputException(
@@ -27,10 +27,6 @@ internal static class ScoringIncrements
         if (request.Split is not null)
             throw new InvalidInputException(
                 $"rows: 'new' scores every new row, but 'split' is '{request.Split}'. Remove one of the two."
-            );
-        if (isUpgrading)
-            throw new InvalidInputException(
-                "rows: silos of the previous release cannot score only new rows. Run 'oml upgrade finish' first."
             );
     }
 

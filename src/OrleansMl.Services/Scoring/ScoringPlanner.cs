@@ -3,7 +3,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Tensors;
@@ -15,8 +14,7 @@ namespace OrleansMl.Services.Scoring;
 public sealed class ScoringPlanner(
     IModelSource models,
     ModelSignatures signatures,
-    BulkCompute compute,
-    IClusterUpgrade? upgrade = null
+    BulkCompute compute
 )
 {
     public const int DefaultChunkRows = 8_192;
@@ -31,7 +29,7 @@ public sealed class ScoringPlanner(
     /// <exception cref="InvalidInputException">The dataset is empty or incompatible with the model.</exception>
     public async Task<InferenceJobSpec> PlanAsync(
         IGrainFactory grains,
-        BatchAsk request,
+        BatchScoringRequest request,
         InferenceJobSnapshot? known,
         string by,
         CancellationToken cancellationToken
@@ -156,18 +154,15 @@ public sealed class ScoringPlanner(
         );
     }
 
-    private async Task<ScoringIncrement> FindIncrementAsync(
+    private static async Task<ScoringIncrement> FindIncrementAsync(
         IGrainFactory grains,
-        BatchAsk request,
+        BatchScoringRequest request,
         DatasetManifest rows,
         ScoringPlan plan,
         CancellationToken cancellationToken
     )
     {
-        ScoringIncrements.Check(
-            request,
-            upgrade is not null && await upgrade.IsOpenAsync(cancellationToken)
-        );
+        ScoringIncrements.Check(request);
         var scores = await grains
             .GetGrain<IDatasetGrain>(request.Output!)
             .GetVersionAsync(version: null, cancellationToken);

@@ -6,7 +6,6 @@ using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Tasks;
@@ -22,8 +21,7 @@ public sealed class TaskViews(
     IGrainFactory grains,
     IProjects projects,
     TimeProvider time,
-    IEventLog? events = null,
-    IClusterUpgrade? upgrade = null
+    IEventLog? events = null
 )
 {
     /// <summary>Returns the YAML as a submission would pin it, and changes nothing.</summary>
@@ -92,7 +90,6 @@ public sealed class TaskViews(
         )
             return null;
 
-        await upgrade.RequireFinishedAsync("type", config.Task.Key, cancellationToken);
         int? version =
             view.Define is null
             && view.Reference.Split('@') is [_, var number]

@@ -23,7 +23,7 @@ internal sealed record WorkReport
     [Id(3)]
     public WorkFile? File { get; init; }
 
-    /// <summary>Changes to several files. Only tasks that run code send them, and release 0.2.0 has no such tasks.</summary>
+    /// <summary>Changes to several files. Only tasks that run code send them.</summary>
     [Id(4)]
     public WorkFileChanges? Changes { get; init; }
 }

@@ -62,6 +62,7 @@ public sealed class DeviceSelectorTests
                 Oldest = oldest ?? round,
                 Population = 10,
                 PeriodSeconds = 100,
+                DeadlineSeconds = 600,
                 Round = new RoundPlan
                 {
                     Job = job,

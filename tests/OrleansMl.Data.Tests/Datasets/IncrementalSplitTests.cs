@@ -247,10 +247,10 @@ public sealed class IncrementalSplitTests : IDisposable
 
         public int Reads { get; set; }
 
-        public Task<ICachedStatistics?> OpenAsync(
+        public Task<ICachedStatistics> OpenAsync(
             string dataset,
             CancellationToken cancellationToken
-        ) => Task.FromResult<ICachedStatistics?>(this);
+        ) => Task.FromResult<ICachedStatistics>(this);
 
         public async Task<IReadOnlyList<SplitStatistics>> GetOrAddAsync(
             string key,

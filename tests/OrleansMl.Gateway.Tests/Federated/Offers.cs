@@ -23,6 +23,7 @@ internal static class Offers
                 Oldest = oldest ?? round,
                 Population = 1000,
                 PeriodSeconds = 60,
+                DeadlineSeconds = 600,
                 Round = new RoundPlan
                 {
                     Job = job,

@@ -1,10 +1,9 @@
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Serving.Jobs;
-using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 
-/// <summary>A fake job that tests drive through the methods that silos call.</summary>
-internal sealed class WorldJobGrain : Grain, IInferenceJobGrain
+internal sealed class WorldJobGrain : Grain, IInferenceJobGrain, IWorldJobGrain
 {
     private InferenceJobSnapshot? _job;
 
@@ -30,30 +29,15 @@ internal sealed class WorldJobGrain : Grain, IInferenceJobGrain
     public Task<InferenceJobSnapshot> CancelAsync(CancellationToken cancellationToken) =>
         Task.FromResult(_job = _job! with { Phase = InferenceJobPhase.Cancelled });
 
-    public Task<InferenceJobSnapshot?> BeginAttemptAsync(
-        string silo,
-        CancellationToken cancellationToken
-    ) => throw new NotSupportedException("Silos call this, no gateway.");
-
-    public Task<AttemptDirective> ReportChunkAsync(
-        int attempt,
-        JobChunk chunk,
-        CancellationToken cancellationToken
-    )
+    public Task AddChunkAsync(JobChunk chunk)
     {
         _job = _job! with { Chunks = [.. _job.Chunks, chunk] };
-        return Task.FromResult(AttemptDirective.Continue);
+        return Task.CompletedTask;
     }
 
-    public Task<AttemptDirective> CompleteAsync(
-        JobResult result,
-        CancellationToken cancellationToken
-    )
+    public Task CompleteAsync(ArtifactId result)
     {
-        _job = _job! with { Phase = InferenceJobPhase.Succeeded, Result = result.Result };
-        return Task.FromResult(AttemptDirective.Continue);
+        _job = _job! with { Phase = InferenceJobPhase.Succeeded, Result = result };
+        return Task.CompletedTask;
     }
-
-    public Task EndAttemptAsync(JobFailure failure, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("Silos call this, no gateway.");
 }

@@ -103,7 +103,7 @@ public sealed class JobTests(GatewayCluster cluster)
             status: 409
         );
         var answer = await PutAsync(gateway, TensorFile.Write([stored[0] with { Name = "y" }]));
-        await Grain("jq-1").CompleteAsync(new JobResult { Attempt = 1, Result = answer }, Cancel);
+        await Grain("jq-1").CompleteAsync(answer);
         var result = await gateway.GetAsync<JsonElement>("/api/v1/jobs/jq-1/result");
 
         Assert.Equal("jq", result.GetProperty("model_name").GetString());
@@ -132,17 +132,15 @@ public sealed class JobTests(GatewayCluster cluster)
             202
         );
         var part = await PutAsync(gateway, Encoding.UTF8.GetBytes("parquet"));
-        await Grain("jp-1").ReportChunkAsync(1, new JobChunk { Index = 0, Rows = 0 }, Cancel);
+        await Grain("jp-1").AddChunkAsync(new JobChunk { Index = 0, Rows = 0 });
         await Grain("jp-1")
-            .ReportChunkAsync(
-                1,
+            .AddChunkAsync(
                 new JobChunk
                 {
                     Index = 1,
                     Rows = 3,
                     Artifact = part,
-                },
-                Cancel
+                }
             );
 
         Assert.Equal(
@@ -156,8 +154,8 @@ public sealed class JobTests(GatewayCluster cluster)
         );
     }
 
-    private IInferenceJobGrain Grain(string id) =>
-        cluster.Silo.GetRequiredService<IGrainFactory>().GetGrain<IInferenceJobGrain>(id);
+    private IWorldJobGrain Grain(string id) =>
+        cluster.Silo.GetRequiredService<IGrainFactory>().GetGrain<IWorldJobGrain>(id);
 
     private static async Task<ArtifactId> PutAsync(TestGateway gateway, byte[] bytes)
     {

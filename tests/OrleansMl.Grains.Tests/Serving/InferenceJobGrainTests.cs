@@ -214,7 +214,7 @@ public sealed class InferenceJobGrainTests
     }
 
     [Fact]
-    public async Task A_job_that_release_0_1_0_began_continues_from_its_last_chunk()
+    public async Task A_job_that_was_stored_as_running_without_a_lease_continues_from_its_last_chunk()
     {
         using var files = new FolderArtifacts();
         await using var cluster = await StartAsync(files, slots: 1);
@@ -243,10 +243,6 @@ public sealed class InferenceJobGrainTests
                 )
         );
 
-        Assert.Equal(
-            AttemptDirective.Stale,
-            await Job(cluster).ReportChunkAsync(3, Chunk(1), GrainCluster.Cancel)
-        );
         var done = await WaitAsync(cluster, InferenceJobPhase.Succeeded);
 
         Assert.Equal((4, chunk), (done.Attempt, done.Chunks[0]));

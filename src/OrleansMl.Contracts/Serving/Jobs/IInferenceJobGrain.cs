@@ -1,5 +1,4 @@
 using Orleans.Concurrency;
-using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
@@ -39,29 +38,4 @@ public interface IInferenceJobGrain : IGrainWithStringKey
     [ClientAccess(Permission.Train, ClientScope.Checked, Action = "job.cancel", Kind = "job")]
     [Alias("Cancel")]
     Task<InferenceJobSnapshot> CancelAsync(CancellationToken cancellationToken);
-
-    /// <summary>Starts an attempt to run the job on a silo. Returns null if the job needs no new attempt.</summary>
-    [Alias("BeginAttempt")]
-    Task<InferenceJobSnapshot?> BeginAttemptAsync(string silo, CancellationToken cancellationToken);
-
-    /// <summary>
-    /// Records that a chunk of the job's predictions has been stored. The record is durable if the call returns
-    /// <see cref="AttemptDirective.Continue"/>.
-    /// </summary>
-    [Alias("ReportChunk")]
-    Task<AttemptDirective> ReportChunkAsync(
-        int attempt,
-        JobChunk chunk,
-        CancellationToken cancellationToken
-    );
-
-    /// <summary>Completes the job.</summary>
-    [Alias("Complete")]
-    Task<AttemptDirective> CompleteAsync(JobResult result, CancellationToken cancellationToken);
-
-    /// <summary>
-    /// Records an attempt that ended without a result. After an unsuccessful attempt, the job either waits for a retry or fails.
-    /// </summary>
-    [Alias("EndAttempt")]
-    Task EndAttemptAsync(JobFailure failure, CancellationToken cancellationToken);
 }

@@ -20,7 +20,7 @@ public interface IModelRetrainingGrain : IGrainWithStringKey
     /// </summary>
     /// <exception cref="InvalidInputException">A setting is invalid, or the model is no classifier or regression that was trained here.</exception>
     /// <exception cref="NotFoundException">No such model.</exception>
-    /// <exception cref="ConflictException">Another flow or dataset has a name that is needed, or the cluster's upgrade is unfinished.</exception>
+    /// <exception cref="ConflictException">Another flow or dataset has a name that is needed.</exception>
     [ClientAccess(Permission.Operate, ClientScope.Key, Action = "model.retraining.start")]
     [Alias("Start")]
     Task<RetrainingStatus> StartAsync(

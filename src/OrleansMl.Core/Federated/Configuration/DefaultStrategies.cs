@@ -5,31 +5,21 @@ using OrleansMl.Core.Federated.Rounds.Strategies;
 
 namespace OrleansMl.Core.Federated.Configuration;
 
-/// <summary>Chooses the strategy of a job whose definition names none, and keeps new strategies from the silos of an earlier release.</summary>
+/// <summary>Chooses the strategy of a job whose definition names none.</summary>
 public static class DefaultStrategies
 {
     /// <param name="known">The spec of the job being changed, which keeps its strategy; null for a new job.</param>
-    /// <param name="isUpgrading">Whether a silo of the previous release may run the job.</param>
-    /// <exception cref="Contracts.InvalidInputException">The job needs a finished upgrade.</exception>
     public static FederatedSpec Apply(
         FederatedDocument document,
         FederatedSpec spec,
-        FederatedSpec? known,
-        bool isUpgrading
+        FederatedSpec? known
     )
     {
-        var isNew =
-            spec.Model.Features is not null
-            || spec.Strategy.Type is Newton.Type or AveragedAdaptive.Type;
-        if (isNew && isUpgrading && known is null)
-            throw new Contracts.InvalidInputException(
-                $"A job cannot start from its features, or use the strategy {Newton.Type} or {AveragedAdaptive.Type}, until the cluster's upgrade is finished ('oml upgrade finish')."
-            );
         if (document.NamesStrategy || spec.Strategy.Type == Newton.Type)
             return spec;
 
         var isAdaptive = known is null
-            ? !isUpgrading && !document.NamesLearningRate && HasPlainMean(spec)
+            ? !document.NamesLearningRate && HasPlainMean(spec)
             : known.Strategy.Type == AveragedAdaptive.Type;
         return isAdaptive ? spec with { Strategy = new() { Type = AveragedAdaptive.Type } } : spec;
     }

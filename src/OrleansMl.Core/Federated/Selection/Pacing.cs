@@ -48,7 +48,7 @@ public static class Pacing
     )
     {
         var plan = offer.Round;
-        var deadline = DeadlineSeconds(offer);
+        var deadline = offer.DeadlineSeconds;
         if (offer.Timetable is { } timetable && device is { } number)
             return Math.Max(
                 MinSeconds,
@@ -93,7 +93,7 @@ public static class Pacing
     public static double UntilReservesSeconds(RoundOffer offer, DateTimeOffset now, double draw) =>
         Math.Clamp(
             (offer.ReservesAt - now).TotalSeconds
-                + (draw * ArrivalFraction * DeadlineSeconds(offer) / 2),
+                + (draw * ArrivalFraction * offer.DeadlineSeconds / 2),
             MinSeconds,
             MaxSeconds
         );
@@ -126,11 +126,6 @@ public static class Pacing
             + (draw * arrivalSeconds);
         return seconds <= MaxSeconds ? seconds : MaxSeconds * (0.5 + (draw / 2));
     }
-
-    private static double DeadlineSeconds(RoundOffer offer) =>
-        offer.DeadlineSeconds > 0
-            ? offer.DeadlineSeconds
-            : (offer.Round.Deadline - offer.Round.OpenedAt).TotalSeconds;
 
     private static double TargetCheckIns(int target) => CheckInsPerPlace * Math.Max(1, target);
 }

@@ -78,8 +78,7 @@ internal sealed class BiasedSplitCheck(DatasetManifest dataset)
         {
             Code = TrainingWarningCodes.BiasedSplit,
             Finding = finding,
-            Message =
-                $"{finding} Import all rows again, which spreads such rows over the splits. While an upgrade is unfinished, add --split-by random.",
+            Message = $"{finding} Import all rows again, which spreads such rows over the splits.",
         };
     }
 }

@@ -1,4 +1,3 @@
-using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Splitting;
@@ -105,16 +104,8 @@ internal sealed class SplitHashes
 
     private static string? ChooseKey(DatasetImportRequest request, List<string> columns)
     {
-        var isUpgrading = request.Repeats is RepeatHandling.KeepTogether;
-        if (request.Splits.Key is null or SplitPolicy.TransientKey)
-            return !isUpgrading && columns.Contains(SplitPolicy.TransientKey)
-                ? SplitPolicy.TransientKey
-                : null;
-
-        return isUpgrading
-            ? throw new InvalidInputException(
-                "splits.key: silos of the previous release cannot split by a key. Run 'oml upgrade finish' first, or split by group."
-            )
-            : request.Splits.Key;
+        if (request.Splits.Key is not (null or SplitPolicy.TransientKey))
+            return request.Splits.Key;
+        return columns.Contains(SplitPolicy.TransientKey) ? SplitPolicy.TransientKey : null;
     }
 }

@@ -49,7 +49,7 @@ public sealed class ImportParts(
         var isShared =
             attempt.Erased is null
             && !request.PersonalData.ProtectsAny
-            && await jobs.WouldShareAsync(SiloRoles.Train, bytes / BytesPerRow, cancellationToken);
+            && jobs.WouldShare(SiloRoles.Train, bytes / BytesPerRow);
         var staged = isShared ? await StageAsync(parts, cancellationToken) : [];
         var stagedAt = time.GetUtcNow();
 

@@ -8,7 +8,6 @@ using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Datasets.Queries;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
@@ -28,8 +27,7 @@ public sealed class SourceImport(
     IProjects projects,
     IArtifactStore store,
     SyncRevisions revisions,
-    TimeProvider time,
-    IClusterUpgrade? upgrade = null
+    TimeProvider time
 )
 {
     private const int MaxListedVersions = 5;
@@ -331,9 +329,6 @@ public sealed class SourceImport(
         var request = new SourceRequest(connection, plan.Source, import.Options)
         {
             Parent = plan.Parent,
-            RecordsSources =
-                !import.Options.Append
-                && (upgrade is null || !await upgrade.IsOpenAsync(cancellationToken)),
             FindSyncedVersionsAsync = token => FindSyncedVersionsAsync(plan, start, token),
             Position = plan.Previous is { } previous
                 ? await GrainRetry.CallAsync(

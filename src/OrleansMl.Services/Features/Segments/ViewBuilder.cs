@@ -3,18 +3,12 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Features.Segments;
-using OrleansMl.Core.Operations;
 using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Features.Segments;
 
 /// <summary>Stores a view in segments, and writes only those whose rows have changed.</summary>
-public sealed class ViewBuilder(
-    ShardJobs jobs,
-    FeatureViews views,
-    ViewFiles files,
-    IClusterUpgrade? upgrade = null
-)
+public sealed class ViewBuilder(ShardJobs jobs, FeatureViews views, ViewFiles files)
 {
     // Digesting this many rows is about as much work as joining one.
     private const int DigestedRowsPerRow = 8;
@@ -43,11 +37,7 @@ public sealed class ViewBuilder(
             )
             .ToArrayAsync(stop);
 
-        // Release 0.7.0 reads only a view's first file.
-        var tiers =
-            upgrade is not null && await upgrade.IsOpenAsync(stop)
-                ? [Range.All]
-                : SegmentTiers.Plan([.. shards.Select(shard => shard.Rows)]);
+        var tiers = SegmentTiers.Plan([.. shards.Select(shard => shard.Rows)]);
         var segments = await jobs.RunAsync(
                 new SegmentWork(views, files),
                 CreateJob(task, view, tiers.Select(SegmentInputOf)) with

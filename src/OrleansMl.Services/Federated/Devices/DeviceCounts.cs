@@ -23,7 +23,7 @@ internal sealed record DeviceCounts
     [Id(3)]
     public long BytesUp { get; init; }
 
-    /// <summary>Declined check-ins by the unmet requirement. Null from leaves, and from silos of release 0.3.0.</summary>
+    /// <summary>Declined check-ins by the unmet requirement. Null from leaves.</summary>
     [Id(4)]
     public IReadOnlyDictionary<string, int>? Declined { get; init; }
 }

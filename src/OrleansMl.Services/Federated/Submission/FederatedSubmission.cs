@@ -7,7 +7,6 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Measurements;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Configuration;
@@ -24,15 +23,13 @@ namespace OrleansMl.Services.Federated.Submission;
 /// <param name="storage">Enforces the storage quota.</param>
 /// <param name="strategies">Validates a host's strategy.</param>
 /// <param name="startCheck">Checks the model; without it, an unsuitable model fails when the job is prepared.</param>
-/// <param name="upgrade">Reports whether silos of the previous release may still run jobs.</param>
 public sealed class FederatedSubmission(
     IGrainFactory grains,
     RunSubmission runs,
     IProjects projects,
     ProjectStorage storage,
     IStartCheck? startCheck = null,
-    CustomStrategies? strategies = null,
-    IClusterUpgrade? upgrade = null
+    CustomStrategies? strategies = null
 )
 {
     /// <summary>Submits a job. Idempotent for the same name and definition, even if its aliases have moved.</summary>
@@ -126,8 +123,7 @@ public sealed class FederatedSubmission(
                 $"evaluation.compare_with: a job that starts from its features gets its own scaling, so devices cannot score {compared} with its graph. To improve that version, set 'model.start' to it, and 'strategy.type' to newton."
             );
 
-        var isUpgrading = upgrade is not null && await upgrade.IsOpenAsync(cancellationToken);
-        spec = DefaultStrategies.Apply(document, spec, known, isUpgrading);
+        spec = DefaultStrategies.Apply(document, spec, known);
         if (strategies is not null)
             spec = spec with { Strategy = strategies.Resolve(spec.Strategy) };
         foreach (var model in ClusterNames.Of(spec.Model))
@@ -156,9 +152,6 @@ public sealed class FederatedSubmission(
         }
         catch (NotFoundException) when (ComparedAlias.IsPromotedBy(document))
         {
-            // A silo of the previous release would run the job without a comparison.
-            if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
-                throw;
             return null;
         }
     }

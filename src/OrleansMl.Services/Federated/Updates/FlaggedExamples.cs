@@ -5,7 +5,7 @@ namespace OrleansMl.Services.Federated.Updates;
 /// <summary>Counts the examples that devices used despite a value that was out of range, or an unknown category.</summary>
 internal static class FlaggedExamples
 {
-    /// <summary>Begins the keys of these counts, in an update's metadata and in a leaf's sums. Earlier releases ignore such keys.</summary>
+    /// <summary>Begins the keys of these counts, in an update's metadata and in a leaf's sums.</summary>
     public const string Prefix = "flagged.";
 
     private const string Bounded = "bounded.";

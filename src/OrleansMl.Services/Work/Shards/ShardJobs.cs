@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Work.Shards;
 
@@ -15,8 +14,7 @@ public sealed class ShardJobs(
     ILocalArtifacts artifacts,
     IOptions<ShardOptions> options,
     IServiceProvider services,
-    TimeProvider time,
-    IClusterUpgrade? upgrade = null
+    TimeProvider time
 )
 {
     /// <summary>
@@ -30,7 +28,7 @@ public sealed class ShardJobs(
     )
         where TResult : class, IShardResult
     {
-        var prefix = await ChooseCacheAsync(work.Kind, job, cancellationToken);
+        var prefix = ChooseCache(work.Kind, job);
         using var run = new ShardRun<TJob, TShard, TResult>(
             work,
             job,
@@ -78,28 +76,16 @@ public sealed class ShardJobs(
         RunAsync(new OpenWork<TJob, TShard, TResult>(kind, worker), job, cancellationToken);
 
     /// <summary>Returns whether other silos would take shards of a job of this size.</summary>
-    public async Task<bool> WouldShareAsync(
-        string role,
-        long rows,
-        CancellationToken cancellationToken
-    ) => ListHelpers(role, rows).Count > 0 && !await IsUpgradingAsync(cancellationToken);
+    public bool WouldShare(string role, long rows) => ListHelpers(role, rows).Count > 0;
 
     private IReadOnlyList<string> ListHelpers(string role, long rows) =>
         rows < options.Value.MinSharedRows
             ? []
             : services.GetRequiredService<SharedQueues>().ListHelpers(role);
 
-    private async Task<bool> IsUpgradingAsync(CancellationToken cancellationToken) =>
-        upgrade is not null && await upgrade.IsOpenAsync(cancellationToken);
-
-    // An erasure on a silo of the previous release would miss the cache, and a task's only shard is never resumed.
-    private async Task<string?> ChooseCacheAsync<TJob, TShard>(
-        string kind,
-        ShardJob<TJob, TShard> job,
-        CancellationToken cancellationToken
-    ) =>
+    // A task's only shard is never resumed.
+    private static string? ChooseCache<TJob, TShard>(string kind, ShardJob<TJob, TShard> job) =>
         job is { Holder: null } and ({ Shards.Count: <= 1 } or { TaskId: null })
-        || await IsUpgradingAsync(cancellationToken)
             ? null
             : ShardCache.PrefixOf(job.Holder ?? $"{job.TaskType}/{job.TaskId}", kind);
 

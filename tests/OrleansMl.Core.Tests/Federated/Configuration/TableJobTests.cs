@@ -27,9 +27,9 @@ public sealed class TableJobTests
     ) => Assert.Equal(strategy, Resolve(model, keys).Strategy.Type);
 
     [Fact]
-    public void A_running_job_keeps_its_strategy_and_an_open_upgrade_gets_no_new_one()
+    public void A_running_job_keeps_its_strategy()
     {
-        var earlier = Resolve("start: m", "", isUpgrading: true);
+        var earlier = Resolve("start: m", "strategy: { type: fedavg }");
         var adaptive = Resolve("start: m", "");
 
         Assert.Equal("fedavg", earlier.Strategy.Type);
@@ -38,7 +38,6 @@ public sealed class TableJobTests
             "adaptive",
             Resolve("start: m", "work: { learning_rate: 0.2 }", adaptive).Strategy.Type
         );
-        Assert.Throws<InvalidInputException>(() => Resolve(Features, "", isUpgrading: true));
     }
 
     [Theory]
@@ -82,17 +81,12 @@ public sealed class TableJobTests
     private static string Rejection(string model, string keys) =>
         Assert.Throws<InvalidInputException>(() => Resolve(model, keys)).Message;
 
-    private static FederatedSpec Resolve(
-        string model,
-        string keys,
-        FederatedSpec? known = null,
-        bool isUpgrading = false
-    )
+    private static FederatedSpec Resolve(string model, string keys, FederatedSpec? known = null)
     {
         var document = FederatedDocument.Parse(
             $"name: job\nmodel: {{ {model} }}\nstop: {{ rounds: 10 }}\n{keys}"
         );
         var spec = document.Resolve(start: null, dataset: null, "tester");
-        return DefaultStrategies.Apply(document, spec, known, isUpgrading);
+        return DefaultStrategies.Apply(document, spec, known);
     }
 }

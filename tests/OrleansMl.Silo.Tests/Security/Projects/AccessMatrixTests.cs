@@ -100,17 +100,14 @@ public sealed class AccessMatrixTests(ProjectSilo silo) : IClassFixture<ProjectS
     public async Task All_other_grain_methods_are_denied_even_to_a_cluster_administrator()
     {
         var caller = await EntranceCaller.CreateAsync(silo, ProjectSilo.Root);
-        // These grains cannot be activated on this silo: one has no implementation, the other lives on a training silo.
-        string[] unreachable = ["IJobPoolGrain", "IComputeSlotGrain"];
+        // This grain lives only on a training silo.
+        const string Unreachable = "IComputeSlotGrain";
         List<string> wrong = [];
 
         foreach (var (name, method) in EntranceCaller.GrainMethods)
         {
             var type = method.DeclaringType!;
-            if (
-                AccessTable.Entrances.Any(each => each.Name == name)
-                || unreachable.Contains(type.Name)
-            )
+            if (AccessTable.Entrances.Any(each => each.Name == name) || type.Name == Unreachable)
                 continue;
 
             var key = type.GetField("Key")?.GetValue(null) as string ?? KeyOf(type.Name);

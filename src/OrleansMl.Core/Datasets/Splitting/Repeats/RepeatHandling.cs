@@ -9,6 +9,6 @@ public enum RepeatHandling
     /// <summary>Spreads all equal rows, so that adding a row moves no other. Differential privacy relies on that.</summary>
     Spread,
 
-    /// <summary>Keeps all equal rows together, as silos of 0.7.0 assume.</summary>
+    /// <summary>Keeps all equal rows together.</summary>
     KeepTogether,
 }

@@ -1,21 +1,16 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
-using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
-using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
-using OrleansMl.Silo.Tests.Applications;
 using OrleansMl.Testing;
 
 namespace OrleansMl.Silo.Tests.Features;
 
-/// <summary>A silo of release 0.7.0 would serve only the first segment of a view.</summary>
-public sealed class UpgradeSegmentTests
+public sealed class ViewSegmentTests
 {
     private static readonly DatasetColumn[] Schema =
     [
@@ -25,53 +20,24 @@ public sealed class UpgradeSegmentTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_view_has_one_file_and_no_history_until_the_upgrade_is_finished()
+    public async Task A_small_append_to_a_large_view_gets_a_file_of_its_own()
     {
-        var upgrade = new OpenUpgrade();
-        var builder = new InProcessTestClusterBuilder(1).AddOrleansMl();
-        builder.ConfigureSilo((_, silo) => silo.Services.AddSingleton<IClusterUpgrade>(upgrade));
-        await using var cluster = builder.Build();
+        await using var cluster = new InProcessTestClusterBuilder(1).AddOrleansMl().Build();
         await cluster.DeployAsync(Cancel);
         var services = cluster.Silos[0].ServiceProvider;
         var grains = services.GetRequiredService<IGrainFactory>();
         var view = grains.GetGrain<IFeatureViewGrain>("visits");
 
         await AppendAsync(rows: 10_000, after: null);
-        await AppendAsync(rows: 10, after: 1);
         await view.SaveAsync(
             "{ dataset: visits, keys: [id], features: [{ name: n, aggregation: count }] }",
             "test",
             Cancel
         );
-        Assert.Equal((Files: 1, Keys: 10_000, Rows: 10_010), await PublishAsync("during"));
+        Assert.Equal((Files: 1, Keys: 10_000, Rows: 10_000), await PublishAsync("first"));
 
-        await RejectedAsync(
-            "history",
-            view.SaveAsync(
-                "{ dataset: visits, keys: [id], features: [{ name: id, aggregation: history }] }",
-                "test",
-                Cancel
-            )
-        );
-        await RejectedAsync(
-            "recommendation",
-            grains
-                .GetGrain<ITrainingGrain>("run")
-                .SubmitAsync(
-                    "{ model: shop, dataset: visits, output_features: [{ name: sku, type: recommendation, user: id }] }",
-                    Cancel
-                )
-        );
-
-        await upgrade.FinishAsync(Cancel);
-        await AppendAsync(rows: 10, after: 2);
-        Assert.Equal((Files: 2, Keys: 10_000, Rows: 10_020), await PublishAsync("after"));
-
-        static async Task RejectedAsync(string word, Task call) =>
-            Assert.Contains(
-                $"cannot read '{word}'",
-                (await Assert.ThrowsAsync<ConflictException>(() => call)).Message
-            );
+        await AppendAsync(rows: 10, after: 1);
+        Assert.Equal((Files: 2, Keys: 10_000, Rows: 10_010), await PublishAsync("second"));
 
         async Task AppendAsync(int rows, int? after)
         {

@@ -11,28 +11,34 @@ using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Core.Connections;
 using OrleansMl.Core.Connections.Buckets;
 using OrleansMl.Core.Datasets.Shards;
-using OrleansMl.Core.Operations;
 using OrleansMl.Testing;
 
 namespace OrleansMl.Silo.Tests.Applications;
 
-/// <summary>Until an upgrade is finished, a sync stores what release 0.7.0 stores, which has no sources.</summary>
-public sealed class UpgradeSyncTests
+/// <summary>Releases up to 0.7.0 stored a sync without the sources of its rows.</summary>
+public sealed class UnrecordedSyncTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Rows_that_were_synced_without_sources_are_matched_once_and_never_duplicated()
     {
-        var upgrade = new OpenUpgrade();
         using var lake = new Lake();
         var builder = new InProcessTestClusterBuilder(1).AddOrleansMl();
         builder.ConfigureSilo(
             (_, silo) =>
-                silo
-                    .Services.AddSingleton<IClusterUpgrade>(upgrade)
-                    .AddSingleton<IConnections>(lake)
-                    .AddSingleton<IBuckets>(lake)
+            {
+                silo.Services.AddSingleton<IConnections>(lake).AddSingleton<IBuckets>(lake);
+                var bucket = silo.Services.Single(service =>
+                    service.ImplementationType?.Name == "BucketConnector"
+                );
+                silo.Services.Remove(bucket);
+                silo.Services.AddSingleton<IConnector>(services => new Connector(
+                    (IConnector)
+                        ActivatorUtilities.CreateInstance(services, bucket.ImplementationType!),
+                    lake
+                ));
+            }
         );
         await using var cluster = builder.Build();
         await cluster.DeployAsync(Cancel);
@@ -50,10 +56,7 @@ public sealed class UpgradeSyncTests
         lake.Objects.Clear();
         lake.Put("merged", 5..22);
         lake.Put("c", 20..25);
-        var early = await Assert.ThrowsAsync<ConflictException>(SyncAsync);
-        Assert.Contains("oml upgrade finish", early.Message);
-
-        await upgrade.FinishAsync(Cancel);
+        lake.RecordsSources = true;
         var matched = await SyncAsync();
         Assert.Equal([(1, 15), (2, 1), (3, 5), (4, 2)], CountByVersion(matched));
 
@@ -79,8 +82,31 @@ public sealed class UpgradeSyncTests
             .Manifest.Shards.GetRuns()
             .GroupBy(run => run.SinceVersion, (version, runs) => (version, runs.Sum(r => r.Rows)));
 
+    private sealed class Connector(IConnector inner, Lake lake) : IConnector
+    {
+        public bool Supports(ConnectionType type) => inner.Supports(type);
+
+        public Task TestAsync(ResolvedConnection connection, CancellationToken cancellationToken) =>
+            inner.TestAsync(connection, cancellationToken);
+
+        // The connector records no sources for an append.
+        public Task<ISourceContent> OpenAsync(
+            SourceRequest request,
+            CancellationToken cancellationToken
+        ) =>
+            inner.OpenAsync(
+                request with
+                {
+                    Options = request.Options with { Append = !lake.RecordsSources },
+                },
+                cancellationToken
+            );
+    }
+
     private sealed class Lake : IConnections, IBuckets, IBucket
     {
+        public bool RecordsSources { get; set; }
+
         public SortedDictionary<string, byte[]> Objects { get; } = new(StringComparer.Ordinal);
 
         public ConcurrentQueue<string> Downloads { get; } = new();
