@@ -14,26 +14,28 @@ internal sealed class FileDownload(GatewayTransport transport, GatewayCall call,
     public async Task<long> RunAsync(CancellationToken cancellationToken)
     {
         var partial = $"{path}.{CommandId.New(transport.Options.TimeProvider)}.partial";
-        var retry = new StreamRetry(transport, _call.ToString());
+        var length = 0L;
         try
         {
-            while (true)
-            {
-                using var response = await transport.SendAsync(_call, cancellationToken);
-                var (bytes, hash, failure) = await CopyAsync(response, partial, cancellationToken);
-                if (failure is null)
-                {
-                    if (HasChecksum)
-                        Check(response, hash);
-                    File.Move(partial, path, overwrite: true);
-                    return bytes;
-                }
-                await retry.WaitAsync(failure, cancellationToken);
-            }
+            await new StreamRetry(transport, _call.ToString()).ExecuteAsync(
+                DownloadAsync,
+                cancellationToken
+            );
+            File.Move(partial, path, overwrite: true);
+            return length;
         }
         finally
         {
             File.Delete(partial);
+        }
+
+        async Task<string?> DownloadAsync()
+        {
+            using var response = await transport.SendAsync(_call, cancellationToken);
+            (length, var hash, var failure) = await CopyAsync(response, partial, cancellationToken);
+            if (failure is null && HasChecksum)
+                Check(response, hash);
+            return failure;
         }
     }
 

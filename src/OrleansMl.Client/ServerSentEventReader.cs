@@ -54,30 +54,47 @@ internal sealed class ServerSentEventReader : IAsyncDisposable
     )
     {
         var retry = new StreamRetry(transport, call.ToString());
-        while (true)
+        ServerSentEventReader? stream = null;
+        SseItem<byte[]> next = default;
+        try
         {
-            string? failure = null;
-            await using (var stream = await OpenAsync(transport, call, cancellationToken))
+            while (true)
             {
-                while (failure is null && await stream.ReadAsync() is { } item)
+                await retry.ExecuteAsync(ReadNextAsync, cancellationToken);
+                if (resumes)
                 {
-                    if (item.EventType == "error")
-                    {
-                        var error = GatewayFailure.Of(null, stream.Parse<ApiError>(item));
-                        failure = isFinal(error) ? throw error : error.Message;
-                        continue;
-                    }
-                    if (resumes)
-                    {
-                        call = call with { LastEventId = stream.LastEventId };
-                        retry.Reset();
-                    }
-                    yield return (stream, item);
+                    call = call with { LastEventId = stream!.LastEventId };
+                    retry.Reset();
                 }
-                failure ??= stream._failure;
+                yield return (stream!, next);
             }
-            await retry.WaitAsync(failure, cancellationToken);
         }
+        finally
+        {
+            await CloseAsync();
+        }
+
+        async Task<string?> ReadNextAsync()
+        {
+            stream ??= await OpenAsync(transport, call, cancellationToken);
+            var item = await stream.ReadAsync();
+            if (item is { EventType: not "error" })
+            {
+                next = item.Value;
+                return null;
+            }
+
+            var failure = stream._failure;
+            if (item is not null)
+            {
+                var error = GatewayFailure.Of(null, stream.Parse<ApiError>(item.Value));
+                failure = isFinal(error) ? throw error : error.Message;
+            }
+            await CloseAsync();
+            return failure;
+        }
+
+        ValueTask CloseAsync() => Interlocked.Exchange(ref stream, null)?.DisposeAsync() ?? default;
     }
 
     private static async Task<ServerSentEventReader> OpenAsync(

@@ -125,11 +125,9 @@ public sealed class OutageTests : IDisposable
         using var transport = new GatewayTransport(CreateOptions());
         var (retry, start) = (new StreamRetry(transport, "stream"), _clock.GetUtcNow());
 
-        await Assert.ThrowsAsync<OrleansMlException>(async () =>
-        {
-            while (true)
-                await retry.WaitAsync("reset", Token);
-        });
+        await Assert.ThrowsAsync<OrleansMlException>(() =>
+            retry.ExecuteAsync(() => Task.FromResult<string?>("reset"), Token)
+        );
 
         Assert.InRange(
             _clock.GetUtcNow() - start,

@@ -2,6 +2,8 @@ using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
+using Polly;
+using Polly.Retry;
 using static System.FormattableString;
 
 namespace OrleansMl.Client.Models;
@@ -64,43 +66,64 @@ internal sealed partial class HubConnection : IDisposable
     {
         var options = _transport.Options;
         var reached = 0L;
-        for (var retries = 0; ; retries++)
-        {
-            _requestedDelay = null;
-            try
-            {
-                return await attempt(cancellationToken).ConfigureAwait(false);
-            }
-            catch (Exception error)
-                when (IsTransient(error) && !cancellationToken.IsCancellationRequested)
-            {
-                if (progress() > reached)
+        var retries = 0;
+        var pipeline = new ResiliencePipelineBuilder { TimeProvider = options.TimeProvider }
+            .AddRetry(
+                new RetryStrategyOptions
                 {
-                    reached = progress();
-                    retries = 0;
+                    MaxRetryAttempts = int.MaxValue,
+                    ShouldHandle = args => new(IsFailure(args.Outcome.Exception) && MayRetry()),
+                    DelayGenerator = _ =>
+                        new(
+                            _requestedDelay > TimeSpan.Zero
+                                ? _requestedDelay
+                                : _transport.Backoff(retries)
+                        ),
+                    OnRetry = args =>
+                    {
+                        retries++;
+                        var reason = $"{Authority}: {Describe(args.Outcome.Exception!)}";
+                        options.OnRetry?.Invoke(new RetryNotice(retries, args.RetryDelay, reason));
+                        return default;
+                    },
                 }
-
-                var reason =
-                    error is OperationCanceledException
-                        ? "the server stopped responding"
-                        : error.Message.TrimEnd('.');
-                if (retries >= options.MaxRetries || _requestedDelay > MaxRequestedDelay)
-                    throw new HttpRequestException(
-                        $"{reason} ({Retries.Count(retries + 1)})",
-                        error
-                    );
-
-                var delay =
-                    _requestedDelay > TimeSpan.Zero
-                        ? _requestedDelay.Value
-                        : _transport.Backoff(retries);
-                options.OnRetry?.Invoke(
-                    new RetryNotice(retries + 1, delay, $"{Authority}: {reason}")
-                );
-                await Task.Delay(delay, options.TimeProvider, cancellationToken)
-                    .ConfigureAwait(false);
-            }
+            )
+            .Build();
+        try
+        {
+            return await pipeline
+                .ExecuteAsync(
+                    token =>
+                    {
+                        _requestedDelay = null;
+                        return new ValueTask<T>(attempt(token));
+                    },
+                    cancellationToken
+                )
+                .ConfigureAwait(false);
         }
+        catch (Exception error) when (IsFailure(error))
+        {
+            throw new HttpRequestException(
+                $"{Describe(error)} ({Retries.Count(retries + 1)})",
+                error
+            );
+        }
+
+        bool IsFailure(Exception? error) =>
+            IsTransient(error) && !cancellationToken.IsCancellationRequested;
+
+        bool MayRetry()
+        {
+            if (progress() > reached)
+                (reached, retries) = (progress(), 0);
+            return retries < options.MaxRetries && !(_requestedDelay > MaxRequestedDelay);
+        }
+
+        static string Describe(Exception error) =>
+            error is OperationCanceledException
+                ? "the server stopped responding"
+                : error.Message.TrimEnd('.');
     }
 
     /// <summary>Follows redirects itself: those within the Hub need the token, and those to a CDN must not get it.</summary>
@@ -165,7 +188,7 @@ internal sealed partial class HubConnection : IDisposable
         }
     }
 
-    private static bool IsTransient(Exception error) =>
+    private static bool IsTransient(Exception? error) =>
         error
             is OperationCanceledException
                 or HttpIOException

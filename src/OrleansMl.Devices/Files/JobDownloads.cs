@@ -58,13 +58,18 @@ internal sealed class JobDownloads(
             FileShare.None
         );
         var furthest = target.Seek(0, SeekOrigin.End);
-        while (target.Length < file.Bytes && await AppendAsync(file, task, target) is { } failure)
-        {
-            if (target.Length > furthest)
-                retry.Reset();
-            furthest = Math.Max(furthest, target.Length);
-            await retry.WaitAsync(failure, interruption.Token);
-        }
+        await retry.ExecuteAsync(
+            async () =>
+            {
+                var failure =
+                    target.Length < file.Bytes ? await AppendAsync(file, task, target) : null;
+                if (target.Length > furthest)
+                    retry.Reset();
+                furthest = Math.Max(furthest, target.Length);
+                return failure;
+            },
+            interruption.Token
+        );
     }
 
     /// <summary>Requests the rest of the file. Returns why the response broke off, or null if it was complete.</summary>

@@ -18,14 +18,18 @@ internal sealed partial class FederatedEvents(
     ILogger<FederatedEvents> logger
 )
 {
-    private const int MaxAttempts = 6;
-    private static readonly TimeSpan InitialRetryDelay = TimeSpan.FromMilliseconds(250);
+    private const int MaxRetries = 5;
 
     public async Task WriteAsync(HttpContext context, FederatedJobSnapshot job)
     {
         var cancellationToken = context.RequestAborted;
         using var stream = streams.Open(context);
         await stream.StartAsync(cancellationToken);
+        var retry = new WatchRetry(
+            MaxRetries,
+            time,
+            (error, attempt) => LogRetrying(error, job.Spec.Name, attempt)
+        );
         try
         {
             while (true)
@@ -33,7 +37,10 @@ internal sealed partial class FederatedEvents(
                 await stream.WriteEventAsync("update", job, cancellationToken, $"{job.Revision}");
                 if (HasEnded(job.Phase))
                     break;
-                job = await NextAsync(job, stream, cancellationToken);
+                await retry.ExecuteAsync(
+                    async token => job = await NextAsync(job, stream, retry, token),
+                    cancellationToken
+                );
             }
             await stream.WriteEventAsync("end", job, cancellationToken);
         }
@@ -54,41 +61,26 @@ internal sealed partial class FederatedEvents(
                 or FederatedJobPhase.Failed
                 or FederatedJobPhase.Cancelled;
 
-    // Waits for the job's next change, retrying during a silo failover.
     private async Task<FederatedJobSnapshot> NextAsync(
         FederatedJobSnapshot seen,
         EventStream stream,
+        WatchRetry retry,
         CancellationToken cancellationToken
     )
     {
-        var pause = InitialRetryDelay;
-        for (var attempt = 1; ; attempt++)
+        while (true)
         {
-            try
-            {
-                var next =
-                    await grains
-                        .GetGrain<IFederatedJobGrain>(seen.Spec.Name)
-                        .WaitAsync(seen.Revision, cancellationToken)
-                    ?? throw new NotFoundException(
-                        $"Federated job '{seen.Spec.Name}' no longer exists."
-                    );
-                if (next.Revision != seen.Revision)
-                    return next;
-                await stream.WriteHeartbeatAsync(cancellationToken);
-                attempt = 0;
-                pause = InitialRetryDelay;
-            }
-            catch (Exception exception)
-                when (attempt < MaxAttempts
-                    && !cancellationToken.IsCancellationRequested
-                    && ErrorResult.Of(exception).Status == StatusCodes.Status503ServiceUnavailable
-                )
-            {
-                LogRetrying(exception, seen.Spec.Name, attempt);
-                await Task.Delay(pause, time, cancellationToken);
-                pause *= 2;
-            }
+            var next =
+                await grains
+                    .GetGrain<IFederatedJobGrain>(seen.Spec.Name)
+                    .WaitAsync(seen.Revision, cancellationToken)
+                ?? throw new NotFoundException(
+                    $"Federated job '{seen.Spec.Name}' no longer exists."
+                );
+            retry.Reset();
+            if (next.Revision != seen.Revision)
+                return next;
+            await stream.WriteHeartbeatAsync(cancellationToken);
         }
     }
 

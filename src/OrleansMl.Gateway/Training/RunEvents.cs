@@ -21,10 +21,9 @@ internal sealed partial class RunEvents(
     ILogger<RunEvents> logger
 )
 {
-    private const int MaxAttempts = 6;
+    private const int MaxRetries = 6;
     private const int MaxFilledPoints = 2000;
     private const int QueuedEvents = 64;
-    private static readonly TimeSpan InitialRetryDelay = TimeSpan.FromMilliseconds(250);
 
     public async Task WriteAsync(HttpContext context, TrainingRunId id)
     {
@@ -76,32 +75,23 @@ internal sealed partial class RunEvents(
     {
         try
         {
-            var pause = InitialRetryDelay;
-            for (var attempt = 1; ; attempt++)
-            {
-                try
+            var retry = new WatchRetry(
+                MaxRetries,
+                time,
+                (error, attempt) => LogRetrying(error, id.Value, attempt)
+            );
+            await retry.ExecuteAsync(
+                async token =>
                 {
-                    await foreach (var item in FollowAsync(id, cursor, cancellationToken))
+                    await foreach (var item in FollowAsync(id, cursor, token))
                     {
                         cursor = Advance(cursor, item);
-                        await events.WriteAsync(item, cancellationToken);
-                        attempt = 0;
-                        pause = InitialRetryDelay;
+                        await events.WriteAsync(item, token);
+                        retry.Reset();
                     }
-                    return;
-                }
-                catch (Exception exception)
-                    when (attempt < MaxAttempts
-                        && !cancellationToken.IsCancellationRequested
-                        && ErrorResult.Of(exception).Status
-                            == StatusCodes.Status503ServiceUnavailable
-                    )
-                {
-                    LogRetrying(exception, id.Value, attempt);
-                    await Task.Delay(pause, time, cancellationToken);
-                    pause *= 2;
-                }
-            }
+                },
+                cancellationToken
+            );
         }
         finally
         {

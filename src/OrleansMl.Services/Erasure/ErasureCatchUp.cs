@@ -6,6 +6,8 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Maintenance;
+using OrleansMl.Services.Operations;
+using Polly;
 
 namespace OrleansMl.Services.Erasure;
 
@@ -23,7 +25,17 @@ internal sealed partial class ErasureCatchUp(
     IImmediateCollector? collector = null
 ) : BackgroundService
 {
-    private const int MaxPauseSeconds = 60;
+    // An attempt returns whether all erasures are caught up.
+    private static readonly RetryPolicy Retry = new(
+        new()
+        {
+            MaxRetryAttempts = int.MaxValue,
+            Delay = TimeSpan.FromSeconds(1),
+            MaxDelay = TimeSpan.FromMinutes(1),
+            BackoffType = DelayBackoffType.Exponential,
+            ShouldHandle = args => new(args.Outcome.Result is false),
+        }
+    );
 
     private readonly string _name =
         metadata.Value.Metadata.GetValueOrDefault(SiloMetadataKeys.Name) ?? "";
@@ -31,22 +43,23 @@ internal sealed partial class ErasureCatchUp(
     private readonly HashSet<string> _cleared = [];
     private HashSet<string>? _atStart;
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        for (var pause = 1; ; pause = Math.Min(2 * pause, MaxPauseSeconds))
-        {
-            try
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        Retry.ExecuteAsync(
+            async () =>
             {
-                if (await TryCatchUpAsync(stoppingToken))
-                    return;
-            }
-            catch (Exception error) when (!stoppingToken.IsCancellationRequested)
-            {
-                LogFailed(error);
-            }
-            await Task.Delay(TimeSpan.FromSeconds(pause), time, stoppingToken);
-        }
-    }
+                try
+                {
+                    return await TryCatchUpAsync(stoppingToken);
+                }
+                catch (Exception error) when (!stoppingToken.IsCancellationRequested)
+                {
+                    LogFailed(error);
+                    return false;
+                }
+            },
+            time,
+            stoppingToken
+        );
 
     private async Task<bool> TryCatchUpAsync(CancellationToken cancellationToken)
     {

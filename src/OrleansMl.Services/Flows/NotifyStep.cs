@@ -5,17 +5,41 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
+using OrleansMl.Services.Operations;
+using Polly;
 
 namespace OrleansMl.Services.Flows;
 
 /// <summary>Sends a webhook, and retries while the receiver is unavailable. Every attempt carries the same id, so that the receiver can deduplicate.</summary>
 public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
 {
-    private const int MaxAttempts = 6;
     private const int ExcerptBytes = 200;
     private static readonly TimeSpan ExcerptTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan MaxRetryAfter = TimeSpan.FromHours(1);
     private static readonly TimeSpan InitialRetryDelay = TimeSpan.FromSeconds(1);
+
+    private static readonly RetryPolicy Retry = new(
+        new()
+        {
+            MaxRetryAttempts = 5,
+            Delay = InitialRetryDelay,
+            BackoffType = DelayBackoffType.Exponential,
+            ShouldHandle = args =>
+                new(
+                    args.Outcome.Result is Delivery { IsTransient: true } delivery
+                        && delivery.RetryAfter <= MaxRetryAfter
+                ),
+            // Retry-After can lengthen the back-off, but not shorten it.
+            DelayGenerator = args =>
+                new(
+                    args.Outcome.Result is Delivery { RetryAfter: var requested }
+                    && requested > InitialRetryDelay * (1 << args.AttemptNumber)
+                        ? requested
+                        : null
+                ),
+        }
+    );
+
     private readonly FlowOptions _options;
     private readonly IProjects _projects;
     private readonly TimeProvider _time;
@@ -72,32 +96,27 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
                 ?? JsonSerializer.SerializeToElement(new { id = call.Id })
         );
 
-        var pause = InitialRetryDelay;
-        for (var tries = 1; ; tries++)
-        {
-            var (status, detail, retryAfter) = await SendAsync(
-                url,
-                call.Id,
-                body,
-                webhooks.NotifySecret,
-                stop
-            );
-            if (status is >= 200 and < 300)
-                return new StepResult(JsonSerializer.SerializeToElement(new { status, tries }));
+        var tries = 0;
+        var delivery = await Retry.ExecuteAsync(
+            () =>
+            {
+                tries++;
+                return SendAsync(url, call.Id, body, webhooks.NotifySecret, stop);
+            },
+            _time,
+            stop
+        );
+        var (status, detail, retryAfter) = delivery;
+        if (status is >= 200 and < 300)
+            return new StepResult(JsonSerializer.SerializeToElement(new { status, tries }));
 
-            var failure =
-                $"The webhook {url} {(status == 0 ? "did not respond" : $"returned status {status}")} in attempt {tries}";
-            var isTemporary = status is 0 or 408 or 429 or >= 500;
-            if (!isTemporary || tries == MaxAttempts)
-                throw new InvalidInputException($"{failure}: {detail}");
-            if (retryAfter > MaxRetryAfter)
-                throw new InvalidInputException(
-                    $"{failure}. The receiver responded with a Retry-After of {retryAfter.TotalSeconds:N0} s, but a flow step waits at most {MaxRetryAfter.TotalSeconds:N0} s. Send the notification later with 'oml task resume RUN'."
-                );
-
-            await Task.Delay(retryAfter > pause ? retryAfter : pause, _time, stop);
-            pause *= 2;
-        }
+        var failure =
+            $"The webhook {url} {(status == 0 ? "did not respond" : $"returned status {status}")} in attempt {tries}";
+        throw new InvalidInputException(
+            delivery.IsTransient && retryAfter > MaxRetryAfter
+                ? $"{failure}. The receiver responded with a Retry-After of {retryAfter.TotalSeconds:N0} s, but a flow step waits at most {MaxRetryAfter.TotalSeconds:N0} s. Send the notification later with 'oml task resume RUN'."
+                : $"{failure}: {detail}"
+        );
     }
 
     /// <summary>Returns a project's webhook settings and their configuration section.</summary>
@@ -115,8 +134,8 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
         );
     }
 
-    /// <summary>Makes one delivery attempt. The status is 0 if there was no response.</summary>
-    private async Task<(int Status, string Detail, TimeSpan RetryAfter)> SendAsync(
+    /// <summary>Makes one delivery attempt.</summary>
+    private async Task<Delivery> SendAsync(
         string url,
         string id,
         byte[] body,
@@ -137,11 +156,11 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
                 stop
             );
             var detail = response.IsSuccessStatusCode ? "" : await ReadExcerptAsync(response, stop);
-            return ((int)response.StatusCode, detail, RetryAfterOf(response));
+            return new((int)response.StatusCode, detail, RetryAfterOf(response));
         }
         catch (Exception error) when (IsTransportError(error, stop))
         {
-            return (0, error.Message, TimeSpan.Zero);
+            return new(0, error.Message, TimeSpan.Zero);
         }
     }
 
@@ -184,4 +203,10 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
     private static bool IsTransportError(Exception error, CancellationToken stop) =>
         error is HttpRequestException or IOException
         || (error is OperationCanceledException && !stop.IsCancellationRequested);
+
+    /// <summary>The outcome of one attempt. The status is 0 if there was no response.</summary>
+    private sealed record Delivery(int Status, string Detail, TimeSpan RetryAfter)
+    {
+        public bool IsTransient => Status is 0 or 408 or 429 or >= 500;
+    }
 }

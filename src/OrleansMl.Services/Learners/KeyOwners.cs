@@ -20,7 +20,16 @@ internal sealed class KeyOwners(
     // Longer than the takeover after a crash, and shorter than the timeout of a grain call.
     private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(16);
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
+
+    // An attempt returns null while the owner is unavailable, and throws once RetryTimeout has passed.
+    private static readonly RetryPolicy Retry = new(
+        new()
+        {
+            MaxRetryAttempts = int.MaxValue,
+            Delay = TimeSpan.FromMilliseconds(200),
+            ShouldHandle = args => new(args.Outcome is { Exception: null, Result: null }),
+        }
+    );
 
     private readonly string _member = EventConsumers.MemberOf(silo.Name, silo.SiloAddress);
 
@@ -69,12 +78,29 @@ internal sealed class KeyOwners(
     )
     {
         var started = time.GetTimestamp();
-        for (var attempt = 1; ; attempt++)
+
+        // The first attempt uses the cached owner, and bypasses Polly because nearly every call ends there.
+        var result =
+            await TryCallAsync()
+            ?? await Retry.ExecuteAsync(RefreshAndCallAsync, time, cancellationToken);
+        return result!.Value;
+
+        async Task<(T, LearnerEntry)?> RefreshAndCallAsync()
+        {
+            entry = await directory
+                .Refresh(GroupLeases.IdOf(entry.Group))
+                .Task.WaitAsync(cancellationToken);
+            if (awaitsEvent && entry.Group.Paused)
+                throw new ConflictException(
+                    $"The learner '{entry.Group.Group}' is paused. Resume it."
+                );
+
+            return await TryCallAsync();
+        }
+
+        async ValueTask<(T, LearnerEntry)?> TryCallAsync()
         {
             var group = entry.Group;
-            if (awaitsEvent && group.Paused && attempt > 1)
-                throw new ConflictException($"The learner '{group.Group}' is paused. Resume it.");
-
             try
             {
                 var range = new RangeAddress(
@@ -106,13 +132,8 @@ internal sealed class KeyOwners(
                         $"The learner '{group.Group}' of topic '{group.Topic}' is not available. {error.Message}",
                         error
                     );
+                return null;
             }
-
-            if (attempt > 1)
-                await Task.Delay(RetryDelay, time, cancellationToken);
-            entry = await directory
-                .Refresh(GroupLeases.IdOf(group))
-                .Task.WaitAsync(cancellationToken);
         }
     }
 

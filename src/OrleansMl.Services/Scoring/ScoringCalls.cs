@@ -5,17 +5,25 @@ using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Work.Shards;
+using Polly;
 
 namespace OrleansMl.Services.Scoring;
 
 /// <summary>Calls a job's model in batches, retrying while it is overloaded or unavailable.</summary>
 public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
 {
-    private const int MaxAttempts = 8;
-
-    private static readonly TimeSpan InitialRetryDelay = TimeSpan.FromMilliseconds(200);
+    private static readonly RetryPolicy Retry = new(
+        new()
+        {
+            MaxRetryAttempts = 7,
+            Delay = TimeSpan.FromMilliseconds(200),
+            BackoffType = DelayBackoffType.Exponential,
+            ShouldHandle = args => new(IsTransient(args.Outcome.Exception)),
+        }
+    );
 
     // All pauses together are much shorter, so a version that is unavailable for longer is not retried.
     private static readonly TimeSpan LongestOutage = TimeSpan.FromMinutes(1);
@@ -183,53 +191,46 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
             return await Model(inputs);
 
         var predictor = Slot is { } slot && slot.Models.Contains(model) ? slot.Predictor : models;
-        var pause = InitialRetryDelay;
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                var route = await predictor.RouteAsync(
-                    new InferenceCall(model.Name, $"{model.Version}", Caller: "job")
-                    {
-                        IsJoined = isJoined,
-                        Imputed = imputed,
-                        IsUnmonitored = IsUnmonitored,
-                        IsBatch = true,
-                    },
-                    cancellationToken
-                );
-                if (ids is not null)
-                    route = route with
-                    {
-                        Call = route.Call with { Reference = ids.Reference },
-                        Prediction = ids.Id,
-                        AwaitsStorage = ids.AwaitsStorage,
-                    };
+        return await Retry.ExecuteAsync(PredictAsync, time, cancellationToken);
 
-                var response = await predictor.PredictAsync(
-                    route,
-                    new InferenceRequest
+        async Task<IReadOnlyList<InferenceTensor>> PredictAsync()
+        {
+            var route = await predictor.RouteAsync(
+                new InferenceCall(model.Name, $"{model.Version}", Caller: "job")
+                {
+                    IsJoined = isJoined,
+                    Imputed = imputed,
+                    IsUnmonitored = IsUnmonitored,
+                    IsBatch = true,
+                },
+                cancellationToken
+            );
+            if (ids is not null)
+                route = route with
+                {
+                    Call = route.Call with { Reference = ids.Reference },
+                    Prediction = ids.Id,
+                    AwaitsStorage = ids.AwaitsStorage,
+                };
+
+            var response = await predictor.PredictAsync(
+                route,
+                new InferenceRequest
+                {
+                    Inputs = inputs,
+                    Parameters = new InferenceParameters
                     {
-                        Inputs = inputs,
-                        Parameters = new InferenceParameters
-                        {
-                            Priority = ShardLanes.BulkPriority,
-                            Explain = Explain,
-                        },
+                        Priority = ShardLanes.BulkPriority,
+                        Explain = Explain,
                     },
-                    cancellationToken
-                );
-                return response.Outputs;
-            }
-            catch (Exception error) when (IsTransient(error) && attempt < MaxAttempts)
-            {
-                await Task.Delay(pause, time, cancellationToken);
-                pause *= 2;
-            }
+                },
+                cancellationToken
+            );
+            return response.Outputs;
         }
     }
 
-    private static bool IsTransient(Exception error) =>
+    private static bool IsTransient(Exception? error) =>
         error is OverloadedException
         || (error is UnavailableException away && !(away.RetryAfter > LongestOutage));
 }

@@ -8,6 +8,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
+using Polly;
+using Polly.Retry;
 using static System.FormattableString;
 
 namespace OrleansMl.Client.Typed.Continuous;
@@ -71,43 +73,57 @@ internal sealed partial class RegisteredModel<TRow, TLabel> : IPredictor<TRow, T
     /// <summary>Repeats the setup until it succeeds or the host stops.</summary>
     public async Task SetUpAsync(CancellationToken stopping)
     {
-        for (var pause = FirstRetry; ; pause = pause * 2 < MaxRetry ? pause * 2 : MaxRetry)
+        var retry = new ResiliencePipelineBuilder()
+            .AddRetry(
+                new RetryStrategyOptions
+                {
+                    MaxRetryAttempts = int.MaxValue,
+                    Delay = FirstRetry,
+                    MaxDelay = MaxRetry,
+                    BackoffType = DelayBackoffType.Exponential,
+                    ShouldHandle = args =>
+                        new(
+                            args.Outcome.Exception is not null && !stopping.IsCancellationRequested
+                        ),
+                    OnRetry = args =>
+                    {
+                        FailAttempt(args.Outcome.Exception!, args.RetryDelay);
+                        return default;
+                    },
+                }
+            )
+            .Build();
+        try
         {
-            try
-            {
-                _wasMissing = !await IsServedAsync(stopping);
-                await _setup.TrainAsync(stopping);
-                await _predictor.CheckAsync(stopping);
-                await _setup.StartLoopAsync(stopping);
-                await _predictor.RebindAsync(stopping);
-                if (_calibration is not null)
-                    await _calibration.ReadAsync(stopping);
-
-                _isServed = true;
-                _attempt.SetResult(null);
-                return;
-            }
-            catch (Exception error) when (!stopping.IsCancellationRequested)
-            {
-                LogFailed(_logger, Name, pause.TotalSeconds, error.Message, error);
-                var failed = _attempt;
-                _failure = error;
-                _wasMissing = false;
-                _attempt = NewAttempt();
-                failed.SetResult(error);
-            }
-            catch (Exception)
-            {
-                break;
-            }
-
-            await Task.Delay(pause, TimeProvider.System, stopping)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (stopping.IsCancellationRequested)
-                break;
+            await retry.ExecuteAsync(SetUpOnceAsync, stopping);
+            _isServed = true;
+            _attempt.SetResult(null);
         }
+        catch (Exception) when (stopping.IsCancellationRequested)
+        {
+            _attempt.SetResult(new OperationCanceledException("The host has stopped.", stopping));
+        }
+    }
 
-        _attempt.SetResult(new OperationCanceledException("The host has stopped.", stopping));
+    private async ValueTask SetUpOnceAsync(CancellationToken stopping)
+    {
+        _wasMissing = !await IsServedAsync(stopping);
+        await _setup.TrainAsync(stopping);
+        await _predictor.CheckAsync(stopping);
+        await _setup.StartLoopAsync(stopping);
+        await _predictor.RebindAsync(stopping);
+        if (_calibration is not null)
+            await _calibration.ReadAsync(stopping);
+    }
+
+    private void FailAttempt(Exception error, TimeSpan retryDelay)
+    {
+        LogFailed(_logger, Name, retryDelay.TotalSeconds, error.Message, error);
+        var failed = _attempt;
+        _failure = error;
+        _wasMissing = false;
+        _attempt = NewAttempt();
+        failed.SetResult(error);
     }
 
     public async Task WaitUntilReadyAsync(CancellationToken cancellationToken = default)
