@@ -2,6 +2,7 @@ using System.Data.Common;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Storage.Operations;
+using OrleansMl.Storage.Upgrades;
 
 namespace OrleansMl.Storage.Serving;
 
@@ -92,7 +93,8 @@ internal sealed class QualitySumsRow(string table, params (string Column, object
             ("experiment", experiment)
         );
 
-    public static MetricSums Parse(string json) => DatabaseText.Parse<StoredQuality>(json).ToSums();
+    public static MetricSums Parse(string json) =>
+        DatabaseText.Parse<Stored>(json).Sums ?? DatabaseText.Parse<QualityCounters>(json).ToSums();
 
     /// <summary>Creates the row or locks it until the commit, and returns its statistics.</summary>
     public async Task<MetricSums> LockAsync(
@@ -124,7 +126,10 @@ internal sealed class QualitySumsRow(string table, params (string Column, object
             : connection.RunAsync(
                 $"UPDATE {table} SET tally = @tally WHERE {where}",
                 cancellationToken,
-                [.. key, ("tally", DatabaseText.Json(StoredQuality.Of(sums)))]
+                [.. key, ("tally", DatabaseText.Json(new Stored(sums.ToHistogram())))]
             );
     }
+
+    /// <param name="Sums">Null in a new row, and in one that has only <see cref="QualityCounters"/>.</param>
+    private sealed record Stored(MetricSums? Sums = null);
 }

@@ -38,10 +38,10 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
         Assert.Equal(
             [(0L, 1, "", 2L, 1L), (0L, 2, "x", 1L, 1L), (Seconds, 1, "", 1L, 1L)],
             read.Select(w =>
-                (w.Begin, w.Version, w.Reference, w.Tally.Rows, StoredQuality.Of(w.Tally).Correct)
+                (w.Begin, w.Version, w.Reference, w.Tally.Rows, (long)w.Tally["accuracy"].Numerator)
             )
         );
-        Assert.Equal(0.5, StoredQuality.Of(read[0].Tally).Calibration[9].Confidence - 1.3, 1e-9);
+        Assert.Equal(0.5, read[0].Tally[ClassificationEvaluator.Bins[9]].Denominator - 1.3, 1e-9);
         Assert.Single(await Store.ReadAsync("churn", 1, Seconds, Token));
         Assert.Empty(await Store.ReadAsync("churn", 0, 60, Token));
         Assert.Empty(await Store.ReadAsync("other", 0, Seconds, Token));

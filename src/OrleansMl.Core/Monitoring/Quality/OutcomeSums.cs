@@ -20,7 +20,7 @@ public static class OutcomeSums
     public static MetricSums OfPredictions(long rows) =>
         new() { Ratios = { [Predictions] = new RatioSums(rows, rows, rows) } };
 
-    /// <summary>Returns the predicted rows. Silos of an earlier release did not count theirs, so there are at least as many as outcomes.</summary>
+    /// <summary>Returns the predicted rows. Not all statistics count them, but there are at least as many as outcomes.</summary>
     public static long CountPredictions(MetricSums sums) =>
         Math.Max(sums[Predictions].Count, sums.Rows);
 

@@ -92,7 +92,7 @@ public sealed record QualityChange(SumsKey Key, MetricSums Removed, MetricSums A
 
     public void ApplyTo(MetricSums sums)
     {
-        // The window has expired, or a silo of an earlier release has replaced its statistics.
+        // The statistics lack what is to be removed, as when the window has expired.
         if (
             sums.Rows < Removed.Rows
             || Removed.Ratios.Any(ratio => sums[ratio.Key].Count < ratio.Value.Count)

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks.Classification;
 using OrleansMl.Services.Serving;
 
@@ -179,11 +180,18 @@ public sealed class QualityAlertsTests
             "",
             begin,
             Seconds,
-            new StoredQuality
+            new MetricSums
             {
-                Count = count,
-                Classes = count,
-                Correct = correct,
-            }.ToSums()
+                Rows = count,
+                Ratios =
+                {
+                    [MetricNames.Accuracy] = new RatioSums(
+                        count,
+                        correct,
+                        count,
+                        correct - ((double)correct * correct / count)
+                    ),
+                },
+            }
         );
 }

@@ -81,7 +81,7 @@ public sealed class QualityMeasuresTests
 
         var sums = QualityMeasures.Sum(labels.Select(label => Score(prediction, label, null)));
 
-        Assert.Equal(2, StoredQuality.Of(sums).Unmatched);
+        Assert.Equal(2, sums[ClassificationEvaluator.Unmatched].Count);
     }
 
     [Fact]
@@ -91,26 +91,6 @@ public sealed class QualityMeasuresTests
 
         Assert.InRange(Of(tally, WatchMeasure.LogLoss), 34, 35);
         Assert.Equal(2, Of(tally, WatchMeasure.Brier));
-    }
-
-    [Fact]
-    public void A_window_that_an_earlier_release_rewrote_keeps_its_metrics_and_intervals()
-    {
-        var sums = QualityMeasures.Sum([
-            Score(Class("a", ("a", 0.7), ("b", 0.3)), "a", null),
-            Score(Class("a", ("a", 0.9), ("b", 0.1)), "b", null),
-            Score(new PredictedValue { Number = 3 }, null, 1),
-            Score(new PredictedValue { Number = 3 }, null, 8),
-        ]);
-
-        var rewritten = Measure((StoredQuality.Of(sums) with { Sums = null }).ToSums());
-
-        Assert.Equal(6, rewritten.Count);
-        foreach (var (before, after) in Measure(sums).Zip(rewritten))
-        {
-            Assert.Equal(before.Value, after.Value, 1e-12);
-            Assert.Equal(before.High ?? 0, after.High ?? 0, 1e-12);
-        }
     }
 
     private static MetricSums Score(PredictedValue prediction, string? label, double? actual)

@@ -3,17 +3,11 @@ using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks.Classification;
 
-namespace OrleansMl.Core.Monitoring.Quality;
+namespace OrleansMl.Storage.Upgrades;
 
-/// <summary>
-/// The stored form of quality statistics. Releases up to 0.6.0 know only the counters for classes and numbers, and drop <see cref="Sums"/>
-/// when they add to a window, so both are written.
-/// </summary>
-public sealed record StoredQuality
+/// <summary>The quality statistics of releases up to 0.6.0, which had fixed counters for classes and numbers.</summary>
+internal sealed record QualityCounters
 {
-    /// <summary>The statistics; null if an earlier release wrote last.</summary>
-    public MetricSums? Sums { get; init; }
-
     public long Count { get; init; }
 
     /// <summary>The outcomes that are classes.</summary>
@@ -44,49 +38,10 @@ public sealed record StoredQuality
 
     public double? SquareDeviations { get; init; }
 
-    public IReadOnlyList<QualityBin> Calibration { get; init; } = [];
-
-    public static StoredQuality Of(MetricSums sums)
-    {
-        var accuracy = sums[MetricNames.Accuracy];
-        var loss = sums[MetricNames.LogLoss];
-        var brier = sums[ClassificationEvaluator.Brier];
-        var absolute = sums[MetricNames.MeanAbsoluteError];
-        var squared = sums[TaskEvaluator.SquaredError];
-        var bins = ClassificationEvaluator
-            .Bins.Select(name => sums[name])
-            .Select(bin => new QualityBin
-            {
-                Count = bin.Count,
-                Correct = (long)bin.Numerator,
-                Confidence = bin.Denominator,
-            });
-        return new StoredQuality
-        {
-            Sums = sums.ToHistogram(),
-            Count = accuracy.Count + (long)absolute.Denominator,
-            Classes = accuracy.Count,
-            Correct = (long)accuracy.Numerator,
-            Scored = loss.Count,
-            Unmatched = sums[ClassificationEvaluator.Unmatched].Count,
-            LogLoss = loss.Numerator,
-            LogLossSquares = SumSquares(loss),
-            Brier = brier.Numerator,
-            BrierSquares = SumSquares(brier),
-            Absolute = absolute.Numerator,
-            Squares = squared.Numerator,
-            FourthPowers = SumSquares(squared),
-            AbsoluteDeviations = absolute.NumeratorDeviations,
-            SquareDeviations = squared.NumeratorDeviations,
-            Calibration = loss.Count == 0 ? [] : [.. bins],
-        };
-    }
+    public IReadOnlyList<Bin> Calibration { get; init; } = [];
 
     public MetricSums ToSums()
     {
-        if (Sums is not null)
-            return Sums;
-
         var sums = new MetricSums { Rows = Count };
         SetMean(MetricNames.Accuracy, SampleSummary.OfSums(Classes, Correct, Correct));
         SetMean(MetricNames.LogLoss, SampleSummary.OfSums(Scored, LogLoss, LogLossSquares));
@@ -116,8 +71,8 @@ public sealed record StoredQuality
         }
     }
 
-    private static double SumSquares(RatioSums mean) =>
-        mean.Count == 0
-            ? 0
-            : mean.NumeratorDeviations + (mean.Numerator * (mean.Numerator / mean.Count));
+    /// <param name="Count">The predictions with similar confidence.</param>
+    /// <param name="Confidence">The sum of their probabilities.</param>
+    /// <param name="Correct">How many of them were correct.</param>
+    internal sealed record Bin(long Count, double Confidence, long Correct);
 }
