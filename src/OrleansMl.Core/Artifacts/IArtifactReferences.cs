@@ -14,7 +14,7 @@ public interface IArtifactReferences
 
     /// <summary>
     /// Adds the references of a dataset's newest version, like <see cref="AddAsync"/>, but may write only how they differ from
-    /// <paramref name="previous"/>, the files of the version before it. Release 0.7.0 would misread the result.
+    /// <paramref name="previous"/>, the files of the version before it.
     /// </summary>
     Task AddNextVersionAsync(
         string owner,

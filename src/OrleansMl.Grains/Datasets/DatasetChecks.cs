@@ -144,20 +144,17 @@ internal static class DatasetChecks
         }
     }
 
-    /// <summary>Checks a manifest's size. In the compact form, the lists that grow with the rows do not count.</summary>
+    /// <summary>Checks a manifest's size. The lists that grow with the rows do not count.</summary>
     /// <exception cref="InvalidInputException">The manifest is too large.</exception>
-    public static void CheckSize(DatasetManifest manifest, int maxBytes, bool isCompact)
+    public static void CheckSize(DatasetManifest manifest, int maxBytes)
     {
-        var counted = isCompact ? WithoutGrowingLists(manifest) : manifest;
+        var counted = WithoutGrowingLists(manifest);
         var bytes = JsonSerializer.SerializeToUtf8Bytes(counted, ContractsJson.Options).Length;
         if (bytes <= maxBytes)
             return;
 
-        var remedy = isCompact
-            ? "Import fewer columns."
-            : "Its value counts and data files count towards the limit until you run 'oml upgrade finish'. Finish the upgrade, or import fewer columns.";
         throw new InvalidInputException(
-            $"dataset {manifest.Id}: the manifest, which describes the columns, is too large. Its JSON takes {bytes} bytes, and the limit is {maxBytes} bytes ({DatasetOptions.Section}:{nameof(DatasetOptions.MaxManifestBytes)}). {remedy}"
+            $"dataset {manifest.Id}: the manifest, which describes the columns, is too large. Its JSON takes {bytes} bytes, and the limit is {maxBytes} bytes ({DatasetOptions.Section}:{nameof(DatasetOptions.MaxManifestBytes)}). Import fewer columns."
         );
     }
 

@@ -26,13 +26,13 @@ internal sealed class DatasetCommits(string name, DatasetOptions options, TimePr
     public static PendingCommit Begin(
         DatasetCommit commit,
         DatasetManifest manifest,
-        PackedManifest? packed
+        PackedManifest packed
     )
     {
         var pending = new PendingCommit
         {
             CommandId = commit.CommandId,
-            Manifest = packed?.Header ?? manifest,
+            Manifest = packed.Header,
             Packed = packed,
             Revision = commit.Revision,
         };

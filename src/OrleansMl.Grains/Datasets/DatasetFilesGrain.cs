@@ -13,29 +13,13 @@ internal sealed class DatasetFilesGrain(
     ILogger<DatasetFilesGrain> logger
 ) : Grain, IDatasetFilesGrain
 {
-    // Together, these limits keep the state at a few megabytes.
-    private const int MaxFiles = 20_000;
-    private const int MaxSliceIndexes = 200_000;
-
     private readonly DurableState<DatasetFilesState> _state = new(storage, context, logger);
 
-    public async Task<bool> TryPutAsync(
+    public Task<bool> TryPutAsync(
         int version,
         DatasetFiles files,
         CancellationToken cancellationToken
-    )
-    {
-        var shards = _state.Current.Shards.With(version, files.Shards);
-        var packs = _state.Current.Packs.With(version, files.Packs);
-        if (
-            shards.Items.Length + packs.Items.Length > MaxFiles
-            || shards.Slices.Values.Sum(slices => slices.Length) > MaxSliceIndexes
-        )
-            return false;
-
-        await _state.CommitAsync(new DatasetFilesState { Shards = shards, Packs = packs });
-        return true;
-    }
+    ) => Task.FromResult(false);
 
     public Task<DatasetFiles?> GetAsync(int version, CancellationToken cancellationToken) =>
         Task.FromResult(

@@ -35,8 +35,7 @@ internal sealed partial class DatasetGrain(
     TimeProvider time,
     IGrainContext context,
     IGrainFactory grains,
-    ILogger<DatasetGrain> logger,
-    IClusterUpgrade? upgrade = null
+    ILogger<DatasetGrain> logger
 ) : Grain, IDatasetGrain, IMovableGrain
 {
     private readonly DatasetStore _state = new(
@@ -93,10 +92,8 @@ internal sealed partial class DatasetGrain(
         commit = await WithSyncAsync(commit, cancellationToken);
         var manifest = await BuildManifestAsync(commit, cancellationToken);
         DatasetChecks.CheckRows(manifest);
-        var isCompact =
-            state.IsCompact || upgrade is null || !await upgrade.IsOpenAsync(cancellationToken);
-        DatasetChecks.CheckSize(manifest, _options.MaxManifestBytes, isCompact);
-        var packed = isCompact ? await Manifests.PackAsync(manifest, cancellationToken) : null;
+        DatasetChecks.CheckSize(manifest, _options.MaxManifestBytes);
+        var packed = await Manifests.PackAsync(manifest, cancellationToken);
         var artifacts = DatasetCommits.FilesOf(manifest);
         // Blocking and unblocking rows must work even if the quota is used up.
         await (
@@ -107,7 +104,7 @@ internal sealed partial class DatasetGrain(
 
         await StatisticsCache.DropReplacedAsync(references, Name, commit, cancellationToken);
         var pending = DatasetCommits.Begin(commit, manifest, packed);
-        await _state.CommitAsync(state with { Pending = pending, IsCompact = isCompact });
+        await _state.CommitAsync(state with { Pending = pending });
         await CompletePendingAsync(cancellationToken);
         return _state.Current.Conceal(manifest);
 
@@ -115,8 +112,7 @@ internal sealed partial class DatasetGrain(
         {
             var owner = $"dataset/{manifest.Id}";
             if (
-                isCompact
-                && commit.AppendTo is not null
+                commit.AppendTo is not null
                 && await ReadVersionAsync(state.LastVersion, cancellationToken) is { } last
             )
                 await references.AddNextVersionAsync(
@@ -242,9 +238,7 @@ internal sealed partial class DatasetGrain(
             return;
 
         var manifest = await Manifests.CreateAsync(pending, cancellationToken);
-        // A version's grain records the lineage itself if it receives the whole manifest.
-        if (pending.Packed is not null)
-            await derivations.RecordAsync(LineageNodeIds.Describe(manifest), cancellationToken);
+        await derivations.RecordAsync(LineageNodeIds.Describe(manifest), cancellationToken);
         // Notify before marking the commit as done, so that the next call notifies again after a failure.
         // Subscribers read the dataset only after this call has returned.
         await notices.NotifyAsync(Notices.Data(Name), cancellationToken);

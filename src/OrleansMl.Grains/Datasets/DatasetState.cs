@@ -68,7 +68,7 @@ internal sealed record DatasetState
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DatasetPrivacy? Privacy { get; init; }
 
-    /// <summary>Whether the dataset is stored in the form that release 0.7.0 cannot read (ADR 0050). Once set, it stays set.</summary>
+    /// <summary>Always written and never read. Without it, a silo of the previous release would overlook packed manifests.</summary>
     [Id(110)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsCompact { get; init; }

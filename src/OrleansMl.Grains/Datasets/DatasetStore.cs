@@ -4,7 +4,7 @@ using OrleansMl.Grains.Operations;
 namespace OrleansMl.Grains.Datasets;
 
 /// <summary>
-/// Stores a dataset's state and its manifests. Every commit writes the state, so a compact state lists its versions as ranges of numbers,
+/// Stores a dataset's state and its manifests. Every commit writes the state, so the stored state lists its versions as ranges of numbers,
 /// and keeps only the summaries that the catalog shows.
 /// </summary>
 internal sealed class DatasetStore
@@ -28,7 +28,7 @@ internal sealed class DatasetStore
     /// <inheritdoc cref="DurableState{T}.CommitAsync"/>
     public async Task CommitAsync(DatasetState next)
     {
-        await _stored.CommitAsync(next.IsCompact ? await CompactAsync(next) : next);
+        await _stored.CommitAsync(await CompactAsync(next));
         _current = Expand(_stored.Current, next.Versions);
     }
 
@@ -46,6 +46,7 @@ internal sealed class DatasetStore
         var all = state.Versions.Concat(state.Trashed ?? []);
         return state with
         {
+            IsCompact = true,
             Versions = summaries,
             VersionRanges = ToRanges(state.Versions),
             Trashed = null,

@@ -17,9 +17,6 @@ internal sealed class DatasetVersionGrain(
     ILogger<DatasetVersionGrain> logger
 ) : Grain, IDatasetVersionGrain, IMovableGrain
 {
-    // Sharing costs an extra write, which a short list is not worth.
-    private const int MaxInlineShards = 8;
-
     private readonly DurableState<DatasetVersionState> _state = new(storage, context, logger);
     private DatasetManifest? _complete;
 
@@ -43,7 +40,7 @@ internal sealed class DatasetVersionGrain(
 
         // Record lineage first: the caller retries until the manifest is stored, so lineage is never missed.
         await derivations.RecordAsync(LineageNodeIds.Describe(manifest), cancellationToken);
-        await StoreAsync(manifest, cancellationToken);
+        await ReplaceAsync(manifest, cancellationToken);
     }
 
     public async Task<DatasetManifest?> GetAsync(CancellationToken cancellationToken)
@@ -64,8 +61,12 @@ internal sealed class DatasetVersionGrain(
         return _complete;
     }
 
-    public Task ReplaceAsync(DatasetManifest manifest, CancellationToken cancellationToken) =>
-        StoreAsync(manifest, cancellationToken);
+    public async Task ReplaceAsync(DatasetManifest manifest, CancellationToken cancellationToken)
+    {
+        await _state.CommitAsync(new DatasetVersionState { Manifest = manifest });
+        _complete = null;
+        await FilesOf(manifest).RemoveAsync(manifest.Id.Version, cancellationToken);
+    }
 
     public Task<PackedManifest?> GetPackedAsync(CancellationToken cancellationToken)
     {
@@ -92,52 +93,12 @@ internal sealed class DatasetVersionGrain(
     public async Task DeleteAsync(CancellationToken cancellationToken)
     {
         _complete = null;
-        if (
-            _state.Current.Manifest is { } stored
-            && (_state.Current.SharesFiles || MayShare(stored))
-        )
+        // Even without SharesFiles, an interrupted write may have left the lists there.
+        if (_state.Current.Manifest is { } stored)
             await FilesOf(stored).RemoveAsync(stored.Id.Version, cancellationToken);
         if (_state.Exists)
             await _state.ClearAsync();
     }
-
-    /// <summary>Stores or replaces the manifest.</summary>
-    private async Task StoreAsync(DatasetManifest manifest, CancellationToken cancellationToken)
-    {
-        var next = new DatasetVersionState { Manifest = manifest };
-        _complete = null;
-
-        // A crash must not leave the old manifest with the new files.
-        if (_state.Current.SharesFiles)
-        {
-            await _state.CommitAsync(next);
-            await FilesOf(manifest).RemoveAsync(manifest.Id.Version, cancellationToken);
-        }
-
-        if (
-            MayShare(manifest)
-            && await FilesOf(manifest)
-                .TryPutAsync(
-                    manifest.Id.Version,
-                    new([.. manifest.Shards], [.. manifest.ImagePacks ?? []]),
-                    cancellationToken
-                )
-        )
-            next = new DatasetVersionState
-            {
-                Manifest = manifest with
-                {
-                    Shards = [],
-                    ImagePacks = manifest.ImagePacks is null ? null : [],
-                },
-                SharesFiles = true,
-            };
-
-        await _state.CommitAsync(next);
-    }
-
-    private static bool MayShare(DatasetManifest manifest) =>
-        manifest is { Parent: not null, Shards.Count: > MaxInlineShards };
 
     private IDatasetFilesGrain FilesOf(DatasetManifest manifest) =>
         GrainFactory.GetGrain<IDatasetFilesGrain>(manifest.Id.Name);

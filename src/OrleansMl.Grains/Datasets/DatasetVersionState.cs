@@ -7,7 +7,7 @@ namespace OrleansMl.Grains.Datasets;
 [Alias("oml.DatasetVersionState")]
 internal sealed record DatasetVersionState
 {
-    /// <summary>The manifest in the form of release 0.7.0 and earlier; null if it is <see cref="Packed"/>.</summary>
+    /// <summary>The whole manifest; null if it is <see cref="Packed"/>, as that of every new version is.</summary>
     [Id(0)]
     public DatasetManifest? Manifest { get; init; }
 

@@ -1,13 +1,13 @@
 namespace OrleansMl.Grains.Datasets;
 
 /// <summary>
-/// Stores the file lists of a dataset's appended versions together, because each repeats almost all of its predecessor's. Keyed by the
-/// dataset's name, and called only by the version grains, for manifests in the form of release 0.7.0.
+/// Holds the file lists that whole manifests of a dataset share, and takes no new ones. Keyed by the dataset's name, and called only by
+/// the version grains.
 /// </summary>
 [Alias("oml.IDatasetFilesGrain")]
 internal interface IDatasetFilesGrain : IGrainWithStringKey
 {
-    /// <summary>Stores or replaces a version's files. Returns false and changes nothing if the state would become too large.</summary>
+    /// <summary>Returns false, so that a silo of the previous release keeps the files in the manifest.</summary>
     [Alias("TryPut")]
     Task<bool> TryPutAsync(int version, DatasetFiles files, CancellationToken cancellationToken);
 

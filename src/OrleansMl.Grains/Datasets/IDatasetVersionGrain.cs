@@ -9,7 +9,7 @@ namespace OrleansMl.Grains.Datasets;
 [Alias("oml.IDatasetVersionGrain")]
 internal interface IDatasetVersionGrain : IGrainWithStringKey
 {
-    /// <summary>Stores the manifest in the form of release 0.7.0. Idempotent.</summary>
+    /// <summary>Stores the whole manifest of a pending commit that has no packed one. Idempotent.</summary>
     [Alias("Create")]
     Task CreateAsync(DatasetManifest manifest, CancellationToken cancellationToken);
 
@@ -21,7 +21,7 @@ internal interface IDatasetVersionGrain : IGrainWithStringKey
     [Alias("Delete")]
     Task DeleteAsync(CancellationToken cancellationToken);
 
-    /// <summary>Replaces the manifest with one that an erasure has rewritten.</summary>
+    /// <summary>Replaces a whole manifest with one that an erasure has rewritten.</summary>
     [Alias("Replace")]
     Task ReplaceAsync(DatasetManifest manifest, CancellationToken cancellationToken);
 

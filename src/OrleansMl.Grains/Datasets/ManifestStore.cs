@@ -20,10 +20,6 @@ internal sealed class ManifestStore(string name, IGrainFactory grains, Func<Data
     /// <summary>Returns a version's whole manifest, or null if none is stored.</summary>
     public async Task<DatasetManifest?> ReadAsync(int version, CancellationToken cancellationToken)
     {
-        // A silo of release 0.7.0 may host the version's grain.
-        if (!state().IsCompact)
-            return await Grain(version).GetAsync(cancellationToken);
-
         if (await ReadChainAsync(version, cancellationToken) is not { } link)
             return null;
 
@@ -158,10 +154,10 @@ internal sealed class ManifestStore(string name, IGrainFactory grains, Func<Data
         Grain(stored.Header.Id.Version)
             .PutPackedAsync(next with { Revision = stored.Revision + 1 }, cancellationToken);
 
-    private async Task<PackedManifest?> FindPackedAsync(
+    private Task<PackedManifest?> FindPackedAsync(
         int version,
         CancellationToken cancellationToken
-    ) => state().IsCompact ? await Grain(version).GetPackedAsync(cancellationToken) : null;
+    ) => Grain(version).GetPackedAsync(cancellationToken);
 
     private void Evict(int version)
     {

@@ -21,30 +21,6 @@ internal sealed record SharedLists<T>
                 .SelectMany(slice => Items[slice[0]..slice[1]]),
         ];
 
-    public SharedLists<T> With(int version, IReadOnlyList<T> list)
-    {
-        var others = Without(version);
-        if (list.Count == 0)
-            return others;
-
-        T[] items = [.. others.Items.Union(list)];
-        var indexes = items.Index().ToDictionary(entry => entry.Item, entry => entry.Index);
-        List<int> slices = [];
-        foreach (var index in list.Select(item => indexes[item]))
-        {
-            if (slices.Count > 0 && slices[^1] == index)
-                slices[^1]++;
-            else
-                slices.AddRange(index, index + 1);
-        }
-
-        return new()
-        {
-            Items = items,
-            Slices = new(others.Slices) { [version] = [.. slices] },
-        };
-    }
-
     /// <summary>Removes a version, and the items that only it had.</summary>
     public SharedLists<T> Without(int version)
     {

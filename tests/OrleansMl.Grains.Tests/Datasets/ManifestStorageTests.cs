@@ -1,9 +1,8 @@
-using System.Text;
 using System.Text.Json;
-using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Operations;
+using OrleansMl.Grains.Datasets;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Services.Deletion;
 
@@ -110,45 +109,81 @@ public sealed class ManifestStorageTests(SharedCluster shared) : IClassFixture<S
     }
 
     [Fact]
-    public async Task The_compact_form_begins_when_the_upgrade_is_finished_and_holds_thousands_of_long_values()
+    public async Task A_manifest_holds_thousands_of_long_values()
     {
-        var upgrade = new Upgrade();
-        await using var cluster = await GrainCluster.StartAsync(services =>
-            services.AddSingleton<IClusterUpgrade>(upgrade)
-        );
-        var dataset = new GrowingDataset(cluster, _name);
-        for (var i = 0; i < 12; i++)
-            await dataset.AppendAsync(10);
-
-        var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
-            dataset.AppendAsync(100_000)
-        );
-        Assert.Contains("oml upgrade finish", error.Message);
-        Assert.All(
-            cluster.Storage.States,
-            state => Assert.DoesNotMatch("packed|versionRanges", Encoding.UTF8.GetString(state))
-        );
-
-        await upgrade.FinishAsync(GrainCluster.Cancel);
+        var dataset = new GrowingDataset(Cluster, _name);
         await dataset.AppendAsync(100_000);
-        await dataset.RewriteAsync(12);
-        await dataset.DeleteAsync(12);
 
         await dataset.AssertStoredAsync();
-        Assert.InRange(dataset.Expected[13].Statistics[0].Columns[0].Values.Count, 8_000, 9_000);
+        Assert.InRange(dataset.Expected[1].Statistics[0].Columns[0].Values.Count, 8_000, 9_000);
     }
 
-    private sealed class Upgrade : IClusterUpgrade
+    [Fact]
+    public async Task Whole_manifests_with_shared_file_lists_can_be_appended_to_rewritten_and_deleted()
     {
-        private volatile bool _isFinished;
+        var dataset = new GrowingDataset(Cluster, _name);
+        for (var i = 0; i < 4; i++)
+            await dataset.AppendAsync(10);
+        await StoreWholeManifestsAsync(dataset);
+        await dataset.AssertStoredAsync();
 
-        public Task<bool> IsOpenAsync(CancellationToken cancellationToken) =>
-            Task.FromResult(!_isFinished);
+        await dataset.RewriteAsync(2);
+        await dataset.AssertStoredAsync();
+        await dataset.AppendAsync(10);
+        await dataset.RewriteAsync(4);
+        await dataset.DeleteAsync(3);
 
-        public Task FinishAsync(CancellationToken cancellationToken)
+        await dataset.AssertStoredAsync();
+        Assert.Equal(0, Cluster.Storage.SizeOf($"dataset-files/{_name}"));
+    }
+
+    /// <summary>Stores the dataset as releases up to 0.7.0 did. All versions but the first share their file lists.</summary>
+    private async Task StoreWholeManifestsAsync(GrowingDataset dataset)
+    {
+        var manifests = dataset.Expected.Values;
+        await Cluster.DeactivateAsync(dataset.Grain);
+        Store(
+            $"dataset/{_name}",
+            new DatasetState
+            {
+                LastVersion = manifests.Count,
+                Versions =
+                [
+                    .. manifests.Select(each => DatasetVersionEntry.Of(each, verdict: null)),
+                ],
+            }
+        );
+
+        foreach (var manifest in manifests)
         {
-            _isFinished = true;
-            return Task.CompletedTask;
+            await Cluster.DeactivateAsync(
+                Cluster.Grains.GetGrain<IDatasetVersionGrain>($"{manifest.Id}")
+            );
+            Store(
+                $"dataset-version/{manifest.Id}",
+                manifest.Parent is null
+                    ? new DatasetVersionState { Manifest = manifest }
+                    : new() { Manifest = manifest with { Shards = [] }, SharesFiles = true }
+            );
         }
+
+        var shards = new SharedLists<DatasetShard>
+        {
+            Items = [.. manifests[^1].Shards],
+            Slices = manifests
+                .Skip(1)
+                .ToDictionary(each => each.Id.Version, each => new[] { 0, each.Shards.Count }),
+        };
+        await Cluster.Storage.WriteStateAsync(
+            "dataset-files",
+            GrainId.Create("dataset-files", _name),
+            new GrainState<DatasetFilesState>(new() { Shards = shards })
+        );
+
+        void Store<T>(string grain, T state) =>
+            Cluster.Storage.Rewrite(
+                grain,
+                _ => JsonSerializer.Serialize(state, ContractsJson.Options)
+            );
     }
 }

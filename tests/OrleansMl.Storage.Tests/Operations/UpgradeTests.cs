@@ -9,9 +9,6 @@ namespace OrleansMl.Storage.Tests.Operations;
 
 public sealed partial class UpgradeTests(PostgresServer postgres)
 {
-    /// <summary>The last migration of release 0.1.0.</summary>
-    private const int Released = 35;
-
     /// <summary>The last migration of release 0.8.0.</summary>
     private const int PreviousRelease = 123;
 
@@ -133,13 +130,13 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
     }
 
     [Theory]
-    [InlineData("PostgreSql", "ec6670cc3ba84e9b")]
-    [InlineData("Sqlite", "36debd80fdc69d06")]
+    [InlineData("PostgreSql", "27b0ab50b7d4d4ea")]
+    [InlineData("Sqlite", "093384f7d5307c97")]
     public void Released_migrations_are_unchanged(string folder, string expected)
     {
         var digests = SqlResources
             .Migrations(folder)
-            .Where(migration => migration.Version <= Released)
+            .Where(migration => migration.Version <= PreviousRelease)
             .Select(migration => migration.Sha256);
 
         var digest = SHA256.HashData(Encoding.ASCII.GetBytes(string.Join(' ', digests)));
@@ -155,13 +152,7 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
     {
         foreach (var migration in SqlResources.Migrations(folder))
         {
-            // The fence ignores sessions without a tag, such as the last release's (SiloFenceTests).
-            // Receipts only add rows to a table of their own, and notices that the last release ignores.
-            if (
-                migration.Version <= Released
-                || migration.Finishing
-                || migration.Name is "fencing" or "commit-receipts"
-            )
+            if (migration.Version <= PreviousRelease || migration.Finishing)
                 continue;
             foreach (var statement in Statements(RemoveHarmlessTriggers(migration.Sql)))
                 Assert.True(
