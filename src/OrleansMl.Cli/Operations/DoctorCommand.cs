@@ -81,7 +81,6 @@ internal static class DoctorCommand
         {
             WorkingDirectory = silo.WorkingDirectory,
             UseShellExecute = false,
-            RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
         foreach (var (name, value) in silo.Variables)
@@ -89,22 +88,16 @@ internal static class DoctorCommand
 
         if (!session.Json)
             session.Line($"Checking {silo.Source}");
-        using var process = Process.Start(start)!;
-        await using var stopping = session.Stopping.Register(() =>
-            HostPlatform.Processes.RequestStop(process)
+        var (exitCode, output, errors) = await ChildProcess.RunGracefullyAsync(
+            start,
+            session.Stopping
         );
-        var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
-        var output = await process.StandardOutput.ReadToEndAsync(CancellationToken.None);
-        await process.WaitForExitAsync(CancellationToken.None);
-        session.Stopping.ThrowIfCancellationRequested();
 
         if (!output.StartsWith('['))
         {
-            session.Note((await errors).TrimEnd());
-            session.Note(
-                $"error: the silo program exited with code {process.ExitCode} and ran no checks."
-            );
-            return process.ExitCode == ExitCodes.BadInput ? ExitCodes.BadInput : ExitCodes.Failed;
+            session.Note(errors.TrimEnd());
+            session.Note($"error: the silo program exited with code {exitCode} and ran no checks.");
+            return exitCode == ExitCodes.BadInput ? ExitCodes.BadInput : ExitCodes.Failed;
         }
 
         var checks = JsonSerializer.Deserialize<NodeCheck[]>(output, ContractsJson.Options)!;

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using OrleansMl.Contracts.History;
 using OrleansMl.Core.History;
+using OrleansMl.Platform;
 using OrleansMl.Services.History;
 
 namespace OrleansMl.Hosting.History;
@@ -109,28 +110,16 @@ internal sealed class GpuSource(string silo, string? searchPath, TimeProvider ti
     )
     {
         string[] arguments = [$"--query-gpu={fields}", "--format=csv,noheader,nounits"];
-        using var process = Process.Start(
-            new ProcessStartInfo(program, arguments)
-            {
-                RedirectStandardOutput = true,
-                UseShellExecute = false,
-            }
-        )!;
-        try
-        {
-            var output = await process
-                .StandardOutput.ReadToEndAsync(cancellationToken)
-                .WaitAsync(Timeout, time, cancellationToken);
-            await process.WaitForExitAsync(cancellationToken);
-            return process.ExitCode == 0
-                ? output
-                : throw new InvalidOperationException(
-                    $"{program} exited with code {process.ExitCode}: {output.Trim()}"
-                );
-        }
-        finally
-        {
-            process.Kill();
-        }
+        var (exitCode, output, _) = await ChildProcess.RunAsync(
+            new ProcessStartInfo(program, arguments),
+            Timeout,
+            time,
+            cancellationToken
+        );
+        return exitCode == 0
+            ? output
+            : throw new InvalidOperationException(
+                $"{program} exited with code {exitCode}: {output.Trim()}"
+            );
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Code;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Services.Code;
 
@@ -144,16 +145,13 @@ public sealed class CodeEnvironments(CodeOptions options)
     )
     {
         // -E ignores the silo's PYTHONPATH, which the code does not get either.
-        var start = new ProcessStartInfo(python, ["-E", "-c", PythonProbe])
-        {
-            UseShellExecute = false,
-            RedirectStandardOutput = true,
-            WorkingDirectory = "/",
-        };
-        using var process = Process.Start(start)!;
-        var output = await process.StandardOutput.ReadToEndAsync(cancellationToken);
-        await process.WaitForExitAsync(cancellationToken);
-        return process.ExitCode == 0 ? output.Split('\n') : [];
+        var (exitCode, output, _) = await ChildProcess.RunAsync(
+            new ProcessStartInfo(python, ["-E", "-c", PythonProbe]) { WorkingDirectory = "/" },
+            Timeout.InfiniteTimeSpan,
+            TimeProvider.System,
+            cancellationToken
+        );
+        return exitCode == 0 ? output.Split('\n') : [];
     }
 
     private CodeEnvironmentOptions OptionsOf(string name) =>

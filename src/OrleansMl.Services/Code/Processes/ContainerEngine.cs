@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Services.Code.Processes;
 
@@ -40,27 +41,20 @@ internal static class ContainerEngine
         {
             WorkingDirectory = command.Directory,
             UseShellExecute = false,
-            RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
         command.SetVariables(start);
 
-        using var deadline = new CancellationTokenSource(Timeout, time);
-        Process? process = null;
         try
         {
-            process = Process.Start(start)!;
-            return await process.StandardOutput.ReadToEndAsync(deadline.Token);
+            return (
+                await ChildProcess.RunAsync(start, Timeout, time, CancellationToken.None)
+            ).Output;
         }
         catch (Exception error)
-            when (error is OperationCanceledException or System.ComponentModel.Win32Exception)
+            when (error is TimeoutException or System.ComponentModel.Win32Exception)
         {
-            process?.Kill();
             return "";
-        }
-        finally
-        {
-            process?.Dispose();
         }
     }
 }
