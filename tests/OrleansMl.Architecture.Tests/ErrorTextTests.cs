@@ -33,7 +33,6 @@ public sealed partial class ErrorTextTests
         ["Core/Work/AcceleratorAttempts.cs"] = 1, // a stored attempt
         ["Core/Work/WorkStateMachine.cs"] = 2, // the end of an attempt on an older silo
         ["Services/Membership/DuplicateActivations.cs"] = 1, // a rejection by an older silo
-        ["Services/Search/SearchWork.cs"] = 1, // a checkpoint of release 0.2.0
 
         // These work with any wording.
         ["Cli/CliAction.cs"] = 1, // does not print a text twice

@@ -54,10 +54,6 @@ public static class Rollbacks
             if (decision is { Kind: RolledBack, Candidate: { } version })
                 yield return new(version, decision.At, IsRollback: true);
         }
-
-        // The decisions of release 0.7.0 name no version.
-        if (traffic.Canary is { Phase: CanaryPhase.RolledBack } canary)
-            yield return new(canary.Candidate, canary.Since, IsRollback: true);
     }
 
     private sealed record Change(int Version, DateTimeOffset At, bool IsRollback);

@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Work;
 [Alias("oml.PooledWork")]
 public record PooledWork
 {
-    /// <summary>The task's key. Release 0.1.0 supported only training runs.</summary>
+    /// <summary>The task's key.</summary>
     [Id(0)]
     [JsonPropertyName("run")]
     public required WorkKey Work { get; init; }

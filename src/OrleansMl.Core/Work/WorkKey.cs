@@ -31,13 +31,10 @@ public readonly record struct WorkKey(string Type, string Id) : IParsable<WorkKe
     }
 
     /// <inheritdoc/>
-    public static WorkKey Parse(string s, IFormatProvider? provider)
-    {
-        ArgumentNullException.ThrowIfNull(s);
-        var slash = s.IndexOf('/', StringComparison.Ordinal);
-        // Releases 0.1.0 and 0.2.0 stored a training run as its id alone.
-        return slash < 0 ? new WorkKey(RunType, s) : new WorkKey(s[..slash], s[(slash + 1)..]);
-    }
+    public static WorkKey Parse(string s, IFormatProvider? provider) =>
+        TryParse(s, provider, out var key)
+            ? key
+            : throw new FormatException($"Expected a task's key as 'type/id', got '{s}'.");
 
     /// <inheritdoc/>
     public static bool TryParse(
@@ -46,8 +43,14 @@ public readonly record struct WorkKey(string Type, string Id) : IParsable<WorkKe
         out WorkKey result
     )
     {
-        result = s is null ? default : Parse(s, provider);
-        return s is not null;
+        if (s?.Split('/', 2) is [var type, var id])
+        {
+            result = new WorkKey(type, id);
+            return true;
+        }
+
+        result = default;
+        return false;
     }
 
     /// <inheritdoc/>

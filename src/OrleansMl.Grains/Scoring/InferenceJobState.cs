@@ -72,7 +72,7 @@ internal sealed record InferenceJobState : IWorkState<InferenceJobState>
     [Id(17)]
     public JobNotes? Notes { get; init; }
 
-    /// <summary>The lease of the running attempt. Empty if there is none, or if a silo of release 0.1.0 started it.</summary>
+    /// <summary>The lease of the running attempt. Empty if there is none.</summary>
     [Id(18)]
     public string LeaseId { get; init; } = "";
 

@@ -66,13 +66,13 @@ internal sealed partial class WorkPoolGrain(
             new SlotLeasingRules(_options.LeaseExpiry, _options.IdleGrace),
             state.LastTicket,
             state.LastLease,
-            state.Queue.Concat(state.WorkQueue).Concat(_backlog.Current.Select(state.Backlog)),
-            state.Leases.Concat(state.WorkLeases),
+            state.Queue.Concat(_backlog.Current.Select(state.Backlog)),
+            state.Leases,
             now
         )
         {
             Projects = projects,
-            Usage = new SlotUsageMeter(state.Usage ?? []),
+            Usage = new SlotUsageMeter(state.Usage),
         };
         _writtenAt = now;
         _savedRevision = _leasing.Revision;

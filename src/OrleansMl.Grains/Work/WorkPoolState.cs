@@ -17,12 +17,6 @@ internal sealed record WorkPoolState
 
     public IReadOnlyList<SlotLease> Leases { get; init; } = [];
 
-    /// <summary>The part of the queue that release 0.2.0 stored separately. Merged on read and written empty.</summary>
-    public IReadOnlyList<QueuedWork> WorkQueue { get; init; } = [];
-
-    /// <summary>The leases that release 0.2.0 stored separately; see <see cref="WorkQueue"/>.</summary>
-    public IReadOnlyList<SlotLease> WorkLeases { get; init; } = [];
-
-    /// <summary>Each project's cumulative slot usage; null in the state of release 0.2.0.</summary>
-    public IReadOnlyList<SlotUsage>? Usage { get; init; }
+    /// <summary>Each project's cumulative slot usage.</summary>
+    public IReadOnlyList<SlotUsage> Usage { get; init; } = [];
 }

@@ -1,3 +1,4 @@
+using OrleansMl.Hosting.Upgrades;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
 
@@ -9,6 +10,6 @@ internal static class LineageServiceCollectionExtensions
     public static void AddOrleansMlLineage(this IServiceCollection services)
     {
         services.AddWork<LineageWork>(LineageWork.Kind);
-        services.AddHostedService<OldVersions>();
+        services.AddHostedService<LineageBackfill>();
     }
 }

@@ -129,7 +129,7 @@ internal sealed class RunPromotions(
         if (version.Promotion is { Promoted: true } promoted)
             return WentLive(model, version, promoted.Reason);
 
-        // Releases up to 0.6.0 did not hold versions back.
+        // Only the versions of a row class are held back for a comparison.
         if (version.RowClass is null)
             return ModelRoutes.NumberOf(model, "") == number
                 ? WentLive(model, version, "it was registered without a comparison")
@@ -171,8 +171,7 @@ internal sealed class RunPromotions(
         if (FindReview(model, version.Id) is { } review)
             return review;
 
-        // Release 0.7.0 stored no state: a rejection only changed the reason.
-        if (!always && (held.State is Rejected || held.Reason != run.Promotion?.Reason))
+        if (!always && held.State is Rejected)
             return new() { State = Rejected, Reason = held.Reason };
 
         var canary = (await source.GetTrafficAsync(model.Name, cancellationToken))?.Canary;

@@ -7,7 +7,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Lineage;
 
-/// <summary>Backfills lineage for versions created by releases that did not record it.</summary>
+/// <summary>Indexes the lineage of all dataset and model versions from their own records.</summary>
 public sealed class LineageWork(ICatalog catalog, IGrainFactory grains, Derivations derivations)
     : IWork<LineageWork.EmptyRequest, LineageWork.Count>
 {

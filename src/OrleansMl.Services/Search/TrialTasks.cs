@@ -6,8 +6,8 @@ namespace OrleansMl.Services.Search;
 
 /// <summary>Runs and cancels the tasks of a search's trials, such as <c>SEARCH.t7.5</c> for trial 7 up to fold 5.</summary>
 /// <remarks>
-/// A search that an earlier release started may have stored another document for the same trial. Submitting under that id would be a
-/// conflict, so the trial then gets an id with another letter.
+/// A search that starts again, or resumes after an upgrade, may have stored another document for the same trial. Submitting under that id
+/// would be a conflict, so the trial then gets an id with another letter.
 /// </remarks>
 internal sealed class TrialTasks(IGrainFactory grains, string search, TimeProvider time)
 {

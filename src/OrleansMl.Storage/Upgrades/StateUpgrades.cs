@@ -12,5 +12,11 @@ namespace OrleansMl.Storage.Upgrades;
 internal static class StateUpgrades
 {
     /// <summary>In the order in which they run. The states are named, because their classes are in projects that use this one.</summary>
-    public static IReadOnlyList<(string State, Action<JsonObject> Upgrade)> All { get; } = [];
+    public static IReadOnlyList<(string State, Action<JsonObject> Upgrade)> All { get; } =
+    [
+        ("FederatedJobState", FederatedRoundUpgrade.Apply),
+        ("ModelTrafficState", CanaryRollbackUpgrade.Apply),
+        ("ModelVersionState", RejectedPromotionUpgrade.Apply),
+        ("WorkPoolState", WorkPoolUpgrade.Apply),
+    ];
 }

@@ -75,18 +75,6 @@ public sealed class SlotLeasingTests
     }
 
     [Fact]
-    public void A_run_that_a_release_stored_by_its_id_alone_is_read_and_then_stored_with_its_type()
-    {
-        const string Queued =
-            """{"ticket":7,"run":"r1","accelerator":"cpu","requiredLabels":{},"lostAttempt":0,"lostReason":""}""";
-        var read = JsonSerializer.Deserialize<QueuedWork>(Queued, ContractsJson.Options)!;
-        Assert.Equal((7, Work("r1")), (read.Ticket, read.Work));
-        var written = JsonSerializer.SerializeToElement(read, ContractsJson.Options);
-        Assert.Equal("training-run/r1", written.GetProperty("run").GetString());
-        Assert.Equal(new WorkKey("work", "x"), WorkKey.Parse("work/x", null));
-    }
-
-    [Fact]
     public void A_slot_must_have_the_labels_that_a_run_requires()
     {
         var leasing = Empty();

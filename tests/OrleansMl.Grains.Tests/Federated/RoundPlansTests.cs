@@ -58,25 +58,6 @@ public sealed class RoundPlansTests
         Assert.Equal((null, 50), (work.Epochs, work.Steps));
     }
 
-    [Fact]
-    public void A_job_that_an_earlier_release_stored_has_only_its_steps()
-    {
-        var spec = JobWorld.Spec("phones") with
-        {
-            Work = new() { Epochs = null, Steps = 50 },
-        };
-        var stored = JsonSerializer.SerializeToNode(
-            new FederatedJobState { Spec = spec },
-            ContractsJson.Options
-        )!;
-        Assert.True(stored["spec"]!["work"]!.AsObject().Remove("epochs"));
-
-        Assert.Equal(
-            spec.Work,
-            stored.Deserialize<FederatedJobState>(ContractsJson.Options)!.Spec!.Work
-        );
-    }
-
     internal static RoundPlan Plan(FederatedSpec spec, int sampled)
     {
         var weights = ScriptedWork.Artifact("first weights");

@@ -8,7 +8,7 @@ namespace OrleansMl.Grains.Tests.Search;
 public sealed class TrialTasksTests
 {
     [Fact]
-    public async Task A_trial_that_an_earlier_release_stored_with_another_document_gets_a_new_task()
+    public async Task A_trial_that_was_stored_with_another_document_gets_a_new_task()
     {
         await using var world = await WorkWorld.StartAsync();
         await world.SubmitAsync("s.t1.5", to: 1, pause: 0);

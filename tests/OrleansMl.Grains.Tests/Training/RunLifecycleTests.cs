@@ -55,46 +55,6 @@ public sealed class RunLifecycleTests
     }
 
     [Fact]
-    public async Task The_two_queues_and_lease_lists_of_an_earlier_release_become_one()
-    {
-        const string Stored = """
-            {"lastTicket":4,"lastLease":2,
-             "queue":[{"ticket":3,"run":"waiting","accelerator":"cuda"}],
-             "leases":[{"leaseId":"lease-1","ticket":1,"slot":"s/cpu:0","silo":"s","attempt":1,"run":"running","accelerator":"cpu"}],
-             "workQueue":[{"ticket":4,"run":"work/waiting","accelerator":"import"}],
-             "workLeases":[{"leaseId":"lease-2","ticket":2,"slot":"s/import:0","silo":"s","attempt":1,"run":"work/running","accelerator":"import"}]}
-            """;
-        await using var cluster = await GrainCluster.StartAsync();
-        var pool = cluster.Pool.GetGrainId().ToString();
-        await EnqueueAsync("first");
-        await cluster.DeactivateAsync(cluster.Pool);
-        cluster.Storage.Rewrite(pool, _ => Stored);
-
-        await EnqueueAsync("new");
-
-        JsonNode written = null!;
-        cluster.Storage.Rewrite(pool, json => (written = JsonNode.Parse(json)!).ToJsonString());
-        Assert.Equal(["training-run/waiting", "work/waiting", "training-run/new"], Keys("queue"));
-        Assert.Equal(["training-run/running", "work/running"], Keys("leases"));
-        Assert.Empty(Keys("workQueue").Concat(Keys("workLeases")));
-        Assert.Equal(
-            ["waiting", "new"],
-            (await cluster.Pool.GetAsync(Cancel)).Queue.Select(run => run.Value)
-        );
-
-        Task EnqueueAsync(string run) =>
-            cluster.Pool.EnqueueAsync(
-                new TrainingRunId(run),
-                "cpu",
-                new Dictionary<string, string>(),
-                Cancel
-            );
-
-        IEnumerable<string> Keys(string list) =>
-            written[list]!.AsArray().Select(entry => (string)entry!["run"]!);
-    }
-
-    [Fact]
     public async Task A_full_queue_rejects_a_resumed_run()
     {
         await using var cluster = await GrainCluster.StartAsync(services =>

@@ -10,8 +10,8 @@ public static class ComparedAlias
     private const string Latest = "latest";
 
     /// <summary>
-    /// Returns null if the job compares with a fixed version, or with none. The definition's text decides, because the specs that
-    /// releases up to 0.7.0 stored have only the resolved version.
+    /// Returns null if the job compares with a fixed version, or with none. The definition's text decides, because the spec
+    /// has only the version that the alias had at submission.
     /// </summary>
     public static ModelStepReference? Of(FederatedSpec spec)
     {

@@ -1,7 +1,6 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training.Online;
-using OrleansMl.Core.Federated.Measurements;
 
 namespace OrleansMl.Grains.Federated.Evaluations;
 
@@ -14,10 +13,7 @@ internal static class GuardedPromotions
         CombinedRound result
     )
     {
-        if (
-            spec.Promotion is null
-            || (result.Comparison ?? FindStoredComparison(spec)) is not { } comparison
-        )
+        if (spec.Promotion is null || result.Comparison is not { } comparison)
             return registration;
 
         return registration with
@@ -28,15 +24,4 @@ internal static class GuardedPromotions
             PromotionObstacle = comparison.Obstacle,
         };
     }
-
-    /// <summary>A round that release 0.7.0 opened has compared with the version that the alias had at submission.</summary>
-    private static RoundComparison? FindStoredComparison(FederatedSpec spec) =>
-        ComparedAlias.Of(spec) is not null
-        && spec.Evaluation!.CompareWith is { } compared
-        && compared.Name == spec.Model.RegisterAs
-            ? new RoundComparison
-            {
-                Served = new() { Champion = compared.Version, Aliased = compared.Version },
-            }
-            : null;
 }

@@ -22,19 +22,11 @@ internal sealed record FederatedJobState
 {
     /// <summary>Null only if the job does not exist.</summary>
     [Id(0)]
-    public FederatedSpec? Spec
-    {
-        get;
-        init => field = WithoutRestoredEpochs(value);
-    }
+    public FederatedSpec? Spec { get; init; }
 
     /// <summary>A pending change that replaces the spec when the next round opens.</summary>
     [Id(1)]
-    public FederatedSpec? NextSpec
-    {
-        get;
-        init => field = WithoutRestoredEpochs(value);
-    }
+    public FederatedSpec? NextSpec { get; init; }
 
     /// <summary>The revision with which the spec was last changed.</summary>
     [Id(2)]
@@ -183,7 +175,7 @@ internal sealed record FederatedJobState
     [Id(39)]
     public bool IsReserved { get; init; }
 
-    /// <summary>What the last round costs its devices; null without privacy, or if an earlier release ended the round.</summary>
+    /// <summary>What the last round costs its devices; null without privacy.</summary>
     [Id(40)]
     public DeviceCharge? LastCharge { get; init; }
 
@@ -253,7 +245,7 @@ internal sealed record FederatedJobState
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RoundComparison? Comparison { get; init; }
 
-    /// <summary>The recent scores and update norms; null before the first round of this release.</summary>
+    /// <summary>The recent scores and update norms; null until a round has recorded them.</summary>
     [Id(71)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JobTrend? Trend { get; init; }
@@ -262,13 +254,4 @@ internal sealed record FederatedJobState
     [Id(90)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FederatedJobState? Trashed { get; init; }
-
-    // Releases up to 0.4.0 omitted a null, so their jobs are read back with the default of one epoch in addition to their steps.
-    private static FederatedSpec? WithoutRestoredEpochs(FederatedSpec? spec) =>
-        spec is { Work: { Epochs: not null, Steps: not null } work }
-            ? spec with
-            {
-                Work = work with { Epochs = null },
-            }
-            : spec;
 }

@@ -1,7 +1,6 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Federated.Privacy;
 using OrleansMl.Core.Federated.Rounds;
 
 namespace OrleansMl.Grains.Federated.Jobs;
@@ -49,7 +48,7 @@ internal sealed class RoundCleanup(
                 await ledger.FenceAsync(job, record.Round, leaf, cancellationToken);
 
         // Charge before refunding, so that other jobs never see less than a device has spent.
-        var rho = state.LastCharge?.Rho ?? DeviceRho(record);
+        var rho = state.LastCharge?.Rho ?? 0;
         if (record.Phase is RoundPhase.Done || rho > 0)
             await ledger.CountAsync(job, record.Round, rho, cancellationToken);
         if (state.LastCharge is { } charge)
@@ -72,12 +71,6 @@ internal sealed class RoundCleanup(
                 cancellationToken
             );
     }
-
-    /// <summary>
-    /// Returns the privacy cost per device of a round that an earlier release ended, from the round's own noise level.
-    /// </summary>
-    private static double DeviceRho(RoundRecord record) =>
-        record.Result?.Privacy is { Charges: [.., var last] } ? DeviceBudget.Rho(last.Noise) : 0;
 
     /// <summary>Deletes the updates of a job that ended so long ago that no device will retry.</summary>
     public Task ForgetAsync(string job) =>

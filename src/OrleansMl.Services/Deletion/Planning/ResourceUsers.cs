@@ -183,7 +183,7 @@ internal sealed class ResourceUsers(
             .Select(step => step.Made["model/".Length..])
             .ToListAsync(scan.Token);
 
-        // Versions of release 0.1.0 may have no lineage.
+        // The catalog also has the versions whose lineage is not indexed yet.
         foreach (
             var pipeline in (await scan.ReadAsync<ModelSummary>(CatalogKinds.Model)).Where(model =>
                 model.IsPipeline

@@ -164,7 +164,7 @@ internal sealed class DatasetRule(
         List<ListedResource> listed = [];
         foreach (var version in (await GetAsync(resource, scan))?.Versions ?? [])
         {
-            // The lineage is much smaller than the manifest, but versions of release 0.1.0 may have none.
+            // The lineage is much smaller than the manifest, but it may not be indexed yet.
             var createdAt =
                 (await stubs.FindAsync(NodeOf(resource.At(version)), scan.Token))?.At
                 ?? (await GrainOf(resource).GetPublicVersionAsync(version, scan.Token))?.CreatedAt;

@@ -2,14 +2,15 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Lineage;
 
-namespace OrleansMl.Hosting.Lineage;
+namespace OrleansMl.Hosting.Upgrades;
 
-/// <summary>Backfills lineage for versions created by release 0.1.0.</summary>
-internal sealed partial class OldVersions(
+/// <summary>Submits the task that indexes lineage, if the data is that of release 0.1.0, which recorded none.</summary>
+/// <remarks>The storage layer cannot do this in its migration, because only grains assemble the versions' records.</remarks>
+internal sealed partial class LineageBackfill(
     IGrainFactory grains,
     ICatalog catalog,
     TimeProvider time,
-    ILogger<OldVersions> logger
+    ILogger<LineageBackfill> logger
 ) : BackgroundService
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
