@@ -129,7 +129,7 @@ internal sealed class ColumnConverter
     private static string SignificantDigits(string number) =>
         number.Split('E')[0].Replace(".", "", StringComparison.Ordinal).Trim('-', '0');
 
-    // Earlier releases stored the padding, and a category must keep one spelling.
+    // A dataset that has padded values keeps getting them, because a category must keep one spelling.
     private static bool HasPaddedValues(DatasetManifest? parent, string name) =>
         (parent?.Statistics ?? [])
             .SelectMany(split => split.Columns)

@@ -26,7 +26,7 @@ internal static class JobStatistics
     public static int CountUnresponsive(RoundRecord round) =>
         round.Steps.TryGetValue(RoundSteps.Sent, out var sent)
             ? round.Selected - sent
-            // In records from an older release, an update may have been rejected more than once.
+            // Without the steps this is an estimate, because an update may have been rejected more than once.
             : Math.Max(0, round.Selected - round.Accepted - Rejected(round));
 
     /// <summary>Returns each step's device count and the dropouts since the previous step (null where not meaningful), in order.</summary>

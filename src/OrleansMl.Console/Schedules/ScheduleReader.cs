@@ -25,7 +25,7 @@ internal sealed class ScheduleReader(ICatalog catalog)
         CancellationToken cancellationToken
     )
     {
-        // A row that an earlier release wrote has no cron expression.
+        // A catalog row may have only the next time, and that of a paused flow only the expression.
         var flows = await ListAllAsync<FlowSummary>(CatalogKinds.Flow, names, cancellationToken);
         return flows.FindAll(flow => flow.Cron is not null || flow.Next is not null);
     }

@@ -49,7 +49,7 @@ internal static class LargeFields
                 }
             );
 
-    // Subgraphs and functions stay whole, so that a file is split as earlier releases split it.
+    // Subgraphs and functions stay whole, so that a file is split into the parts that are already stored.
     private static bool IsSearched(OnnxMessage parent, int field) =>
         (parent, field) switch
         {

@@ -5,7 +5,7 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Code;
 
-/// <summary>The caller on whose behalf code runs. Messages and grain state carry it as a JSON string, which earlier releases can pass on.</summary>
+/// <summary>The caller on whose behalf code runs. The request context, messages and grain state carry it as a JSON string.</summary>
 /// <param name="Name">The caller's name.</param>
 /// <param name="Permissions">The permissions of its roles without a project.</param>
 /// <param name="Projects">Its permissions by project.</param>

@@ -10,8 +10,7 @@ namespace OrleansMl.Core.Features;
 
 /// <summary>
 /// All events of one key, ordered by event time, then availability time, then source order. The layout is the same on disk and in memory:
-/// length, count, key, availability index, events, strings. A last section, written by <see cref="KeyRevisions"/>, is optional, so that files
-/// stay compatible with release 0.2.0 in both directions.
+/// length, count, key, availability index, events, strings. A last section, written by <see cref="KeyRevisions"/>, is optional.
 /// </summary>
 public readonly ref struct FeatureBlock
 {

@@ -23,7 +23,7 @@ public sealed record FeatureFileMetadata
     /// <summary>Events that arrived after another event of the same key and time, but have another identity; null: none.</summary>
     public long? SameTime { get; init; }
 
-    /// <summary>The earliest event time; null if there are no events, or release 0.7.0 or earlier wrote the file.</summary>
+    /// <summary>The earliest event time; null if there are no events, or the file does not record it.</summary>
     public long? Oldest { get; init; }
 
     /// <summary>Whether a key's block also holds its events of all earlier files of the view, which readers then skip.</summary>

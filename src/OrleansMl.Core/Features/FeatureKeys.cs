@@ -9,7 +9,7 @@ using OrleansMl.Updates.Values;
 namespace OrleansMl.Core.Features;
 
 /// <summary>Encodes entity keys canonically, so that the number 7 in one table matches the string '7' in another. Not thread-safe.</summary>
-/// <param name="isExact">Whether strings keep their spelling, as in the files of release 0.5.0 and earlier.</param>
+/// <param name="isExact">Whether strings keep their spelling, as in the files of the formats 0 and 1.</param>
 public sealed class FeatureKeys(IReadOnlyList<DatasetColumn> columns, bool isExact = false)
 {
     // Separates the parts of a composite key; it does not occur in ordinary text.

@@ -277,7 +277,7 @@ internal sealed class KeyState
         writer.Write(MemoryMarshal.AsBytes(numbers));
     }
 
-    // Earlier releases neither write nor read this part.
+    // A stored key may end before this part.
     private void WriteExtension(BinaryWriter writer)
     {
         writer.Write(BaseVersionId);

@@ -68,7 +68,7 @@ internal sealed partial class MixedEffects
     /// <summary>Per term, the weight of the events behind its mean and variance; null if that is <see cref="Events"/>.</summary>
     public double[]? ScaleWeights { get; set; }
 
-    /// <summary>The lowest negative target other than a sentinel, or 0. Earlier releases did not record it.</summary>
+    /// <summary>The lowest negative target other than a sentinel, or 0.</summary>
     public double LowestTarget { get; set; }
 
     public ErrorTail Tail { get; init; } = new();

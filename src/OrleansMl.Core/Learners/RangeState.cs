@@ -57,7 +57,7 @@ internal sealed class RangeState
     /// <summary>The value of <see cref="Events"/> when a key last looked like a running total.</summary>
     public long? CounterAt { get; set; }
 
-    /// <summary>Whether all plausible actual values were integers of at least 0. Earlier releases did not check that.</summary>
+    /// <summary>Whether all plausible actual values were integers of at least 0.</summary>
     public bool HasOnlyCounts { get; set; }
 
     /// <summary>Whether predictions that would be negative are 0.</summary>
@@ -75,13 +75,7 @@ internal sealed class RangeState
     /// <summary>Whether the version's positive class is the negative one of the keys.</summary>
     internal bool IsFlipped { get; set; }
 
-    public static RangeState Parse(string json)
-    {
-        var state = JsonSerializer.Deserialize<RangeState>(json, ContractsJson.Options)!;
-        if (state.Effects is { } effects)
-            state.History ??= RangeFingerprint.ToHistory(state.Fingerprint, effects.Means.Length);
-        return state;
-    }
+    public static RangeState Parse(string json) => RangeStateReader.Read(json);
 
     /// <summary>Discards a key's correction if one of the partition's first events spoiled it.</summary>
     public void Repair(KeyState key)

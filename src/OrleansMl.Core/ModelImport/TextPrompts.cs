@@ -105,7 +105,7 @@ internal sealed class TextPrompts(ModelConfiguration files, TextTokenizer tokeni
             ? version < FirstUnstripped
             : (files.Text("modules.json") ?? files.Text("sentence_bert_config.json")) is not null;
 
-        // Tokenizers that ignore white space need no step, so older silos and devices can still run their models.
+        // Tokenizers that ignore white space need no step.
         const string Word = "a";
         return isStripped
             && " \n\t\u00A0".Any(space =>

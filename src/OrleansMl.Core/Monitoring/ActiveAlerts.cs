@@ -6,6 +6,6 @@ namespace OrleansMl.Core.Monitoring;
 /// <param name="Newest">The most severe alerts, and among equals the newest first.</param>
 public sealed record ActiveAlerts(string Model, int Count, IReadOnlyList<AlertSnapshot> Newest)
 {
-    /// <summary>All of them in words; null in a row that an earlier release wrote.</summary>
+    /// <summary>All of them in words; null if the row has none.</summary>
     public string? Summary { get; init; }
 }

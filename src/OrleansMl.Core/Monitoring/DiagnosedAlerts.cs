@@ -24,7 +24,7 @@ public static class DiagnosedAlerts
             _ => AlertSeverities.Warning,
         };
 
-    /// <summary>Starts an alert. Its measure is a placeholder for earlier clients.</summary>
+    /// <summary>Starts an alert. Its measure is a placeholder, because the HTTP API requires one.</summary>
     /// <param name="subject">Distinguishes the alerts of one kind that begin together.</param>
     public static AlertSnapshot Create(
         ModelVersionId version,

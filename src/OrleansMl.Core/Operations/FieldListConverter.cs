@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving.Learners;
 
 namespace OrleansMl.Core.Operations;
 
-/// <summary>Reads a list of fields as the string <c>[a, b]</c>, because released clients expect a string in <see cref="LearnerSource.PerKey"/>.</summary>
+/// <summary>Reads a list of fields as the string <c>[a, b]</c>, because <see cref="LearnerSource.PerKey"/> is a string in the API.</summary>
 internal sealed class FieldListConverter : JsonConverter<string>
 {
     public static void Apply(JsonTypeInfo type)

@@ -52,8 +52,7 @@ public static class ProjectBoundaryExtensions
         projects.Qualify(projects.OwnerOf(resource), id);
 
     /// <summary>
-    /// Returns the parts to add to a cache key so that projects never share results. The default project has none, which keeps
-    /// the keys of earlier releases valid.
+    /// Returns the parts to add to a cache key so that projects never share results. The default project has none.
     /// </summary>
     public static IReadOnlyList<string> CacheScopeOf(this IProjects projects, string name) =>
         projects.OwnerOf(name) is not ProjectSnapshot.DefaultName and var project

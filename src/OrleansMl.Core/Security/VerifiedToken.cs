@@ -12,7 +12,7 @@ public sealed class VerifiedToken(ClusterTokenClaims claims, int generation)
             OtherIdentities = claims.OtherIdentities,
         };
 
-    /// <summary>The SHA-256 of the API key that the token was issued to. Null if that key is not in the ring or an earlier release issued the token.</summary>
+    /// <summary>The SHA-256 of the API key that the token was issued to. Null if that key is not in the ring.</summary>
     internal byte[]? ApiKeyDigest { get; } =
         claims.ApiKeyDigest is { } digest ? Convert.FromHexString(digest) : null;
 

@@ -25,8 +25,8 @@ public static partial class JoinedRows
         if (rows.Origin!.Time is { } time)
             return time;
 
-        // A silo of release 0.2.0 stores the column only in the description, even for a newer silo's join.
-        var match = ReleasedDescription().Match(rows.Source);
+        // Manifests are immutable, and some name the column only in their description.
+        var match = JoinDescription().Match(rows.Source);
         return match.Success ? match.Groups["time"].Value : null;
     }
 
@@ -92,5 +92,5 @@ public static partial class JoinedRows
         @"^\S+ (?:with what was known at|joined point-in-time on) '(?<time>.+)'$",
         RegexOptions.Singleline
     )]
-    private static partial Regex ReleasedDescription();
+    private static partial Regex JoinDescription();
 }

@@ -4,8 +4,8 @@ namespace OrleansMl.Core.Work;
 
 /// <summary>Marks and recognizes attempts that ended because their slot's accelerator failed.</summary>
 /// <remarks>
-/// Such an attempt is stored as <see cref="AttemptOutcome.HandedOver"/> with a prefix in its error. Silos and clients of release 0.2.0
-/// cannot read a new outcome, and would drop a new field when they rewrite the task's state.
+/// Such an attempt is stored as <see cref="AttemptOutcome.HandedOver"/> with a prefix in its error. The HTTP API shows outcomes, and
+/// clients fail on one that they do not know.
 /// </remarks>
 public static class AcceleratorAttempts
 {

@@ -26,7 +26,7 @@ public sealed record WorkOutcome(
             }
             catch (JsonException)
             {
-                // A result of an earlier release must not keep its task from loading.
+                // An unreadable result must not keep its task from loading.
                 return null;
             }
         };

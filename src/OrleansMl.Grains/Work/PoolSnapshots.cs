@@ -3,7 +3,7 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Grains.Work;
 
-/// <summary>Describes the pool in the released format, which distinguishes training runs from other tasks.</summary>
+/// <summary>Describes the pool in the API's format, which distinguishes training runs from other tasks.</summary>
 internal static class PoolSnapshots
 {
     public static TrainingPoolSnapshot Create(
@@ -13,7 +13,7 @@ internal static class PoolSnapshots
     ) =>
         new()
         {
-            Slots = [.. leasing.Slots(now).Select(ToReleasedSlot)],
+            Slots = [.. leasing.Slots(now).Select(ToApiSlot)],
             Queue =
             [
                 .. leasing.Queue.Select(waiting => ToRunId(waiting.Work)).OfType<TrainingRunId>(),
@@ -22,8 +22,8 @@ internal static class PoolSnapshots
             WorkSlots = leasing.WorkSlots(now),
         };
 
-    /// <summary>Moves the holder's key into the field that the released snapshot has for its type.</summary>
-    private static SlotSnapshot ToReleasedSlot(SlotSnapshot slot)
+    /// <summary>Moves the holder's key into the field that the snapshot has for its type.</summary>
+    private static SlotSnapshot ToApiSlot(SlotSnapshot slot)
     {
         if (!WorkKey.TryParse(slot.Work, null, out var holder))
             return slot;

@@ -30,7 +30,7 @@ internal sealed class DataDirectory : IDisposable
                 FileShare.None
             );
 
-            // Earlier releases left the directory accessible to other users. One that no silo has used may be shared.
+            // A directory that a silo has used holds its data and secrets. One that no silo has used may be shared.
             if (File.Exists(System.IO.Path.Combine(path, Incarnation)))
                 RestrictToOwner(path);
             return new DataDirectory(path, @lock);

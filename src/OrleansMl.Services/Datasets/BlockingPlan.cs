@@ -59,7 +59,7 @@ internal sealed class BlockingPlan(
         foreach (var verdict in verdicts)
         {
             var before = earlier.FirstOrDefault(other => other.Version == verdict.Version);
-            // An unblock by hand is always followed through: it also restores rows that release 0.2.0 left out.
+            // An unblock by hand is always followed through: it restores any rows that later versions lack.
             if (verdict is { IsBlocked: false, By: "" } && before is not { IsBlocked: true })
                 continue;
 

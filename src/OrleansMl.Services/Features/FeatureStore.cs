@@ -285,7 +285,7 @@ public sealed partial class FeatureStore(
             var mapped = opened.Segments.Files;
             if (!mapped[0].Layout.Kinds.SequenceEqual(view.Plan!.Layout.Kinds))
             {
-                // An earlier release wrote the file with other types, and it is about to be published again.
+                // A file in an outdated format may have other types, and is about to be published again.
                 opened.Dispose();
                 return new ServedView(published, null);
             }

@@ -211,7 +211,7 @@ public sealed class PublishWork(
         }
     }
 
-    // The file of an earlier release stays if it has the right events. A topic's file also needs the identities that new events correct.
+    // A file in an outdated format stays if it has the right events. A topic's file also needs the identities that new events correct.
     private async Task<bool> HasSameEventsAsync(
         PublishedView view,
         IReadOnlyList<ArtifactId> built,

@@ -58,7 +58,7 @@ internal sealed record PublishedView
     [Id(11)]
     public string? Of { get; init; }
 
-    /// <summary>The <see cref="CurrentFormat"/> with which the file was written; 0 for release 0.2.0.</summary>
+    /// <summary>The <see cref="CurrentFormat"/> with which the file was written.</summary>
     [Id(12)]
     public int Format { get; init; }
 
@@ -77,7 +77,7 @@ internal sealed record PublishedView
     public IReadOnlyList<ArtifactId> GetFiles() =>
         File is { } first ? [first, .. LaterFiles ?? []] : [];
 
-    /// <summary>Checks whether the view has a file that this release would write the same way.</summary>
+    /// <summary>Checks whether the view has a file in the current format.</summary>
     public bool HasCurrentFile() => File is not null && Format >= CurrentFormat;
 
     /// <summary>Checks whether the file has its keys as the table spells them. It is served until the view is published again.</summary>

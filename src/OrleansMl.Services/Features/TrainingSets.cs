@@ -62,7 +62,7 @@ public sealed class TrainingSets(
 
         id = projects.QualifyLike(document.Output, id);
         var first = await JoinAsync(id, text, by, isRetry: false, cancellationToken);
-        // A join by release 0.2.0 does not record which version brought each row.
+        // A stored join is reused only if it records which version brought each row.
         if (
             await FindResultAsync(first, cancellationToken) is
             { Shards: [{ SourceVersion: not null }, ..] } rows

@@ -68,7 +68,7 @@ internal sealed partial class LearnerService(
         foreach (var topic in new[] { learner.Topic, spec.Anomalies?.Output }.OfType<string>())
             await services.Log.EnsureTopicAsync(topic, TopicSpec.Default, cancellationToken);
 
-        // Clients of earlier releases fail on a kind that they do not know.
+        // The HTTP API lists a learner's group as a subscription, and clients fail on a kind that they do not know.
         var definition = new GroupDocument(
             GroupKind.Subscription,
             new() { Start = spec.Online.From, MaxTries = 1 }

@@ -117,7 +117,7 @@ internal sealed class RangeOpener(
         var held = await services.TryBindAsync(_spec, history.Current, cancellationToken);
         if (held is not null && state.Definition is null)
         {
-            // An earlier release stored neither the exact names of the terms nor the classes.
+            // A history that was derived from the fingerprint has neither the exact names of the terms nor the classes.
             history.BaseVersions.Clear();
             history.Layouts.Clear();
             history.BaseVersions.Add(
@@ -217,7 +217,7 @@ internal sealed class RangeOpener(
             var link = LearnerSettings.LinkOf(_spec);
             var isLog = link is null ? isLogByDefault : link is Link.Log;
 
-            // Keys of an earlier release or version may have had another default.
+            // The keys of another model version may have had another default.
             state.OverridesLink =
                 link is not null
                 && (isLog != isLogByDefault || await HasKeysForDefaultLinkAsync(cancellationToken));

@@ -4,7 +4,7 @@ namespace OrleansMl.Services.Operations;
 
 /// <summary>
 /// In an application's silo, our grain types have a prefix, because names such as <c>model</c> and <c>topic</c> may belong to its
-/// own grains. The standalone server keeps the released names. Stored data never has the prefix.
+/// own grains. The standalone server uses none. Stored data never has the prefix.
 /// </summary>
 internal static class GrainTypeNames
 {

@@ -23,7 +23,7 @@ public static class Initiators
     }
 
     /// <summary>Sets the initiators until the calling asynchronous method returns.</summary>
-    /// <param name="identities">The stored identities; null in state that an earlier release wrote.</param>
+    /// <param name="identities">The stored identities, if any.</param>
     /// <param name="submitter">The submitter's name, which stands in if no identities were stored.</param>
     public static void Set(IReadOnlyList<string>? identities, string submitter = "") =>
         RequestContext.Set(

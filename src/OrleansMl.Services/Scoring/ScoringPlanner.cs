@@ -112,7 +112,7 @@ public sealed class ScoringPlanner(
             Increment = increment,
             ChunkRows =
                 request.ChunkRows
-                // A resubmission keeps the chunks that an earlier release chose.
+                // A resubmission keeps its job's chunks, because another size would be a conflict.
                 ?? (isLight ? known?.Spec.ChunkRows : null)
                 ?? (int)
                     Math.Clamp(

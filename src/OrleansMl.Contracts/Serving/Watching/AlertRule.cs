@@ -29,7 +29,7 @@ public sealed record AlertRule
 
     /// <summary>
     /// What to measure; a request that sets <see cref="Metric"/> can omit it. Such a rule shows <c>accuracy</c> here, or <c>outlierShare</c> for
-    /// <c>anomaly_rate</c>, so that earlier clients can read it.
+    /// <c>anomaly_rate</c>, because responses always have a measure.
     /// </summary>
     [Id(1)]
     public required WatchMeasure Measure

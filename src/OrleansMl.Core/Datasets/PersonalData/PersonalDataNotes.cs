@@ -49,8 +49,8 @@ public static class PersonalDataNotes
         var found =
             $"'{column}' has {Plurals.Count(values, "value")} with a number format or with decomposed accents";
         return areHashedAsWritten
-            ? $"warning: {found}. This dataset hashes values as they are written, like release 0.4.0, so 1.0 and 1 get different pseudonyms. To give them one, import all rows under a new name once any upgrade is finished"
-            : $"{found}. They were normalized, so 1.0 and 1 get one pseudonym. A dataset that release 0.4.0 or earlier pseudonymized from such values joins with this one only after you import it under a new name";
+            ? $"warning: {found}. This dataset hashes values as they are written, so 1.0 and 1 get different pseudonyms. To give them one, import all rows under a new name"
+            : $"{found}. They were normalized, so 1.0 and 1 get one pseudonym. A dataset that hashes such values as they are written joins with this one only after you import it under a new name";
     }
 
     private static string List(IEnumerable<PersonalColumn> columns)

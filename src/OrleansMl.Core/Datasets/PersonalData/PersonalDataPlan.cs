@@ -23,7 +23,7 @@ public sealed record PersonalDataPlan
     /// <summary>The project that <see cref="Key"/> belongs to.</summary>
     public string? KeyProject { get; init; }
 
-    /// <summary>Whether values are hashed as they are written, so that their pseudonyms match those of release 0.4.0.</summary>
+    /// <summary>Whether values are hashed as they are written, so that their pseudonyms match the dataset's stored ones.</summary>
     public bool HashesAsWritten { get; init; }
 
     /// <summary>Whether the import may pseudonymize a column.</summary>

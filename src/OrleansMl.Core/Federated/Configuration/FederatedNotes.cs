@@ -31,7 +31,7 @@ public static class FederatedNotes
         var failed = (job.LastRound?.Round ?? 0) - succeeded - job.UnchargedRounds;
         var charged = (job.Privacy?.Charges.Sum(charge => charge.Rounds) ?? 0) - succeeded;
 
-        // Releases up to 0.3.0 did not charge failed rounds.
+        // A stored job's charges may lack failed rounds, and cannot be corrected afterwards.
         if (
             failed > charged
             && failed > 0

@@ -133,7 +133,7 @@ internal sealed class OutlierLog
             _faultCredit--;
     }
 
-    /// <summary>Credits the events that an earlier release has learned.</summary>
+    /// <summary>Credits the events that a key has learned without this log.</summary>
     public void Start(long events) =>
         _faultCredit = Math.Min(events * FaultFraction, MaxFaultCredit);
 

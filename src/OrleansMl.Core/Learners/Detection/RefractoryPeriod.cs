@@ -21,7 +21,7 @@ internal struct RefractoryPeriod
     private const int RecoveryEvents = 3;
     private const double RecoveryThreshold = 5;
 
-    /// <summary>Earlier releases did not store whether an anomaly has ended, and an upgrade must not repeat its alarm.</summary>
+    /// <summary>The stored state does not say whether an anomaly has ended, so its alarm must not be repeated.</summary>
     private const int UnknownDirection = 2;
 
     private double _peakSurprise;

@@ -97,7 +97,7 @@ internal sealed class Scorer
     /// <summary>Whether no value was negative, apart from outliers.</summary>
     public bool IsNonNegative { get; set; }
 
-    /// <summary>The same according to the tails, for a key of an earlier release.</summary>
+    /// <summary>The same according to the tails, for a key that was stored without it.</summary>
     public bool HasNoNegativeTail => _tails[2 * Value + 1].Largest <= 0;
 
     /// <summary>Whether a block has ended, which rating requires.</summary>

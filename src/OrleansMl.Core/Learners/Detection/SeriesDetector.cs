@@ -34,7 +34,7 @@ public sealed class SeriesDetector
     private readonly ValueRuns _runs = new();
     private RunningTotal? _counter;
 
-    /// <summary>Whether an earlier release stored the key, and it has learned nothing since.</summary>
+    /// <summary>Whether the stored state ended before its extension. The next event derives it, so that reading a key changes no range.</summary>
     private bool _lacksExtension;
     private (long Time, double Value)[] _stored = [];
     private SmootherEnsemble? _forecaster;
@@ -160,7 +160,7 @@ public sealed class SeriesDetector
         return detector;
     }
 
-    // Earlier releases neither write nor read this part.
+    // A stored detector may end before this part.
     private void WriteExtension(BinaryWriter writer)
     {
         writer.Write(_counter is not null);

@@ -97,7 +97,7 @@ internal sealed class VersionHistory
         foreach (var baseVersion in older)
             baseVersion.Effects = null;
 
-        // The first base version has the keys of earlier releases, which have no samples and so depend on its shift.
+        // Keys that were stored without a base version belong to the first. They have no samples, and so depend on its shift.
         if (BaseVersions.Count > MaxBaseVersions)
             Merge(
                 older

@@ -50,7 +50,7 @@ public static class QualityPolicies
     }
 
     /// <summary>
-    /// Completes a new policy. One that omits continuous training keeps it, because earlier clients do not know that section. Continuous
+    /// Completes a new policy. One that omits continuous training keeps it, so that changing another section does not stop it. Continuous
     /// training needs every prediction to be stored.
     /// </summary>
     public static ServingPolicy KeepRetraining(ServingPolicy current, ServingPolicy next)

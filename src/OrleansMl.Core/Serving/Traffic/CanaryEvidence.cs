@@ -22,6 +22,6 @@ public sealed record CanaryEvidence(
     /// <summary>The new version's quality on ground truth, or null if it has none.</summary>
     public ArmQuality? CandidateQuality { get; init; }
 
-    /// <summary>The outcomes by step. Where they are missing, as for a canary that an earlier release began, all outcomes count as one step.</summary>
+    /// <summary>The outcomes by step. Where they are missing, all outcomes count as one step.</summary>
     public IReadOnlyList<StepEvidence> Steps { get; init; } = [];
 }

@@ -34,7 +34,7 @@ internal sealed class FolderClasses
     /// <summary>Spells the classes as the dataset does, and removes a split's only class if its folder is a placeholder.</summary>
     public List<FolderImage> Resolve(IEnumerable<FolderImage> found)
     {
-        // Earlier releases stored decomposed accents.
+        // A stored class may have decomposed accents.
         var spellings = _stored
             .GroupBy(name => PlainText.Of(name))
             .Where(same => !_stored.Contains(same.Key))

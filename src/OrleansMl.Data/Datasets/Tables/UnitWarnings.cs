@@ -36,7 +36,7 @@ internal static class UnitWarnings
         var unit = evidence.Sign ?? evidence.Unit ?? "";
         var hasNumbers =
             evidence.NumbersWithPoint + evidence.NumbersWithComma + evidence.Measured > 0;
-        // Cells with several different units are rejected when they are read. Datasets of 0.2.0 record no units.
+        // Cells with several different units are rejected when they are read.
         if (
             reference?.Unit is null
             || !hasNumbers

@@ -1,7 +1,5 @@
-using System.Globalization;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Contracts.Lineage;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Services.Lineage;
 
@@ -10,8 +8,7 @@ namespace OrleansMl.Gateway.Datasets.Inbox;
 /// <summary>Finds the files, and the ends of grown files, that a dataset does not have yet. The lineage identifies files by their content. Thread-safe.</summary>
 internal sealed class NewFiles(Derivations derivations, IArtifactStore store, TimeProvider time)
 {
-    private const string FileNodePrefix = "file/";
-
+    private readonly ImportRecordReader _imports = new(derivations, store);
     private readonly FileHashes _hashes = new(time);
 
     /// <summary>Returns the files to import, each content once, and notes on lines that are left for later.</summary>
@@ -34,7 +31,7 @@ internal sealed class NewFiles(Derivations derivations, IArtifactStore store, Ti
 
         var earlier = dataset is null
             ? []
-            : await ListEarlierAsync(dataset.Name, cancellationToken);
+            : await _imports.ListAsync(dataset.Name, cancellationToken);
         HashSet<int> blocked =
         [
             .. dataset
@@ -137,60 +134,5 @@ internal sealed class NewFiles(Derivations derivations, IArtifactStore store, Ti
                 cancellationToken
             );
         return prefixes;
-    }
-
-    private async Task<List<EarlierFile>> ListEarlierAsync(
-        string dataset,
-        CancellationToken cancellationToken
-    )
-    {
-        var prefix = $"data/{dataset}@";
-        List<EarlierFile> files = [];
-        await foreach (
-            var import in derivations.ListDerivationsAsync(prefix, "import", cancellationToken)
-        )
-        {
-            var version = int.Parse(import.Made[prefix.Length..], CultureInfo.InvariantCulture);
-            files.AddRange(
-                import.Sources?.Select(file => new EarlierFile(
-                    version,
-                    file.Name,
-                    file.Content,
-                    file.Bytes
-                )) ?? await ListUnrecordedAsync(import, version, cancellationToken)
-            );
-        }
-        return files;
-    }
-
-    /// <summary>Release 0.2.0 recorded no sizes, and names only as text. The store knows a size until it collects the upload.</summary>
-    private async Task<List<EarlierFile>> ListUnrecordedAsync(
-        Derivation import,
-        int version,
-        CancellationToken cancellationToken
-    )
-    {
-        var names = import.Text.Split(", ");
-        List<EarlierFile> files = [];
-        foreach (
-            var input in import.Inputs.Where(input =>
-                input.StartsWith(FileNodePrefix, StringComparison.Ordinal)
-            )
-        )
-        {
-            var content = ArtifactId.FromDigest(
-                Convert.FromHexString(input[FileNodePrefix.Length..])
-            );
-            var stored = await store.FindAsync(content, cancellationToken);
-            files.Add(
-                new EarlierFile(
-                    version,
-                    names.ElementAtOrDefault(files.Count) ?? "",
-                    content,
-                    stored?.Bytes
-                )
-            );
-        }
-        return files;
     }
 }

@@ -50,7 +50,7 @@ internal sealed record PreparedModel
     [Id(8)]
     public BatchNormStatistics? Statistics { get; init; }
 
-    /// <summary>The notes for the job's operator, or null if release 0.3.0 prepared the job.</summary>
+    /// <summary>The notes for the job's operator, if any.</summary>
     [Id(9)]
     public IReadOnlyList<string>? Notes { get; init; }
 

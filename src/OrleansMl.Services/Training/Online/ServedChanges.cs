@@ -35,7 +35,7 @@ internal sealed class ServedChanges(
         var isServed = champion == 0;
         if (run.Version is not null)
         {
-            // An earlier release began this run, and an alias kept its versions from being served.
+            // The run has versions but no record of what it saw, so only the present aliases can decide.
             isServed = _current.Champion == 0;
         }
         else if (await FindLatestStartAsync(cancellationToken) is { } start)

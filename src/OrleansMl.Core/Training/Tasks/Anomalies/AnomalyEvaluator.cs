@@ -39,7 +39,7 @@ public sealed class AnomalyEvaluator : TaskEvaluator
 
     public override bool Accepts(GroundTruth truth) => truth.AsGrade() is 0 or 1;
 
-    // A request can select either output alone, and earlier releases logged no flag.
+    // A request can select either output alone.
     public override ScoredRow? Score(PredictedValue prediction, GroundTruth truth)
     {
         var score = prediction.Number ?? double.NaN;

@@ -92,7 +92,7 @@ public sealed class RegressionEvaluator(double? quantile = null, double? varianc
             sums[TargetCode].NumeratorDeviations > 0 ? sums[TargetMean].NumeratorDeviations : 0;
         var spread = betweenRows + sums[RowVariance].Numerator;
 
-        // The sums of earlier releases have errors without their true values.
+        // R² needs the true value of every error, which stored sums may lack.
         var squares = sums[SquaredError];
         return spread > 0 && squares.Count == sums[TargetMean].Count
             ? new(1 - (squares.Numerator / spread), null, squares.Count)
