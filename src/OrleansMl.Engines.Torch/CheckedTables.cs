@@ -54,7 +54,7 @@ internal sealed class CheckedTables(
 
     public TableLoader Loader => loader;
 
-    public HoldoutCopies Copies { get; } = new(plan, context.Budget, context.Job.DefaultsRevision);
+    public HoldoutCopies Copies { get; } = new(plan, context.Budget);
 
     /// <summary>The size of the imported graphs' files.</summary>
     public long GraphBytes => _preflights.Sum(preflight => preflight.FileBytes);

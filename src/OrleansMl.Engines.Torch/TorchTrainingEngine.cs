@@ -100,7 +100,6 @@ public sealed class TorchTrainingEngine
                 activity => new(observer, _time, activity, job.Dataset.Rows)
             ),
             job.Dataset,
-            dataDecides: job.DataDecides,
             start: StartWeights.Read(job.Start)
         );
 

@@ -123,3 +123,24 @@ def test_a_release_s_data_and_bundles_open_whole(archive, tmp_path):
         silo.stop()
 
     assert not wrong, "\n".join(wrong)
+
+
+def test_a_search_with_other_defaults_starts_again_and_says_so(tmp_path):
+    with tarfile.open(ROOT / "tests/released/0.2.0.tar.xz") as files:
+        files.extractall(tmp_path, filter="data")
+    path = "/api/v1/work/search-stopped"
+
+    silo = Silo.start(tmp_path / "data")
+    try:
+        replay = Replay(silo, tmp_path)
+        status, task = replay.send("POST", f"{path}/resume")
+        assert status < 300, task
+        while (task := replay.send("GET", path)[1])["phase"] in ("queued", "running"):
+            time.sleep(0.2)
+    finally:
+        silo.stop()
+
+    assert task["phase"] == "succeeded", task.get("error")
+    search = json.loads(task["result"])
+    assert "started again" in search["notes"][0]
+    assert not [trial["error"] for trial in search["trials"] if trial.get("error")]

@@ -36,28 +36,7 @@ public sealed record ModelLineage
     [Id(5)]
     public string? Source { get; init; }
 
-    /// <summary>
-    /// Whether settings omitted from <see cref="Config"/> were inferred from the data. If this property is false, omitted settings had the
-    /// fixed defaults of release 0.1.0.
-    /// </summary>
-    [Id(6)]
-    public bool DataDecides { get; init; }
-
-    /// <summary>
-    /// Whether the run uses the defaults of release 0.4.0: optimizer settings for small tables, the detection of free text, and TF-IDF.
-    /// False for a run that an earlier release submitted.
-    /// </summary>
-    [Id(95)]
-    public bool UsesRevisedDefaults { get; init; }
-
-    /// <summary>
-    /// Whether the run uses the text defaults that came after release 0.4.0: the detection of long texts, and a vocabulary for linear models.
-    /// False for a run that an earlier release submitted or might resume.
-    /// </summary>
-    [Id(96)]
-    public bool UsesTextVocabulary { get; init; }
-
-    /// <summary>The revision of the defaults for settings that the configuration omits. It is fixed at submission, so that an upgrade does not change them.</summary>
+    /// <summary>The revision of the defaults that the version was trained with, for settings that <see cref="Config"/> omits.</summary>
     [Id(190)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int DefaultsRevision { get; init; }
@@ -68,8 +47,7 @@ public sealed record ModelLineage
     public bool KeepsNumericIds { get; init; }
 
     /// <summary>
-    /// The dataset columns and features that the model needs as inputs. Null if the model was imported, or was trained by release 0.2.0 or
-    /// earlier.
+    /// The dataset columns and features that the model needs as inputs. Null if they were not recorded, as for an imported model.
     /// </summary>
     [Id(10)]
     public DataRequirement? Data { get; init; }
@@ -96,8 +74,33 @@ public sealed record ModelLineage
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BundleOrigin? Bundle { get; init; }
 
-    /// <summary>The rows that the version was trained on; null if it was not trained on a dataset in this cluster, or by release 0.7.0 or earlier.</summary>
+    /// <summary>The rows that the version was trained on; null if it was not trained on a dataset in this cluster, or if they were not recorded.</summary>
     [Id(220)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SeenRows? Seen { get; init; }
+
+    // For the rolling upgrade only: without these flags, a silo of the previous release would plan with its oldest defaults.
+    [Id(6)]
+    [JsonInclude]
+    internal bool DataDecides
+    {
+        get => field || DefaultsRevision > 0;
+        init;
+    }
+
+    [Id(95)]
+    [JsonInclude]
+    internal bool UsesRevisedDefaults
+    {
+        get => field || DefaultsRevision > 0;
+        init;
+    }
+
+    [Id(96)]
+    [JsonInclude]
+    internal bool UsesTextVocabulary
+    {
+        get => field || DefaultsRevision > 0;
+        init;
+    }
 }

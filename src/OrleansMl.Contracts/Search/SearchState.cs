@@ -60,19 +60,7 @@ public sealed record SearchState
     > Past { get; init; } =
         new Dictionary<string, IReadOnlyList<IReadOnlyDictionary<string, string>>>();
 
-    /// <summary>
-    /// Whether the search starts with one quick trial of each model family. Release 0.2.0 does not support this trial order, so the
-    /// property is false if a 0.2.0 silo might run the search.
-    /// </summary>
-    public bool IsAnytime { get; init; }
-
-    /// <summary>
-    /// Whether the search's linear models get a vocabulary for text, and whether it compares a text encoder with n-grams. False for a
-    /// search that release 0.4.0 or earlier began or might resume.
-    /// </summary>
-    public bool UsesTextVocabulary { get; init; }
-
-    /// <summary>The revision of the defaults for settings that the configuration omits. It is fixed at submission, so that an upgrade does not change them.</summary>
+    /// <summary>The revision of the defaults that the trials use. An unfinished search starts again if an upgrade has changed the defaults.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int DefaultsRevision { get; init; }
 
@@ -160,4 +148,19 @@ public sealed record SearchState
     /// <summary>Whether an automatic search leaves out tree models, because trees on all rows would exceed a worker's memory.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsTooLargeForTrees { get; init; }
+
+    // For the rolling upgrade only: without these flags, a silo of the previous release would plan with its oldest defaults.
+    [JsonInclude]
+    internal bool IsAnytime
+    {
+        get => field || DefaultsRevision > 0;
+        init;
+    }
+
+    [JsonInclude]
+    internal bool UsesTextVocabulary
+    {
+        get => field || DefaultsRevision > 0;
+        init;
+    }
 }

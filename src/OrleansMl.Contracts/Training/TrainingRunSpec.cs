@@ -4,8 +4,8 @@ namespace OrleansMl.Contracts.Training;
 
 /// <summary>
 /// A training request. The YAML in <see cref="Config"/> is the authoritative source of the run's settings. The other
-/// properties hold copies of the settings that the cluster needs to schedule the run. Only an online run's spec changes, when the run
-/// continues from a retrained version.
+/// properties hold copies of the settings that the cluster needs to schedule the run. A spec changes only when an online run
+/// continues from a retrained version, or when a run starts again with new defaults.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrainingRunSpec")]
@@ -67,28 +67,7 @@ public sealed record TrainingRunSpec
     public IReadOnlyDictionary<string, string> RequiredLabels { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>
-    /// Whether omitted settings are inferred from the data. If <c>DataDecides</c> is false, the run uses the fixed defaults of release
-    /// 0.1.0. The property is false if a 0.1.0 silo submitted the run or might resume it.
-    /// </summary>
-    [Id(10)]
-    public bool DataDecides { get; init; }
-
-    /// <summary>
-    /// Whether the run uses the defaults of release 0.4.0: optimizer settings for small tables, the detection of free text, and TF-IDF.
-    /// False for a run that an earlier release submitted.
-    /// </summary>
-    [Id(95)]
-    public bool UsesRevisedDefaults { get; init; }
-
-    /// <summary>
-    /// Whether the run uses the text defaults that came after release 0.4.0: the detection of long texts, and a vocabulary for linear models.
-    /// False for a run that an earlier release submitted or might resume.
-    /// </summary>
-    [Id(96)]
-    public bool UsesTextVocabulary { get; init; }
-
-    /// <summary>The revision of the defaults for settings that the configuration omits. It is fixed at submission, so that an upgrade does not change them.</summary>
+    /// <summary>The revision of the defaults for settings that the configuration omits. The cluster sets it. An unfinished run starts again if an upgrade has changed the defaults.</summary>
     [Id(190)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int DefaultsRevision { get; init; }
@@ -122,8 +101,7 @@ public sealed record TrainingRunSpec
 
     /// <summary>
     /// The source of each model input: a dataset column or a feature view. If the run uses feature views, <c>Data</c> names the original
-    /// dataset. <see cref="Dataset"/> then names the result of joining the features to it. <c>Data</c> is null for runs submitted with
-    /// release 0.2.0 or earlier.
+    /// dataset. <see cref="Dataset"/> then names the result of joining the features to it. <c>Data</c> is null if it was not recorded.
     /// </summary>
     [Id(20)]
     public Models.DataRequirement? Data { get; init; }
@@ -161,8 +139,33 @@ public sealed record TrainingRunSpec
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? EventsBefore { get; init; }
 
-    /// <summary>The rows that the run's version will have seen; null if release 0.7.0 or earlier submitted the run.</summary>
+    /// <summary>The rows that the run's version will have seen; null if they were not recorded.</summary>
     [Id(220)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Models.SeenRows? Seen { get; init; }
+
+    // For the rolling upgrade only: without these flags, a silo of the previous release would plan with its oldest defaults.
+    [Id(10)]
+    [JsonInclude]
+    internal bool DataDecides
+    {
+        get => field || DefaultsRevision > 0;
+        init;
+    }
+
+    [Id(95)]
+    [JsonInclude]
+    internal bool UsesRevisedDefaults
+    {
+        get => field || DefaultsRevision > 0;
+        init;
+    }
+
+    [Id(96)]
+    [JsonInclude]
+    internal bool UsesTextVocabulary
+    {
+        get => field || DefaultsRevision > 0;
+        init;
+    }
 }

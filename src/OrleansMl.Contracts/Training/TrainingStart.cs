@@ -33,20 +33,12 @@ public sealed record TrainingStart
     [Id(11)]
     public bool IsCrossValidated { get; init; }
 
-    /// <summary>
-    /// Whether the run reuses the earlier model's input types instead of inferring them again from the data. Explicitly configured types
-    /// are not affected. Release 0.2.0 always infers the types. This property is therefore false if a 0.2.0 silo submitted the run or
-    /// might resume it. If it is true, the run also inherits the tree settings that its configuration omits.
-    /// </summary>
-    [Id(12)]
-    public bool KeepsInputTypes { get; init; }
-
     /// <summary>The version's signature, if the run trains its ONNX graph. Null if the version is a network or trees that a configuration describes.</summary>
     [Id(13)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Models.ModelSignature? GraphSignature { get; init; }
 
-    /// <summary>The rows that the version has seen; null if they are unknown, or if release 0.7.0 or earlier submitted the run.</summary>
+    /// <summary>The rows that the version has seen; null if they are unknown.</summary>
     [Id(14)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Models.SeenRows? Seen { get; init; }
@@ -55,4 +47,9 @@ public sealed record TrainingStart
     [Id(15)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Artifacts.ArtifactId? Carried { get; init; }
+
+    // For the rolling upgrade only: without this flag, a silo of the previous release would plan with its oldest defaults.
+    [Id(12)]
+    [JsonInclude]
+    internal bool KeepsInputTypes { get; init; } = true;
 }

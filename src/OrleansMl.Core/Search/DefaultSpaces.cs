@@ -13,16 +13,14 @@ internal static class DefaultSpaces
     /// <param name="document">The search, without a training configuration.</param>
     /// <param name="dataset">The rows, with their features.</param>
     /// <param name="model">The model's name.</param>
-    /// <param name="isAnytime">False returns the spaces of release 0.2.0.</param>
     /// <exception cref="InvalidInputException">A target is missing or cannot be predicted.</exception>
     public static IReadOnlyList<NamedSpace> Of(
         SearchDocument document,
         DatasetManifest dataset,
-        string model,
-        bool isAnytime = true
+        string model
     )
     {
-        var keys = new SharedKeys(document, dataset, model, isAnytime);
+        var keys = new SharedKeys(document, dataset, model);
         var all = SpacesWith(omitsTime: false);
         if (!keys.CanOmitTime)
             return all;
@@ -37,23 +35,13 @@ internal static class DefaultSpaces
                     OmitsTime = true,
                 }
             );
-        if (!isAnytime)
-            return [.. timeless[..^1], .. Enumerable.Reverse(all[..^1]), timeless[^1]];
-
         var withTime = all.FindAll(space =>
             space.Family is ModelFamilies.Trees or ModelFamilies.Linear
         );
         return [.. timeless, .. withTime];
 
         List<NamedSpace> SpacesWith(bool omitsTime) =>
-            WithoutExcluded(
-                isAnytime
-                    ? CheapestFirst(keys, document, omitsTime)
-                    : new ModelFamilies(keys.Write(omitsTime), keys.Cost).OfRelease020(
-                        document.Budget
-                    ),
-                document
-            );
+            WithoutExcluded(CheapestFirst(keys, document, omitsTime), document);
     }
 
     private static List<NamedSpace> CheapestFirst(

@@ -129,18 +129,6 @@ internal sealed class ModelFamilies(string head, TableCost cost)
         ];
     }
 
-    /// <summary>Returns the spaces that release 0.2.0 tries. Its stored trials and checkpoints only fit these.</summary>
-    public List<NamedSpace> OfRelease020(TimeSpan budget)
-    {
-        var iterations = IterationsIn(budget.TotalSeconds);
-        List<NamedSpace> spaces =
-        [
-            new(Trees, TreeSpace(iterations, MinRate(iterations)), TreePortfolio(iterations)),
-            new NetworkFamily(head, cost).OfRelease020(),
-        ];
-        return cost.IsSolvable ? [LinearModels(), .. spaces] : spaces;
-    }
-
     private NamedSpace LinearModels()
     {
         var space = SearchSpace.Read(

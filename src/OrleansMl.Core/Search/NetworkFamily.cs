@@ -27,7 +27,7 @@ internal sealed class NetworkFamily(string head, TableCost cost)
     /// <summary>Returns the small and the wide networks, each with the estimated seconds of one fold of its first trial.</summary>
     public IEnumerable<(NamedSpace Space, double Seconds)> Create(double secondsPerFold)
     {
-        var batch = BatchSize(small: 64);
+        var batch = BatchSize();
         var stepSeconds = cost.StepSeconds(batch, 128, 64);
         var steps = Math.Clamp(
             TrialFraction * secondsPerFold / stepSeconds,
@@ -55,7 +55,7 @@ internal sealed class NetworkFamily(string head, TableCost cost)
                 PerRow(1)
             )
             : ("adamw", "from: 0.003, to: 0.2", "from: 0.001, to: 3", "0.03", "0.1");
-        var batch = BatchSize(small: 64);
+        var batch = BatchSize();
         var space = SearchSpace.Read(
             head
                 + $$"""
@@ -81,17 +81,6 @@ internal sealed class NetworkFamily(string head, TableCost cost)
         );
     }
 
-    /// <summary>Returns the space that release 0.2.0 tries.</summary>
-    public NamedSpace OfRelease020()
-    {
-        var batch = BatchSize(small: 32);
-        return new(
-            ModelFamilies.Network,
-            SmallSpace(batch, Epochs(MaxSteps, batch, min: 4), maxRate: 0.01),
-            [Layers("[128]", 0.1, 0.003, 0.3), Layers("[128, 64]", 0.2, 0.002, 1)]
-        );
-    }
-
     private NamedSpace Small(int batch, long steps)
     {
         // Fewer steps need a higher learning rate.
@@ -100,7 +89,7 @@ internal sealed class NetworkFamily(string head, TableCost cost)
         quick["trainer.epochs"] = Text(Epochs(QuickSteps, batch, min: 1));
         return new(
             ModelFamilies.Network,
-            SmallSpace(batch, Epochs(steps, batch, min: 2), maxRate: 0.02),
+            SmallSpace(batch, Epochs(steps, batch, min: 2)),
             [quick, Layers("[128]", 0.2, rate / 2, 1), Layers("[128, 64]", 0.1, rate, 0.3)]
         );
     }
@@ -135,10 +124,10 @@ internal sealed class NetworkFamily(string head, TableCost cost)
     private string PerRow(double penalty) =>
         (penalty / Math.Max(100, cost.Rows)).ToString("0.##########", CultureInfo.InvariantCulture);
 
-    private int BatchSize(int small) =>
+    private int BatchSize() =>
         cost.Rows switch
         {
-            < TableCost.FewRows => small,
+            < TableCost.FewRows => 64,
             < ManyRows => 128,
             _ => 512,
         };
@@ -146,7 +135,7 @@ internal sealed class NetworkFamily(string head, TableCost cost)
     private long Epochs(long steps, int batch, int min) =>
         Math.Clamp(steps * batch / Math.Max(1, cost.Rows), min, 200);
 
-    private SearchSpace SmallSpace(int batch, long epochs, double maxRate) =>
+    private SearchSpace SmallSpace(int batch, long epochs) =>
         SearchSpace.Read(
             head
                 + $$"""
@@ -160,7 +149,7 @@ internal sealed class NetworkFamily(string head, TableCost cost)
                   schedule: { type: cosine }
                   optimizer:
                     type: adamw
-                    learning_rate: { from: 0.0005, to: {{Text(maxRate)}}, scale: log }
+                    learning_rate: { from: 0.0005, to: 0.02, scale: log }
                     weight_decay: { from: 0.001, to: 3, scale: log }
                 """
         );

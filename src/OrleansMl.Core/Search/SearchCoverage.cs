@@ -36,17 +36,7 @@ internal static class SearchCoverage
         if (search.Training is not null)
             return state;
 
-        if (!state.IsAnytime && IsUnsuitable(ModelFamilies.Linear))
-            state = state with
-            {
-                Notes =
-                [
-                    .. state.Notes,
-                    "Linear models were left out of the search, because they take too long to solve on a table of this size.",
-                ],
-            };
-
-        if (state.IsAnytime && IsUnsuitable(ModelFamilies.Kernel))
+        if (IsUnsuitable(ModelFamilies.Kernel))
             state = state with
             {
                 Notes =

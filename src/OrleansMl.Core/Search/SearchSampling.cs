@@ -45,7 +45,6 @@ internal static class SearchSampling
     private const int TextExpansion = 16;
 
     /// <summary>Adds the size of the sample to a search that is beginning.</summary>
-    /// <exception cref="InvalidInputException">The search asks for a sample during an upgrade.</exception>
     public static SearchState Plan(
         SearchState state,
         SearchDocument document,
@@ -54,13 +53,6 @@ internal static class SearchSampling
         ModelPlan model
     )
     {
-        if (document.DefaultsRevision < DefaultsRevisions.SampledFolds)
-            return document.SampleRows is null
-                ? state
-                : throw new InvalidInputException(
-                    "search: 'sample_rows' is not available until the cluster's upgrade is finished ('oml upgrade finish')."
-                );
-
         var (rows, reason) = (document.SampleRows ?? config.CrossValidation?.MaxRows) is { } asked
             ? (asked, "as requested")
             : Choose(document, dataset, model);

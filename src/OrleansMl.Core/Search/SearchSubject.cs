@@ -89,9 +89,7 @@ public static class SearchSubject
         {
             Dataset = dataset.Id,
             Model = model,
-            IsAnytime = true,
-            UsesTextVocabulary = document.UsesTextVocabulary,
-            DefaultsRevision = document.DefaultsRevision,
+            DefaultsRevision = DefaultsRevisions.Current,
             KeepsNumericIds = document.KeepsNumericIds,
             Encoders =
                 document.EncoderFiles.Count == 0
@@ -129,14 +127,11 @@ public static class SearchSubject
     /// <param name="dataset">The resolved dataset version.</param>
     /// <param name="model">The model name to register under.</param>
     /// <param name="past">Earlier searches' best values, by space.</param>
-    /// <param name="isAnytime">False returns the spaces of release 0.2.0.</param>
     public static IReadOnlyList<NamedSpace> SpacesOf(
         SearchDocument document,
         DatasetManifest dataset,
         string model,
-        IReadOnlyDictionary<string, IReadOnlyList<IReadOnlyDictionary<string, string>>>? past =
-            null,
-        bool isAnytime = true
+        IReadOnlyDictionary<string, IReadOnlyList<IReadOnlyDictionary<string, string>>>? past = null
     )
     {
         ArgumentNullException.ThrowIfNull(document);
@@ -145,7 +140,7 @@ public static class SearchSubject
             return
             [
                 .. DefaultSpaces
-                    .Of(document, dataset, model, isAnytime)
+                    .Of(document, dataset, model)
                     .Select(own => own.After(past?.GetValueOrDefault(own.Name) ?? [])),
             ];
 

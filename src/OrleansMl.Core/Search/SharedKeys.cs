@@ -19,21 +19,14 @@ internal sealed class SharedKeys
     private readonly List<string> _except;
     private readonly List<ColumnChoice> _inputs;
     private readonly string? _time;
-    private readonly bool _isAnytime;
 
-    public SharedKeys(
-        SearchDocument document,
-        DatasetManifest dataset,
-        string model,
-        bool isAnytime
-    )
+    public SharedKeys(SearchDocument document, DatasetManifest dataset, string model)
     {
         _document = document;
         _dataset = dataset;
         _model = model;
-        _isAnytime = isAnytime;
         _time = document.Time ?? dataset.Splits.Time;
-        Outputs = ChooseOutputs(isAnytime ? document : document with { Optimize = [] }, dataset);
+        Outputs = ChooseOutputs(document, dataset);
 
         // Every validated group is new to the model, so its identifier can only be memorized.
         _except =
@@ -50,9 +43,6 @@ internal sealed class SharedKeys
                     [.. _except, .. Outputs.Select(output => output.Column)],
                     [],
                     takesRemarks: true,
-                    findsMostlyUniqueText: isAnytime,
-                    findsLongText: document.UsesTextVocabulary,
-                    revision: document.DefaultsRevision,
                     mayBeId: column =>
                         !(document.KeepsNumericIds && column.Kind is ColumnKind.Integer)
                 )
@@ -60,9 +50,7 @@ internal sealed class SharedKeys
         ];
         RequireImageEncoder();
         Cost = CostOf(TextFeatures.Default);
-        Folds = isAnytime
-            ? SearchFolds.For(document, dataset, Cost, Outputs[0].Column)
-            : SearchFolds.For(document, dataset);
+        Folds = SearchFolds.For(document, dataset, Cost, Outputs[0].Column);
     }
 
     public IReadOnlyList<(string Column, string Name, FeatureType Type)> Outputs { get; }
@@ -79,9 +67,7 @@ internal sealed class SharedKeys
 
     /// <summary>Whether the search compares a text encoder with n-grams.</summary>
     public bool ComparesTextFeatures =>
-        _isAnytime
-        && _document.UsesTextVocabulary
-        && _inputs.Exists(input => input.Type is FeatureType.Text && EncoderOf(input) is not null);
+        _inputs.Exists(input => input.Type is FeatureType.Text && EncoderOf(input) is not null);
 
     /// <summary>Returns the table's shape with these features for its free text.</summary>
     public TableCost CostOf(TextFeatures text)
@@ -96,15 +82,10 @@ internal sealed class SharedKeys
         var cost = TableCost
             .Of(_dataset, Outputs, plain)
             .WithEmbeddings(encoded.Sum(input => EncoderOf(input)!.Width()));
-        if (!_isAnytime)
-            return cost;
-
         return cost with
         {
             Rows = SearchFolds.CountLabeledRows(_dataset, Outputs[0].Column),
-            Vocabularies = _document.UsesTextVocabulary
-                ? plain.Count(input => input.Type is FeatureType.Text)
-                : 0,
+            Vocabularies = plain.Count(input => input.Type is FeatureType.Text),
             IsRegression = Outputs[0].Type is FeatureType.Number,
         };
     }

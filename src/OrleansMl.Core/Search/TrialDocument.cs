@@ -22,11 +22,11 @@ public sealed record TrialDocument(string Config, DatasetVersionId Dataset, int 
     /// <summary>Part of the document's hash, so that scores from an earlier way of forming folds are not reused.</summary>
     public int FoldsVersion { get; init; }
 
-    /// <summary>See <see cref="Contracts.Search.SearchState.UsesTextVocabulary"/>.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool UsesTextVocabulary { get; init; }
+    // For the rolling upgrade only. A silo of the previous release reads this flag, and finds a trial's task by the same text.
+    [JsonInclude]
+    internal bool UsesTextVocabulary { get; init; } = true;
 
-    /// <summary>One of the <see cref="DefaultsRevisions"/>.</summary>
+    /// <summary>See <see cref="DefaultsRevisions"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int DefaultsRevision { get; init; }
 

@@ -22,12 +22,9 @@ public abstract record StartInput
     /// <summary>If that dataset is split by time: the end of the rows that it was trained on.</summary>
     public SplitBoundary? TrainedUntil { get; init; }
 
-    /// <summary>The rows that it has seen; null if they are unknown, or if an earlier release submitted the run.</summary>
+    /// <summary>The rows that it has seen; null if they are unknown.</summary>
     public SeenRows? Seen { get; init; }
 
     /// <summary>Whether the version was also trained on the validation rows, as after a cross-validation or a refit.</summary>
     public bool IsCrossValidated { get; init; }
-
-    /// <summary>Whether inferred input types and omitted tree settings are inherited from the version. False for runs that release 0.2.0 submitted or may resume.</summary>
-    public bool KeepsInputTypes { get; init; }
 }

@@ -43,32 +43,18 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
     /// <summary>The training time accumulated up to the resumed checkpoint.</summary>
     public double TrainingSecondsBefore { get; init; }
 
-    /// <summary>Whether to derive unset values from the dataset instead of using the defaults of release 0.1.0.</summary>
-    public bool DataDecides { get; init; } = true;
-
-    /// <summary>
-    /// Whether the run uses the defaults of release 0.4.0: optimizer settings for small tables, the detection of free text, and TF-IDF.
-    /// False for a run that an earlier release submitted.
-    /// </summary>
-    public bool UsesRevisedDefaults { get; init; } = true;
-
-    /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.UsesTextVocabulary"/>.</summary>
-    public bool UsesTextVocabulary { get; init; } = true;
-
-    /// <summary>One of the <see cref="DefaultsRevisions"/>.</summary>
-    public int DefaultsRevision { get; init; } = DefaultsRevisions.Current;
+    /// <summary>See <see cref="TrainingConfig.KeepsListedVocabularies"/>.</summary>
+    public bool KeepsListedVocabularies { get; init; }
 
     /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.KeepsNumericIds"/>.</summary>
     public bool KeepsNumericIds { get; init; }
 
-    /// <summary>Parses <see cref="Config"/>, with the defaults that the run was submitted with.</summary>
+    /// <summary>Parses <see cref="Config"/>, and adds what was decided at submission.</summary>
     /// <param name="open">Opens the files of <see cref="DatasetJob.Encoders"/>.</param>
     public TrainingConfig ParseConfig(Func<string, Stream>? open = null) =>
         TrainingConfigParser.Parse(Config) with
         {
-            UsesRevisedDefaults = UsesRevisedDefaults,
-            UsesTextVocabulary = UsesTextVocabulary,
-            DefaultsRevision = DefaultsRevision,
+            KeepsListedVocabularies = KeepsListedVocabularies,
             KeepsNumericIds = KeepsNumericIds,
             Encoders = [.. Encoders.Select(file => file with { Open = open })],
         };

@@ -20,7 +20,7 @@ internal sealed record FitCheckpoint
     /// <summary>Each model's training length, fold by fold.</summary>
     public IReadOnlyList<double> Lengths { get; init; } = [];
 
-    /// <summary>For each entry of <see cref="Lengths"/>, the boosting rounds by output. Checkpoints of release 0.2.0 have none.</summary>
+    /// <summary>For each entry of <see cref="Lengths"/>, the boosting rounds by output.</summary>
     public IReadOnlyList<IReadOnlyList<int>> Rounds { get; init; } = [];
 
     /// <summary>Whether the last output's trees are still being trained.</summary>

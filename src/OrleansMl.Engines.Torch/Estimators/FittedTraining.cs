@@ -84,14 +84,7 @@ internal sealed class FittedTraining : ITrainingAttempt
         {
             _folds = cache.GetOrAdd(
                 "folds",
-                () =>
-                    FoldPlan.Of(
-                        config,
-                        rows,
-                        plan.Model,
-                        _members[0].Plan.Trainer.Seed,
-                        job.DefaultsRevision
-                    ),
+                () => FoldPlan.Of(config, rows, plan.Model, _members[0].Plan.Trainer.Seed),
                 _ => sizeof(int) * (long)rows.Rows
             );
             _held = new OutOfFoldPredictions(plan.Model.Heads, rows, _folds);

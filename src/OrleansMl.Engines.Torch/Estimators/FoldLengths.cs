@@ -13,7 +13,7 @@ internal sealed class FoldLengths(int members)
     /// <summary>The epochs or mean boosting rounds of each fit, by fold and then by member.</summary>
     public IReadOnlyList<double> Lengths => _lengths;
 
-    /// <summary>Each fit's boosting rounds by output; empty for a network, and where they were not recorded.</summary>
+    /// <summary>Each fit's boosting rounds by output; empty for a network.</summary>
     public IReadOnlyList<IReadOnlyList<int>> Rounds => _rounds;
 
     /// <summary>Adds the next fit.</summary>
@@ -27,7 +27,7 @@ internal sealed class FoldLengths(int members)
     public void Restore(FitCheckpoint checkpoint)
     {
         for (var i = 0; i < checkpoint.Lengths.Count; i++)
-            Add(checkpoint.Lengths[i], i < checkpoint.Rounds.Count ? checkpoint.Rounds[i] : []);
+            Add(checkpoint.Lengths[i], checkpoint.Rounds[i]);
     }
 
     /// <summary>Replaces a member's early stopping with the folds' average: of the epochs, or of each output's boosting rounds.</summary>
@@ -49,11 +49,7 @@ internal sealed class FoldLengths(int members)
             .. plan.Model.Heads.Select(
                 (_, head) =>
                     MeanOf(fit =>
-                        SampleScaling.Rounds(
-                            _rounds[fit].Count > 0 ? _rounds[fit][head] : _lengths[fit],
-                            rowsFactor,
-                            trees.NumIterations
-                        )
+                        SampleScaling.Rounds(_rounds[fit][head], rowsFactor, trees.NumIterations)
                     )
             ),
         ];

@@ -55,8 +55,7 @@ internal sealed class FoldPlan
         CrossValidationConfig config,
         SplitTable table,
         ModelPlan model,
-        long seed,
-        int revision = DefaultsRevisions.RepeatedRows
+        long seed
     )
     {
         if (table.Rows < 2 * config.Folds)
@@ -65,7 +64,7 @@ internal sealed class FoldPlan
             );
 
         var order = Shuffled(table.Rows, seed);
-        var copies = RowCopies.Find(table, model, revision);
+        var copies = RowCopies.Find(table, model);
         // A later row with the same inputs but its own outcome is a new observation.
         var duplicates = config.Time is null ? copies?.Relatives : copies?.Originals;
         var count = duplicates?.Where((first, row) => first != row).Count() ?? 0;

@@ -39,7 +39,7 @@ internal static class InnerFolds
 
             var copies =
                 (long)SearchBytesPerRow * table.Rows <= spill.Budget.AvailableBytes
-                    ? RowCopies.Find(table, model, DefaultsRevisions.Current)
+                    ? RowCopies.Find(table, model)
                     : null;
             return [.. rows.Select(row => Draw(copies?.Relatives[row] ?? row, count))];
         }

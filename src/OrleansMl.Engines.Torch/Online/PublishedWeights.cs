@@ -51,7 +51,7 @@ internal sealed class PublishedWeights(NetworkParameters parameters) : IDisposab
         parameters.CopyFrom(trained);
     }
 
-    /// <summary>Resumes from a checkpoint. Those of earlier releases have only the weights in training.</summary>
+    /// <summary>Resumes from a checkpoint. If it has no published weights, they are those in training.</summary>
     public void Restore(TrainingCheckpoint checkpoint)
     {
         _published.Set(checkpoint.Best ?? checkpoint.Model);

@@ -46,12 +46,24 @@ internal sealed class AnalysisContext
     }
 
     /// <summary>Plans the version's configuration again, for training on some of its rows. It must not have a warm start.</summary>
-    public TrainingPlan PlanTraining(ReportRows rows) =>
-        TrainingPlanner.Plan(
-            TrainingVocabularies.Copy(_job.Training.ParseConfig(), _job.OnnxPath, rows),
-            _job.Training.Dataset,
-            dataDecides: _job.Training.DataDecides
-        );
+    public TrainingPlan PlanTraining(ReportRows rows)
+    {
+        var config = TrainingVocabularies.Copy(_job.Training.ParseConfig(), _job.OnnxPath, rows);
+        var dataset = _job.Training.Dataset;
+
+        // If the defaults have changed since, they could choose an input that the version does not have.
+        if (config.InputsExcept is { } except)
+        {
+            var absent = dataset
+                .Schema.Select(column => column.Name)
+                .Where(name => rows.IndexOf(name) < 0);
+            config = config with
+            {
+                InputFeatures = config.InputFeatures with { Except = [.. except.Union(absent)] },
+            };
+        }
+        return TrainingPlanner.Plan(config, dataset);
+    }
 
     /// <summary>Runs batches on the slot's device.</summary>
     public MicroBatcher Batcher { get; }

@@ -42,7 +42,7 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
     public bool Take(double[] weights)
     {
         pulse();
-        // The steps are centered, so they could not remove a mean that a checkpoint of release 0.6.0 or earlier holds.
+        // The steps are centered, so they could not remove a mean that the initial weights have.
         objective.Center(weights);
         var value = objective.Evaluate(weights, _gradient);
         Loss = value / objective.Rows;

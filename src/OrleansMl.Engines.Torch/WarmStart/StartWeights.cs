@@ -27,7 +27,6 @@ internal static class StartWeights
             TrainedUntil = start.TrainedUntil,
             Seen = start.Seen,
             IsCrossValidated = start.IsCrossValidated,
-            KeepsInputTypes = start.KeepsInputTypes,
         };
     }
 

@@ -249,9 +249,6 @@ internal sealed class BundleImport(
             Source =
                 $"a bundle of {origin.Version}{(origin.Dataset is { } dataset ? $", trained on {dataset}" : "")}{(origin.Run is { } run ? $" by run {run}" : "")}",
             Config = lineage.Config,
-            DataDecides = lineage.DataDecides,
-            UsesRevisedDefaults = lineage.UsesRevisedDefaults,
-            UsesTextVocabulary = lineage.UsesTextVocabulary,
             DefaultsRevision = lineage.DefaultsRevision,
             KeepsNumericIds = lineage.KeepsNumericIds,
             Original = lineage.Original,

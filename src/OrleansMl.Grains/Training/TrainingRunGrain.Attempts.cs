@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Training.Diagnostics;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
 
@@ -111,6 +112,13 @@ internal sealed partial class TrainingRunGrain
         CancellationToken cancellationToken
     )
     {
+        if (DefaultsRevisions.RequireRestart(Spec))
+        {
+            _progress = null;
+            _areDroppedRemoved = false;
+            await CommitAsync(State.Restart(), State.Course);
+        }
+
         var resume = State.Checkpoints is [.., var newest] ? newest : null;
         var fromStep = resume?.Reference.Step ?? Spec.EventsBefore ?? 0;
         try

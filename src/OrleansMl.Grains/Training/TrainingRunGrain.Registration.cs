@@ -88,7 +88,7 @@ internal sealed partial class TrainingRunGrain : IOnlineRunGrain
 
         _progress = trained.Progress;
         _elapsedSeconds = trained.TrainingSeconds;
-        return State with
+        return State.WithInputsOf(trained.Signature) with
         {
             Result = trained,
             Weights = trained.Weights,

@@ -10,6 +10,7 @@ using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Work;
 using OrleansMl.Services.Deletion;
@@ -217,7 +218,7 @@ internal sealed partial class TrainingRunGrain(
         await CommitAsync(
             new TrainingRunState
             {
-                Spec = spec,
+                Spec = spec with { DefaultsRevision = DefaultsRevisions.Current },
                 Initiators = Initiators.Current is { Count: > 0 } initiators ? initiators : null,
             },
             new WorkStateMachine { SubmittedAt = Now }

@@ -112,6 +112,11 @@ internal sealed record TrainingRunState : IWorkState<TrainingRunState>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public OnlineState? Online { get; init; }
 
+    /// <summary>See <see cref="RunRestarts"/>.</summary>
+    [Id(230)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRestarted { get; init; }
+
     long IWorkState<TrainingRunState>.Revision => Sequence;
 
     DateTimeOffset? IWorkState<TrainingRunState>.ExpiresAt => null;

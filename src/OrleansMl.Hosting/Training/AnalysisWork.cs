@@ -51,10 +51,6 @@ internal sealed class AnalysisWork(SupervisorServices services, IGrainFactory gr
         var training = new TrainingJob
         {
             Config = version.Lineage.Config ?? "",
-            DataDecides = version.Lineage.DataDecides,
-            UsesRevisedDefaults = version.Lineage.UsesRevisedDefaults,
-            UsesTextVocabulary = version.Lineage.UsesTextVocabulary,
-            DefaultsRevision = version.Lineage.DefaultsRevision,
             KeepsNumericIds = version.Lineage.KeepsNumericIds,
             Dataset = JoinedRows.AsSource(dataset, version.Lineage.Data?.Source),
             ShardPaths = [],

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
@@ -5,6 +6,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Hosting.Training;
@@ -50,7 +52,6 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
             TrainedUntil = start.TrainedUntil,
             Seen = start.Seen,
             IsCrossValidated = start.IsCrossValidated,
-            KeepsInputTypes = start.KeepsInputTypes,
         };
     }
 
@@ -90,14 +91,17 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
         SupervisorServices services
     )
     {
+        // A run's grain restarts it before it gets here, unless the grain is on a silo that still has the run's defaults.
+        if (DefaultsRevisions.RequireRestart(spec))
+            throw new InvalidInputException(
+                $"'{spec.Name}' began with default settings that this silo does not have. Resume it after the cluster's upgrade, and it starts again with the new defaults."
+            );
+
         var paths = await FetchShardsAsync(dataset);
         return new TrainingJob
         {
             Config = spec.Config,
-            DataDecides = spec.DataDecides,
-            UsesRevisedDefaults = spec.UsesRevisedDefaults,
-            UsesTextVocabulary = spec.UsesTextVocabulary,
-            DefaultsRevision = spec.DefaultsRevision,
+            KeepsListedVocabularies = spec.DefaultsRevision != DefaultsRevisions.Current,
             KeepsNumericIds = spec.KeepsNumericIds,
             ChecksSanity = spec.ChecksSanity,
             EventsBefore = spec.EventsBefore,

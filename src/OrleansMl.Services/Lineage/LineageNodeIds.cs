@@ -142,7 +142,7 @@ public static class LineageNodeIds
             Operation = operation,
             Hash = lineage.Run is null
                 ? Derivations.HashOf([operation, $"{version.Onnx}", .. inputs])
-                : HashOfTraining(lineage.Config ?? "", lineage.DataDecides, inputs),
+                : HashOfTraining(lineage.Config ?? "", inputs),
             // Other versions depend on their views through the rows that were joined with them.
             Inputs = TaskRegistry.Of(version.Signature).HasOwnView
                 ? [.. inputs.Union(views)]
@@ -153,12 +153,9 @@ public static class LineageNodeIds
         };
     }
 
-    /// <summary>Hashes a training configuration and its inputs.</summary>
-    public static string HashOfTraining(
-        string config,
-        bool dataDecides,
-        IEnumerable<string> inputs
-    ) => Derivations.HashOf(["training", config, dataDecides ? "data decides" : "", .. inputs]);
+    /// <summary>Hashes a training configuration and its inputs. The constant parts must stay, because stored hashes have them.</summary>
+    public static string HashOfTraining(string config, IEnumerable<string> inputs) =>
+        Derivations.HashOf(["training", config, "data decides", .. inputs]);
 
     /// <summary>Hashes a batch scoring job.</summary>
     public static string HashOfScoring(InferenceJobSpec job)

@@ -23,7 +23,6 @@ public sealed class SearchSetup(
     TimeDetection detection,
     TrainingStarts starts,
     TrainingEncoders encoders,
-    IClusterUpgrade? upgrade = null,
     WorkerMemory? memory = null
 )
 {
@@ -56,11 +55,7 @@ public sealed class SearchSetup(
             cancellationToken
         );
         var pinned = await PinEncodersAsync(document, madeOf, cancellationToken);
-        document = document.WithEncoders(pinned) with
-        {
-            UsesTextVocabulary = true,
-            DefaultsRevision = await DefaultsRevisions.ChooseAsync(upgrade, cancellationToken),
-        };
+        document = document.WithEncoders(pinned);
         var config = SearchSubject.ConfigOf(document, source);
         document = document with
         {
@@ -214,8 +209,6 @@ public sealed class SearchSetup(
         return SearchSubject.SpacesOf(
             SearchSampling.Apply(document, state).WithEncoders(state.Encoders) with
             {
-                UsesTextVocabulary = state.UsesTextVocabulary,
-                DefaultsRevision = state.DefaultsRevision,
                 KeepsNumericIds = state.KeepsNumericIds,
                 Time = state.DetectedTime ?? document.Time,
                 Training = state.StartVersion is { } start
@@ -224,8 +217,7 @@ public sealed class SearchSetup(
             },
             dataset,
             state.Model,
-            state.Past,
-            state.IsAnytime
+            state.Past
         );
     }
 }

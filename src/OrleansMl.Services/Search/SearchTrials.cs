@@ -57,7 +57,6 @@ internal sealed class SearchTrials(
                 new TrialDocument(config, state.TrainingSet ?? state.Dataset, until)
                 {
                     FoldsVersion = FoldsVersion,
-                    UsesTextVocabulary = state.UsesTextVocabulary,
                     DefaultsRevision = state.DefaultsRevision,
                     KeepsNumericIds = state.KeepsNumericIds,
                     Start = state.StartVersion,

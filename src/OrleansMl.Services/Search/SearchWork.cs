@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Search;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
 
@@ -24,6 +25,9 @@ public sealed class SearchWork(
 {
     /// <summary>The task kind.</summary>
     public const string Kind = "search";
+
+    private const string RestartNote =
+        "The search started again from its first trial, because an upgrade changed the default settings.";
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindInputsAsync(
@@ -52,8 +56,7 @@ public sealed class SearchWork(
 
         var startedAt = time.GetTimestamp();
         var document = work.Document;
-        var state = work.Checkpoint ?? await beginning.FindAsync(document, work.MadeOf, stop);
-        state = RetryCancelledTrials(state);
+        var state = await ResumeOrBeginAsync(work, stop);
         var earlierSeconds = state.Seconds;
 
         var spaces = await beginning.ListSpacesAsync(document, state, stop);
@@ -76,7 +79,10 @@ public sealed class SearchWork(
 
         var trials = new SearchTrials(grains, work.Id, document, state, spaces, sample, time);
         var selection = end.CreateSelection(document, spaces, trials);
-        var reserved = await selection.ReserveAsync(state, stop);
+        var reserved =
+            state.Configuration.Length == 0
+                ? await selection.ReserveAsync(state, stop)
+                : TimeSpan.Zero;
         using var scheduler = new TrialScheduler(
             work,
             state,
@@ -111,6 +117,28 @@ public sealed class SearchWork(
         }
 
         TimeSpan Elapsed() => TimeSpan.FromSeconds(earlierSeconds) + time.GetElapsedTime(startedAt);
+    }
+
+    /// <summary>Trials with other defaults cannot be continued or compared, but a configuration that they have led to can be trained.</summary>
+    private async Task<SearchState> ResumeOrBeginAsync(
+        WorkContext<SearchDocument, SearchState> work,
+        CancellationToken stop
+    )
+    {
+        if (
+            work.Checkpoint
+            is { DefaultsRevision: DefaultsRevisions.Current }
+                or { Configuration.Length: > 0 }
+        )
+            return work.Checkpoint;
+
+        var state = await beginning.FindAsync(work.Document, work.MadeOf, stop);
+        return work.Checkpoint is null
+            ? state
+            : state with
+            {
+                Notes = [RestartNote, .. state.Notes],
+            };
     }
 
     /// <summary>Chooses the configuration to train, and stores the choice in a checkpoint.</summary>
@@ -149,16 +177,4 @@ public sealed class SearchWork(
         );
         return state;
     }
-
-    /// <summary>Reopens the trials that a stopping silo of release 0.2.0 cancelled, and stored as failed.</summary>
-    private static SearchState RetryCancelledTrials(SearchState state) =>
-        state with
-        {
-            Trials =
-            [
-                .. state.Trials.Select(trial =>
-                    trial.Error == "it was cancelled" ? trial with { Error = null } : trial
-                ),
-            ],
-        };
 }

@@ -29,7 +29,6 @@ internal sealed class ReusableRuns(IGrainFactory grains, Derivations derivations
     {
         var hash = LineageNodeIds.HashOfTraining(
             spec.Config,
-            spec.DataDecides,
             [
                 LineageNodeIds.Of(spec.Dataset),
                 .. spec.Start is { } start ? [LineageNodeIds.Of(start.Version)] : (string[])[],

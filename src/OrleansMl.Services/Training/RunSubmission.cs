@@ -344,7 +344,6 @@ public sealed class RunSubmission(
                     choseInputs: config.InputsExcept is not null,
                     isPrivate: plan.Privacy is not null || data.Rows.Policy is not null
                 ),
-                DataDecides = true,
                 Start = start,
                 Seen = TrainedRows.Of(plan, data.AsSource(), start?.Seen),
                 Encoders = pinned.Length == 0 ? null : pinned,
@@ -401,7 +400,6 @@ public sealed class RunSubmission(
                 data.AsSource(),
                 out var plan,
                 out var errors,
-                dataDecides: true,
                 start: from
             )
                 ? plan!

@@ -1,5 +1,4 @@
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search.ModelTypes;
 using OrleansMl.Core.Training.Architectures.Categories;
 using OrleansMl.Core.Training.Configuration;
@@ -10,12 +9,10 @@ namespace OrleansMl.Services.Training;
 
 /// <summary>Decides the parts of a configuration that depend on the cluster or on the rows, which the planner does not see.</summary>
 /// <param name="rows">Null in a host that cannot read datasets, which rejects <c>model_type: auto</c>.</param>
-/// <param name="upgrade">Reports whether a silo of the previous release might get the run.</param>
 public sealed class SubmissionDefaults(
     IGrainFactory grains,
     DataResolver resolver,
-    BlockingRowReader? rows = null,
-    IClusterUpgrade? upgrade = null
+    BlockingRowReader? rows = null
 )
 {
     /// <summary>Returns whether a model's default version takes an integer ID as a number. A version that took it as a category would break its callers.</summary>
@@ -31,7 +28,7 @@ public sealed class SubmissionDefaults(
             && record.Signature.Inputs.Any(RepeatedIds.IsNumeric);
     }
 
-    /// <summary>Replaces <c>model_type: auto</c>, and keeps the previous release's defaults while one of its silos might train the run.</summary>
+    /// <summary>Replaces <c>model_type: auto</c>, and decides whether integer IDs stay numbers.</summary>
     internal async Task<TrainingConfig> ApplyAsync(
         TrainingConfig config,
         CancellationToken cancellationToken
@@ -39,8 +36,6 @@ public sealed class SubmissionDefaults(
     {
         config = config with
         {
-            UsesTextVocabulary = true,
-            DefaultsRevision = await DefaultsRevisions.ChooseAsync(upgrade, cancellationToken),
             KeepsNumericIds =
                 config.InputsExcept is not null
                 && await ServesNumericIdsAsync(grains, config.Model, cancellationToken),

@@ -74,14 +74,7 @@ public sealed class TrainingStarts(
         return (start, planned);
 
         T Plan(ModelStart described) =>
-            plan(
-                described with
-                {
-                    Seen = start.Seen,
-                    IsCrossValidated = start.IsCrossValidated,
-                    KeepsInputTypes = start.KeepsInputTypes,
-                }
-            );
+            plan(described with { Seen = start.Seen, IsCrossValidated = start.IsCrossValidated });
     }
 
     /// <summary>Finds the version that a name means now, without planning.</summary>
@@ -147,7 +140,6 @@ public sealed class TrainingStarts(
         var onnx = version.Onnx;
         if (!isGraph && stored.Count == 0)
         {
-            // Release 0.1.0 wrote no plan.
             var planned =
                 await PlanAgainAsync(version, cancellationToken)
                 ?? throw new InvalidInputException(
@@ -169,7 +161,6 @@ public sealed class TrainingStarts(
             Carried = isForNewRows ? version.Judged?.Predictions : null,
             TrainedUntil = seen?.Until,
             IsCrossValidated = seen is { HoldsOutValidation: false },
-            KeepsInputTypes = true,
         };
         return (start, stored);
     }
@@ -195,7 +186,7 @@ public sealed class TrainingStarts(
         && TrainingConfigParser.TryParse(yaml, out var config, out _)
         && config.Members.Count > 1;
 
-    /// <summary>Returns whether an ensemble's file describes its members, which those of release 0.7.0 or earlier do not.</summary>
+    /// <summary>Returns whether an ensemble's file describes its members.</summary>
     internal async Task<bool> HasMemberPlansAsync(
         ModelVersionSnapshot version,
         CancellationToken cancellationToken
@@ -211,7 +202,7 @@ public sealed class TrainingStarts(
         return PlanFile.FindAll(onnx);
     }
 
-    /// <summary>Rebuilds the plan from the version's training configuration and dataset. Returns null if they are missing or from an incompatible release.</summary>
+    /// <summary>Rebuilds the plan from the version's training configuration and dataset. Returns null if they are missing or do not fit each other.</summary>
     private async Task<ModelPlan?> PlanAgainAsync(
         ModelVersionSnapshot version,
         CancellationToken cancellationToken
@@ -226,9 +217,7 @@ public sealed class TrainingStarts(
             return null;
         try
         {
-            return TrainingPlanner
-                .Plan(config, manifest, dataDecides: version.Lineage.DataDecides)
-                .Model;
+            return UnplannedVersions.Plan(config, manifest);
         }
         catch (InvalidInputException)
         {

@@ -166,7 +166,7 @@ public sealed class AnytimeSearchTests
         var search = Search with { ExcludeModels = ["kernel", "extra_trees", "network"] };
 
         var spaces = DefaultSpaces.Of(search, Vowels, "m");
-        var state = State(Trial(1, "trees", 1), Trial(2, "linear", 1)) with { IsAnytime = true };
+        var state = State(Trial(1, "trees", 1), Trial(2, "linear", 1));
 
         Assert.Equal(["trees", "linear"], spaces.Select(space => space.Name));
         Assert.Empty(SearchCoverage.Report(state, search, spaces).Notes);
@@ -174,20 +174,6 @@ public sealed class AnytimeSearchTests
             DefaultSpaces.Of(Search with { ExcludeModels = ["svm"] }, Vowels, "m")
         );
         Assert.Contains("got 'svm'", error.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_search_stored_by_the_previous_release_keeps_its_spaces()
-    {
-        var stored = System.Text.Json.JsonSerializer.Deserialize<SearchState>(
-            """{ "dataset": "vowels@1", "model": "m", "metrics": ["log_loss"], "folds": 5, "parallel": 2 }""",
-            Contracts.ContractsJson.Options
-        )!;
-
-        var spaces = SearchSubject.SpacesOf(Search, Vowels, "m", stored.Past, stored.IsAnytime);
-
-        Assert.Equal(["linear", "trees", "network"], spaces.Select(space => space.Name));
-        Assert.Equal([3, 3, 2], spaces.Select(space => space.First.Count));
     }
 
     [Fact]

@@ -114,18 +114,6 @@ public sealed class SamplingTests
         Assert.Contains(state.Notes, note => note.Contains("Tree models were left out"));
     }
 
-    [Fact]
-    public void No_sample_is_taken_while_a_silo_of_the_previous_release_may_run_the_trials()
-    {
-        var search = Search with { DefaultsRevision = DefaultsRevisions.AdjustedForecasts };
-        var table = Table(100_000_000, 0.5);
-
-        Assert.Null(SearchSubject.Begin(search, table, slots: 1).SampleRows);
-        Assert.Throws<InvalidInputException>(() =>
-            SearchSubject.Begin(search with { SampleRows = MaxRows }, table, slots: 1)
-        );
-    }
-
     private static DatasetManifest Table(long rows, double positives) =>
         Manifests.Of(
             "large",

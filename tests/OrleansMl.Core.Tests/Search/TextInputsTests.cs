@@ -117,21 +117,6 @@ public sealed class TextInputsTests
         );
     }
 
-    [Fact]
-    public void A_run_of_release_0_4_keeps_its_hash_buckets_and_its_penalty()
-    {
-        var dataset = Table("long");
-        var config = TrainingConfigParser.Parse(TrainingTemplate.Write(dataset, ["spam"]));
-
-        var plan = TrainingPlanner.Plan(config with { UsesTextVocabulary = false }, dataset);
-
-        Assert.True(
-            plan.Model.Inputs
-                is [{ Transform: TextTransform { Width: 4_096, HasVocabulary: false } }]
-        );
-        Assert.True(plan.Trainer.Optimizer is { Penalty: 1, TunesPenalty: false });
-    }
-
     private static string InputsOf(string yaml, DatasetManifest dataset, EncoderFile[] encoders) =>
         string.Join(
             ", ",

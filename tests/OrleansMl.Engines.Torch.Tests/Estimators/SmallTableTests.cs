@@ -23,17 +23,16 @@ public sealed class SmallTableTests : IDisposable
     [InlineData("timestamp", 50, Hidden + "\ntrainer: { epochs: 10 }")]
     [InlineData("numbers", 300, "trainer: { epochs: 10 }")]
     [InlineData("classes", 50, Hidden)]
-    public void A_network_is_about_as_good_as_the_linear_model_which_it_was_not_with_the_defaults_of_0_3_0(
+    public void A_network_is_about_as_good_as_the_linear_model(
         string shape,
         int rows,
         string network
     )
     {
         var dataset = Create(shape, rows);
-        var limit = 1.4 * TestError(dataset, shape, "", usesRevisedDefaults: true);
+        var limit = 1.4 * TestError(dataset, shape, "");
 
-        Assert.InRange(TestError(dataset, shape, network, usesRevisedDefaults: true), 0, limit);
-        Assert.InRange(TestError(dataset, shape, network, usesRevisedDefaults: false), limit, 1e9);
+        Assert.InRange(TestError(dataset, shape, network), 0, limit);
     }
 
     private static MemoryDataset Create(string shape, int rows)
@@ -58,12 +57,7 @@ public sealed class SmallTableTests : IDisposable
             : dataset.Text("y", row => Score(row) + (3 * Noise(row)) > 0 ? "yes" : "no");
     }
 
-    private double TestError(
-        MemoryDataset dataset,
-        string shape,
-        string model,
-        bool usesRevisedDefaults
-    )
+    private double TestError(MemoryDataset dataset, string shape, string model)
     {
         var (type, metric) = shape == "classes" ? ("category", "loss") : ("number", "rmse");
         var config = $$"""
@@ -73,7 +67,7 @@ public sealed class SmallTableTests : IDisposable
             output_features: [{ name: y, type: {{type}} }]
             {{model}}
             """;
-        var job = _bench.Job(dataset, config) with { UsesRevisedDefaults = usesRevisedDefaults };
+        var job = _bench.Job(dataset, config);
         var outcome = new TorchTrainingEngine(dataset, TimeProvider.System).Train(job, _observer);
         return outcome.Evaluations[^1].Metrics[metric];
     }

@@ -122,21 +122,14 @@ public sealed class TfIdfTests : IDisposable
 
     // Each class has 40 words of its own. scikit-learn scores 1 with a vocabulary, and 0.5 with 4,096 buckets.
     [Theory]
-    [InlineData(true, 0.95, 1)]
-    [InlineData(false, 0, 0.8)]
-    public void A_vocabulary_finds_the_rare_words_of_long_texts(
-        bool isCurrentRelease,
-        double min,
-        double max
-    )
+    [InlineData("character_ngrams: false", 0.95, 1)]
+    [InlineData("character_ngrams: false, hash_buckets: 4096", 0, 0.8)]
+    public void A_vocabulary_finds_the_rare_words_of_long_texts(string keys, double min, double max)
     {
         var data = new MemoryDataset(100, test: 100)
             .Text("text", Article)
             .Text("label", row => $"topic{row % 4}");
-        var job = _bench.Job(data, Config("character_ngrams: false", type: "category")) with
-        {
-            UsesTextVocabulary = isCurrentRelease,
-        };
+        var job = _bench.Job(data, Config(keys, type: "category"));
 
         var outcome = TrainingBench.Engine(data).Train(job, _observer);
 
@@ -198,18 +191,12 @@ public sealed class TfIdfTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_warm_start_keeps_the_features_of_its_version(bool isCurrentRelease)
+    public void A_warm_start_keeps_the_features_of_its_version(bool isTfIdf)
     {
         var data = Texts(row => $"first {row % 2}");
         var first = TrainingBench
             .Engine(data)
-            .Train(
-                _bench.Job(data, Config()) with
-                {
-                    UsesRevisedDefaults = isCurrentRelease,
-                },
-                _observer
-            );
+            .Train(_bench.Job(data, isTfIdf ? Config() : Config("weighting: binary")), _observer);
 
         var second = _bench.Train(
             Texts(row => $"other words {row % 2}"),
@@ -219,7 +206,7 @@ public sealed class TfIdfTests : IDisposable
         );
 
         var (before, after) = (TransformOf(first), TransformOf(second));
-        Assert.Equal(isCurrentRelease, before != new TextTransform(256));
+        Assert.Equal(isTfIdf, before != new TextTransform(256));
         Assert.True(before.HasSameFeatures(after));
         Assert.Equal(before.Idf, after.Idf);
         Assert.Equal(before.Vocabulary, after.Vocabulary);

@@ -331,19 +331,17 @@ public sealed class DemandTests
     }
 
     [Fact]
-    public void A_model_trained_during_an_upgrade_has_the_input_of_the_previous_release()
+    public void A_stored_plan_that_adjusts_no_series_gets_the_input_that_its_model_reads()
     {
         using var model = new TrainedForecast(
             Sales(1, 100, (_, day) => Noisy(Usual(day))),
-            "horizon: 7",
-            revision: 0
+            "horizon: 7"
         );
 
-        var input = model.Outcome.Signature!.Inputs[^1];
-        Assert.Equal("history_6d9072fc", input.Name);
-        Assert.Equal(74, input.Shape[1]);
-        Assert.Equal(ForecastMethod.TreesOnDifferences, model.Plan.Methods.Max());
-        AssertNear(model.Next(0), step => Usual(End.AddDays(step)));
+        var stored = model.Plan with { AdjustsSeries = false };
+
+        Assert.Equal("history_6d9072fc", stored.HistoryInput());
+        Assert.Equal(74, HistoryFeatures.WidthOf(stored));
     }
 
     private static double Usual(DateTime day) => 100 + Week[(int)day.DayOfWeek];

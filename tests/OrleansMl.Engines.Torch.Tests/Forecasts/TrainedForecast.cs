@@ -20,8 +20,7 @@ internal sealed class TrainedForecast : IDisposable
     public TrainedForecast(
         MemoryDataset dataset,
         string settings,
-        string trees = "num_iterations: 20",
-        int revision = DefaultsRevisions.Current
+        string trees = "num_iterations: 20"
     )
     {
         var config = $$"""
@@ -32,9 +31,7 @@ internal sealed class TrainedForecast : IDisposable
             trees: { {{trees}} }
             """;
         using var observer = new RecordingObserver();
-        Outcome = TrainingBench
-            .Engine(dataset)
-            .Train(_bench.Job(dataset, config) with { DefaultsRevision = revision }, observer);
+        Outcome = TrainingBench.Engine(dataset).Train(_bench.Job(dataset, config), observer);
         TrainingBench.CheckExport(Outcome);
         _session = TrainingBench.Reference.Load(Outcome.OnnxPath, Outcome.Signature!);
 

@@ -106,7 +106,10 @@ public sealed class GradientClipperTests
     private static (ModelPlan Plan, SplitTable Train) Load(MemoryDataset dataset, string features)
     {
         var plan = TrainingPlanner
-            .Plan($"model: m\ndataset: memory\n{features}", dataset.Manifest, dataDecides: false)
+            .Plan(
+                $"model: m\ndataset: memory\n{features}\ntrainer: {{ epochs: 1 }}",
+                dataset.Manifest
+            )
             .Model;
         return (
             plan,

@@ -80,18 +80,16 @@ public sealed class DefaultModelTests
     }
 
     [Fact]
-    public void Sentences_that_repeat_are_free_text_unless_an_earlier_release_submitted_the_run()
+    public void Sentences_that_repeat_are_free_text()
     {
         var data = new MemoryDataset(600)
             .Text("text", row => $"please call me about order {row / 3}")
             .Boolean("label", row => row < 300);
         var config = TrainingConfigParser.Parse(Config("network"));
 
-        Assert.IsType<TextTransform>(TransformOf(config));
-        Assert.IsType<CategoryTransform>(TransformOf(config with { DefaultsRevision = 0 }));
-
-        InputTransform TransformOf(TrainingConfig each) =>
-            TrainingPlanner.Plan(each, data.Manifest).Model.Inputs[0].Transform;
+        Assert.IsType<TextTransform>(
+            TrainingPlanner.Plan(config, data.Manifest).Model.Inputs[0].Transform
+        );
     }
 
     [Fact]

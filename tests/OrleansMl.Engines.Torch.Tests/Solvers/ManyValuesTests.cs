@@ -121,11 +121,11 @@ public sealed class ManyValuesTests : IDisposable
     }
 
     [Fact]
-    public void A_run_of_an_earlier_release_keeps_its_inputs()
+    public void A_run_that_keeps_its_listed_vocabularies_reads_an_id_as_a_number()
     {
         var config = TrainingConfigParser.Parse(Config("input_features: all")) with
         {
-            DefaultsRevision = DefaultsRevisions.AdjustedForecasts,
+            KeepsListedVocabularies = true,
         };
 
         var input = Assert.Single(TrainingPlanner.Plan(config, AsImported(Shop)).Model.Inputs);

@@ -1,6 +1,7 @@
 using System.Text;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Gateway.Tests.Operations;
 
 namespace OrleansMl.Gateway.Tests.Training;
@@ -106,7 +107,7 @@ public sealed class RunTests(GatewayCluster cluster)
         );
 
         Assert.Equal(1, again.Spec.Dataset.Version);
-        Assert.True(again.Spec is { DataDecides: true, UsesRevisedDefaults: true });
+        Assert.Equal(DefaultsRevisions.Current, again.Spec.DefaultsRevision);
     }
 
     [Fact]

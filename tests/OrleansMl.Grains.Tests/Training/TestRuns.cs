@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Grains.Tests.Datasets;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
@@ -17,6 +18,7 @@ internal static class TestRuns
             Dataset = new DatasetVersionId("fashion", 1),
             Accelerator = "cpu",
             KeepCheckpoints = 2,
+            DefaultsRevision = DefaultsRevisions.Current,
         };
 
     public static async Task ImportAsync(GrainCluster cluster) =>

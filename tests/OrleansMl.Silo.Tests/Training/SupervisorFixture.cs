@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Hosting.Training;
 using OrleansMl.TestSupport.Artifacts;
@@ -124,6 +125,7 @@ internal sealed class SupervisorFixture : IDisposable, IWorkerLauncher, ITrained
                 Model = "model",
                 Dataset = new DatasetVersionId("data", 1),
                 Accelerator = "cpu",
+                DefaultsRevision = DefaultsRevisions.Current,
             },
             Dataset = Manifest(shard),
             ResumeFrom = from is { } step

@@ -123,6 +123,25 @@ public sealed class WorkerSupervisorTests
     }
 
     [Fact]
+    public async Task A_slot_does_not_resume_a_checkpoint_that_other_defaults_led_to()
+    {
+        using var fixture = new SupervisorFixture();
+        var work = fixture.Assign(FewSteps, attempt: 2, from: 41);
+        fixture.Supervisor.Start(
+            SupervisorFixture.Slot,
+            work with
+            {
+                Spec = work.Spec with { DefaultsRevision = 2 },
+            }
+        );
+
+        var end = await fixture.Run.NextAsync<AttemptEnd>();
+
+        Assert.Equal(AttemptOutcome.InvalidInput, end.Outcome);
+        Assert.Empty(fixture.Run.Points);
+    }
+
+    [Fact]
     public async Task An_aborting_worker_costs_the_attempt_and_leaves_its_last_lines()
     {
         using var fixture = new SupervisorFixture();

@@ -22,7 +22,7 @@ internal static class AutomaticSettings
     /// <summary>The maximum multiplications per data pass for fitting a linear model with the solver, which needs on the order of a hundred passes.</summary>
     private const long MaxSolvedWork = 250_000_000;
 
-    /// <summary>The same for the vocabularies of a search, or of a run of release 0.7.0 or earlier, for which the solver stops at a looser tolerance.</summary>
+    /// <summary>The same for the vocabularies of a search, for which the solver stops at a looser tolerance.</summary>
     public const long MaxVocabularyWork = 1_000_000_000;
 
     /// <summary>The per-row overhead in addition to the inputs. It also bounds rows × outputs, which are held in memory.</summary>

@@ -13,7 +13,6 @@ internal static class EnsemblePlanner
     public static TrainingPlan? Plan(
         TrainingConfig config,
         DatasetManifest dataset,
-        bool dataDecides,
         PlanReading reading,
         ModelStart? start
     )
@@ -36,7 +35,6 @@ internal static class EnsemblePlanner
                     out var plan,
                     out var errors,
                     reading.Network,
-                    dataDecides,
                     start?.Member(i)
                 )
             )

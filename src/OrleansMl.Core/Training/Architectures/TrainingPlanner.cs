@@ -29,26 +29,23 @@ public static class TrainingPlanner
 {
     /// <summary>Reads the YAML and plans.</summary>
     /// <param name="limits">Null: the defaults.</param>
-    /// <param name="dataDecides">Whether to derive unset values from the dataset instead of using the defaults of release 0.1.0.</param>
     /// <param name="start">The base version for fine-tuning.</param>
     /// <exception cref="InvalidInputException">The YAML is invalid or does not fit the dataset; the message lists every error with its location.</exception>
     public static TrainingPlan Plan(
         string yaml,
         DatasetManifest dataset,
         TrainingConfigLimits? limits = null,
-        bool dataDecides = true,
         ModelStart? start = null
-    ) => Plan(TrainingConfigParser.Parse(yaml, limits), dataset, limits, dataDecides, start);
+    ) => Plan(TrainingConfigParser.Parse(yaml, limits), dataset, limits, start);
 
     /// <exception cref="InvalidInputException">The configuration does not fit the dataset; the message lists every error with its location.</exception>
     public static TrainingPlan Plan(
         TrainingConfig config,
         DatasetManifest dataset,
         TrainingConfigLimits? limits = null,
-        bool dataDecides = true,
         ModelStart? start = null
     ) =>
-        TryPlan(config, dataset, out var plan, out var errors, limits, dataDecides, start)
+        TryPlan(config, dataset, out var plan, out var errors, limits, start)
             ? plan!
             : throw DocumentError.ToExceptionListingAll("training configuration", errors);
 
@@ -59,7 +56,6 @@ public static class TrainingPlanner
         out TrainingPlan? plan,
         out IReadOnlyList<DocumentError> errors,
         TrainingConfigLimits? limits = null,
-        bool dataDecides = true,
         ModelStart? start = null
     )
     {
@@ -119,8 +115,7 @@ public static class TrainingPlanner
             EncoderDefaults.AppliesTo(listed, start)
                 ? EncoderDefaults.Decide(listed, dataset, start)
             : start?.Graph is not null ? GraphDefaults.Decide(listed, dataset, start)
-            : dataDecides ? AutomaticSettings.Decide(listed, dataset, start)
-            : (listed, []);
+            : AutomaticSettings.Decide(listed, dataset, start);
         if (hasRows)
             RowScales.Check(completed, columns, start);
         plan =
@@ -132,13 +127,7 @@ public static class TrainingPlanner
                 )
             : reading.Failed ? null
             : completed.Members.Count > 0
-                ? EnsemblePlanner.Plan(
-                    completed,
-                    stored.Dataset,
-                    dataDecides,
-                    reading,
-                    stored.Start
-                )
+                ? EnsemblePlanner.Plan(completed, stored.Dataset, reading, stored.Start)
             : start?.Graph is not null ? PlanGraph(completed, columns, reading, start)
             : Plan(completed, columns, reading, start);
         var adversarial = plan is { Members.Count: 0 }
@@ -172,7 +161,7 @@ public static class TrainingPlanner
                     .. UndeclaredCategories.Notes(listed, withRealStatistics),
                     .. JoinedRows.Notes(config, dataset),
                     .. leftOut,
-                    .. dataDecides && start is null ? AutomaticSettings.Notes(listed, dataset) : [],
+                    .. start is null ? AutomaticSettings.Notes(listed, dataset) : [],
                     .. completed.Members.Count > 0
                         ? []
                         : ProbabilisticTargets.Notes(plan.Model, dataset),

@@ -52,9 +52,6 @@ public static class ColumnChooser
     /// <param name="taken">The names reserved by outputs.</param>
     /// <param name="takesRemarks">Whether free text becomes text inputs and tag lists become tags inputs.</param>
     /// <param name="inherited">Input names by column from the version that a warm start continues.</param>
-    /// <param name="findsMostlyUniqueText">False for a run of release 0.3.0 or earlier, which treats more text columns as categories.</param>
-    /// <param name="findsLongText">False for a run of release 0.4.0 or earlier, which overlooks text that the statistics do not list.</param>
-    /// <param name="revision">One of the <see cref="DefaultsRevisions"/>.</param>
     /// <param name="keepsConstantNumbers">Whether a number that never varies is an input.</param>
     /// <param name="mayBeId">Whether a column becomes a category if it is an ID that repeats; null: every column does.</param>
     public static IReadOnlyList<ColumnChoice> Choose(
@@ -63,9 +60,6 @@ public static class ColumnChooser
         IEnumerable<string> taken,
         bool takesRemarks = false,
         IReadOnlyDictionary<string, string>? inherited = null,
-        bool findsMostlyUniqueText = true,
-        bool findsLongText = true,
-        int revision = DefaultsRevisions.Current,
         bool keepsConstantNumbers = false,
         Func<DatasetColumn, bool>? mayBeId = null
     )
@@ -111,17 +105,13 @@ public static class ColumnChooser
                 column,
                 train,
                 takesRemarks,
-                findsMostlyUniqueText,
-                findsLongText,
-                revision >= DefaultsRevisions.TextAndRareClasses,
                 inherited?.ContainsKey(column.Name) is true,
                 keepsConstantNumbers && column.Kind is ColumnKind.Number or ColumnKind.Integer
             );
 
             // No held-out row has a group or a time that training has seen.
             return
-                revision >= DefaultsRevisions.CountedVocabularies
-                && column.Name != dataset.Splits.Group
+                column.Name != dataset.Splits.Group
                 && column.Name != dataset.Splits.Time
                 && mayBeId?.Invoke(column) is not false
                 ? RepeatedIds.Revise(choice, column, train)
@@ -172,9 +162,6 @@ public static class ColumnChooser
         DatasetColumn column,
         ColumnStatistics? train,
         bool takesRemarks,
-        bool findsMostlyUniqueText,
-        bool findsLongText,
-        bool isRevised,
         bool isInherited,
         bool mayBeConstant
     )
@@ -189,19 +176,18 @@ public static class ColumnChooser
             );
 
         // A warm start must not lose the text that its version reads.
-        takesRemarks |= isRevised && isInherited;
+        takesRemarks |= isInherited;
         switch (column.Kind)
         {
             case ColumnKind.Text when takesRemarks && TagTexts.IsIn(train):
                 return With(FeatureType.Tags, "lists of tags");
             case ColumnKind.Text when takesRemarks && HasOwnValues(train) && HasWords(train):
-            case ColumnKind.Text
-                when takesRemarks && findsMostlyUniqueText && IsMostlyUniqueText(train):
-            case ColumnKind.Text when takesRemarks && findsLongText && IsUnlistedText(train):
-            case ColumnKind.Text when takesRemarks && isRevised && IsRepeatedText(train):
+            case ColumnKind.Text when takesRemarks && IsMostlyUniqueText(train):
+            case ColumnKind.Text when takesRemarks && IsUnlistedText(train):
+            case ColumnKind.Text when takesRemarks && IsRepeatedText(train):
                 return With(FeatureType.Text, "free text");
             case ColumnKind.Text when HasOwnValues(train):
-            case ColumnKind.Text when isRevised && !isInherited && HasOwnUnlistedValues(train):
+            case ColumnKind.Text when !isInherited && HasOwnUnlistedValues(train):
                 return Without("has a unique value in nearly every row, like a name or free text");
             case ColumnKind.Integer when IsIdentifier(column.Name, train):
                 return Without("has a unique number in every row, like an ID");

@@ -220,17 +220,8 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>Whether a pretrained encoder is fine-tuned, in full or with LoRA.</summary>
     public bool TrainsEncoders => Inputs.Any(TrainsEncoder);
 
-    /// <summary>
-    /// Whether the run uses the defaults of release 0.4.0: optimizer settings for small tables, the detection of free text, and TF-IDF.
-    /// False for a run that an earlier release submitted.
-    /// </summary>
-    public bool UsesRevisedDefaults { get; init; } = true;
-
-    /// <summary>See <see cref="TrainingRunSpec.UsesTextVocabulary"/>.</summary>
-    public bool UsesTextVocabulary { get; init; } = true;
-
-    /// <summary>One of the <see cref="DefaultsRevisions"/>.</summary>
-    public int DefaultsRevision { get; init; } = DefaultsRevisions.Current;
+    /// <summary>Whether vocabularies come from the dataset's statistics alone, as in the checkpoints of a run with another <see cref="TrainingRunSpec.DefaultsRevision"/>.</summary>
+    public bool KeepsListedVocabularies { get; init; }
 
     /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.KeepsNumericIds"/>.</summary>
     public bool KeepsNumericIds { get; init; }
@@ -245,9 +236,8 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>Counts the values of a column in the training rows. Null where the rows are not at hand.</summary>
     public Func<ValueCounter, IReadOnlyDictionary<string, long>>? CountValues { get; init; }
 
-    /// <summary>Whether the run has the defaults of <see cref="DefaultsRevisions.CountedVocabularies"/>. No privacy guarantee would cover what they read from the rows.</summary>
-    internal bool CountsVocabularies =>
-        DefaultsRevision >= DefaultsRevisions.CountedVocabularies && Privacy is null;
+    /// <summary>Whether the defaults may count values in the rows. No privacy guarantee would cover what they read.</summary>
+    internal bool CountsVocabularies => !KeepsListedVocabularies && Privacy is null;
 
     /// <summary>For an update: the dataset version that its start version was trained on. Planning sets it.</summary>
     internal int? UpdatesSince { get; init; }
@@ -342,7 +332,7 @@ public sealed record TrainingConfig : IUsesResources
             );
         return new TrainingRunSpec
         {
-            // Nobody would promote a later run of the stored configuration, and the previous release cannot read the key.
+            // Nobody would promote a later run of the stored configuration.
             Config = RowClass is null ? Source : FirstTraining.Without(Source, "row_class"),
             RowClass = RowClass,
             Name = Name,
@@ -354,10 +344,7 @@ public sealed record TrainingConfig : IUsesResources
             PromotionAlias = Promotion?.Alias ?? "champion",
             KeepCheckpoints = Checkpoints.Keep,
             RequiredLabels = Compute.Labels,
-            DataDecides = true,
-            UsesRevisedDefaults = UsesRevisedDefaults,
-            UsesTextVocabulary = UsesTextVocabulary,
-            DefaultsRevision = DefaultsRevision,
+            DefaultsRevision = DefaultsRevisions.Current,
             KeepsNumericIds = KeepsNumericIds,
             Workers = Workers?.Count ?? 1,
             Topic = Online?.Topic,

@@ -13,7 +13,7 @@ namespace OrleansMl.Core.Training.Forms;
 /// <summary>The settings that a run trains with, including those that its configuration leaves open.</summary>
 /// <param name="Config">The configuration; with its inputs and inferred keys if <paramref name="IsComplete"/>.</param>
 /// <param name="Hyperparameters">The explicit settings, followed by the inferred ones and the main defaults.</param>
-/// <param name="IsComplete">False if the inferred keys are unknown, because they depend on more than the dataset.</param>
+/// <param name="IsComplete">False if the inferred keys are unknown, because they depend on more than the dataset, or on other defaults.</param>
 public sealed record RunSettings(
     TrainingConfig Config,
     IReadOnlyList<Hyperparameter> Hyperparameters,
@@ -49,21 +49,23 @@ public sealed record RunSettings(
 
         written = written with
         {
-            UsesRevisedDefaults = spec.UsesRevisedDefaults,
             CalibratedNoise = spec.Privacy?.NoiseMultiplier,
-            UsesTextVocabulary = spec.UsesTextVocabulary,
-            DefaultsRevision = spec.DefaultsRevision,
             KeepsNumericIds = spec.KeepsNumericIds,
             Encoders = [.. (spec.Encoders ?? []).Select(encoder => new EncoderFile(encoder, ""))],
         };
-        var completed = dataset is null ? null : Complete(written, dataset, spec.DataDecides);
+
+        // Planning a run of another revision would show defaults that it did not have.
+        var isCurrent = spec.DefaultsRevision == DefaultsRevisions.Current;
+        var completed = dataset is not null && isCurrent ? Complete(written, dataset) : null;
         var config = completed ?? written;
         var explicitKeys = Flatten(written)
             .Concat(FeatureSettingsOf(written))
             .Select(pair => pair.Key)
             .ToHashSet();
         var defaults =
-            completed is not null || config.ModelType is ModelType.Trees ? DefaultsOf(config) : [];
+            completed is not null || (isCurrent && config.ModelType is ModelType.Trees)
+                ? DefaultsOf(config)
+                : [];
         return new RunSettings(
             config,
             [
@@ -82,13 +84,9 @@ public sealed record RunSettings(
         );
     }
 
-    private static TrainingConfig? Complete(
-        TrainingConfig config,
-        DatasetManifest dataset,
-        bool dataDecides
-    ) =>
+    private static TrainingConfig? Complete(TrainingConfig config, DatasetManifest dataset) =>
         config is { StartFrom: null, Features.Count: 0, TrainsEncoders: false }
-        && TrainingPlanner.TryPlan(config, dataset, out var plan, out _, dataDecides: dataDecides)
+        && TrainingPlanner.TryPlan(config, dataset, out var plan, out _)
         && TrainingConfigParser.TryParse(
             CompletedConfiguration.Write(config, plan!),
             out var completed,

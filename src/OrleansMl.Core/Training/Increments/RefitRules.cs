@@ -155,9 +155,6 @@ internal static class RefitRules
 
     private static string? FindObstacle(TrainingConfig config, ModelStart? start)
     {
-        if (config.DefaultsRevision < DefaultsRevisions.Updates)
-            return "a refit is not available until the cluster's upgrade is finished ('oml upgrade finish').";
-
         var conflict = config switch
         {
             { Online: not null } => "online",

@@ -71,11 +71,6 @@ public abstract class TableTask : TaskDescriptor
         DocumentParseContext reading
     )
     {
-        if (HasOwnUpdates && config.DefaultsRevision < DefaultsRevisions.Updates)
-            reading.ReportKey(
-                $"{Path}.type",
-                $"'type: {Key}' is not available until the cluster's upgrade is finished ('oml upgrade finish')."
-            );
         if (
             HasOwnUpdates
             && start is not null

@@ -14,8 +14,7 @@ internal static class InheritedTreeSettings
         ModelStart? start
     )
     {
-        // Release 0.2.0 inherits neither types nor settings, and must reach the same plan if it resumes the run.
-        if (start is not { KeepsInputTypes: true, Members.Count: 0, Plan.Trees: { } earlier })
+        if (start is not { Members.Count: 0, Plan.Trees: { } earlier })
             return (config, []);
 
         List<ChosenKey> inherited = [];

@@ -64,25 +64,20 @@ public sealed record ModelStart(string Version, ModelPlan Plan, DatasetVersionId
     internal Dictionary<string, string> InputNames() =>
         Plan.Inputs.DistinctBy(input => input.Column).ToDictionary(i => i.Column, i => i.Name);
 
-    /// <summary>Returns the types that inferred inputs inherit, by column; null without <see cref="KeepsInputTypes"/>.</summary>
-    internal Dictionary<string, FeatureType>? InputTypes() =>
-        KeepsInputTypes
-            ? Plan
-                .Inputs.DistinctBy(input => input.Column)
-                .ToDictionary(i => i.Column, i => FeatureMatching.TypeOf(i.Transform))
-            : null;
+    /// <summary>Returns the types that inferred inputs inherit, by column.</summary>
+    internal Dictionary<string, FeatureType> InputTypes() =>
+        Plan
+            .Inputs.DistinctBy(input => input.Column)
+            .ToDictionary(i => i.Column, i => FeatureMatching.TypeOf(i.Transform));
 
     /// <summary>If its dataset is split by time: the end of the rows that it was trained on.</summary>
     public SplitBoundary? TrainedUntil { get; init; }
 
-    /// <summary>The rows that it has seen; null if they are unknown, or if an earlier release submitted the run.</summary>
+    /// <summary>The rows that it has seen; null if they are unknown.</summary>
     public SeenRows? Seen { get; init; }
 
     /// <summary>Whether the version was cross-validated, and therefore also trained on the validation rows.</summary>
     public bool IsCrossValidated { get; init; }
-
-    /// <summary>Whether inferred input types and omitted tree settings are inherited from the version. False for runs that release 0.2.0 submitted or may resume.</summary>
-    public bool KeepsInputTypes { get; init; }
 
     public InputPlan? Input(string name) => Plan.Inputs.FirstOrDefault(input => input.Name == name);
 

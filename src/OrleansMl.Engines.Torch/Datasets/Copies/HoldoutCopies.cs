@@ -9,13 +9,10 @@ namespace OrleansMl.Engines.Torch.Datasets.Copies;
 /// differ in a column that is no input, such as an ID. The held-out rows stay as they are, so that every later
 /// evaluation of a split sees the same rows.
 /// </summary>
-internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget, int revision)
+internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget)
 {
     /// <summary>The fraction of a class whose removal would cost the model more than the score gains. Its copies are then only reported.</summary>
     private static readonly Ramp TooMany = new(0.6, 0.9);
-
-    /// <summary>The same as a hard limit for the whole table, before <see cref="DefaultsRevisions.RepeatedRows"/>.</summary>
-    private const double EarlierLimit = 0.75;
 
     private int _remaining;
     private (int[] Train, int[] Validation)? _kept;
@@ -68,13 +65,8 @@ internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget, int 
     private static SplitTable Take(SplitTable table, int[] rows) =>
         rows.Length == table.Rows ? table : table.Take(rows);
 
-    private bool[] ChooseRemoved(SplitTable all, RowCopies copies, bool[] isCopy, int train)
+    private static bool[] ChooseRemoved(SplitTable all, RowCopies copies, bool[] isCopy)
     {
-        if (revision < DefaultsRevisions.RepeatedRows)
-            return isCopy.Take(train).Count(flag => flag) > EarlierLimit * train
-                ? new bool[isCopy.Length]
-                : isCopy;
-
         var isRemoved = new bool[isCopy.Length];
         var label = all.Targets[0];
         foreach (
@@ -97,12 +89,12 @@ internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget, int 
         // Cross-validation trains on the validation rows too.
         var trained = plan.CrossValidation is null ? train : train + validation;
         var all = tables.Train.Concat(tables.Validation.Concat(tables.Test));
-        if (trained == all.Rows || RowCopies.Find(all, plan.Model, revision) is not { } copies)
+        if (trained == all.Rows || RowCopies.Find(all, plan.Model) is not { } copies)
             return null;
 
         var heldOut = copies.Originals[trained..].ToHashSet();
         var isCopy = Array.ConvertAll(copies.Originals[..trained], heldOut.Contains);
-        var isRemoved = ChooseRemoved(all, copies, isCopy, train);
+        var isRemoved = ChooseRemoved(all, copies, isCopy);
         var kept = Enumerable
             .Range(0, train + validation)
             .Where(row => row >= trained || !isRemoved[row])

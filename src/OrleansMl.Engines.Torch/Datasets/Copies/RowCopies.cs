@@ -1,5 +1,4 @@
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Engines.Torch.Datasets.Copies;
 
@@ -12,16 +11,6 @@ namespace OrleansMl.Engines.Torch.Datasets.Copies;
 internal sealed record RowCopies(int[] Originals, int[] Relatives)
 {
     /// <summary>Returns null if no two rows have the same inputs.</summary>
-    public static RowCopies? Find(SplitTable table, ModelPlan model, int revision)
-    {
-        if (revision >= DefaultsRevisions.RepeatedRows)
-            return table.Targets.Count == 0 ? null : new CopySearch(table, model).Run();
-        if (IdenticalInputs.Find(table, model) is not { } identical)
-            return null;
-
-        return new(
-            identical.AreCopies ? identical.First : [.. Enumerable.Range(0, table.Rows)],
-            identical.First
-        );
-    }
+    public static RowCopies? Find(SplitTable table, ModelPlan model) =>
+        table.Targets.Count == 0 ? null : new CopySearch(table, model).Run();
 }

@@ -31,8 +31,6 @@ internal static class ForecastNotes
             yield return "The dataset is not split by this time column alone, so the forecast ignores its splits and is trained on all rows.";
         if (plan.HasYearlySeason)
             yield return "Found a yearly season. Each series gets it as far as its own years agree.";
-        if (!plan.AdjustsSeries)
-            yield return "The run began during an upgrade, so it uses the methods of the previous release. Train again afterward for yearly seasons, rare promotions and slow items.";
 
         var tested = windows.Origins.DistinctBy(origin => origin.Series.Key).Count();
         var compared = plan

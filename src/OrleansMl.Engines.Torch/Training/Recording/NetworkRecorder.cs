@@ -50,7 +50,7 @@ internal sealed class NetworkRecorder
     /// <summary>The training loop.</summary>
     public StepContext Context => _context;
 
-    /// <summary>Resumes from a checkpoint. Those of release 0.2.0 have no history.</summary>
+    /// <summary>Resumes from a checkpoint. One that was written without diagnostics has no history.</summary>
     public void Restore(TrainingHistory? history) => History = history ?? History;
 
     /// <summary>Records a step's loss, and its gradients if the step is sampled. Call it before the optimizer.</summary>

@@ -80,9 +80,6 @@ internal static class RoundVersions
                         {
                             Parent = start,
                             Config = origin.Config,
-                            DataDecides = origin.DataDecides,
-                            UsesRevisedDefaults = origin.UsesRevisedDefaults,
-                            UsesTextVocabulary = origin.UsesTextVocabulary,
                             DefaultsRevision = origin.DefaultsRevision,
                             KeepsNumericIds = origin.KeepsNumericIds,
                             Dataset = origin.Dataset,

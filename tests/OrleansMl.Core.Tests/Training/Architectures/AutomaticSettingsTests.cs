@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Tests.Training.Architectures;
 
@@ -38,13 +39,11 @@ public sealed class AutomaticSettingsTests
     }
 
     [Fact]
-    public void A_run_that_silos_of_release_0_1_0_may_resume_is_planned_as_in_that_release()
+    public void A_stored_linear_model_without_a_plan_gets_the_embeddings_that_it_was_trained_with()
     {
-        var plan = TrainingPlanner.Plan(Smallest, Data(1000), dataDecides: false);
+        var model = UnplannedVersions.Plan(Smallest, Data(1000));
 
-        Assert.Equal(new TrainerConfig(), plan.Trainer);
-        Assert.IsType<EmbeddingLayer>(plan.Model.Inputs[1].Encoder[0]);
-        Assert.Empty(plan.Chosen);
+        Assert.IsType<EmbeddingLayer>(model.Inputs[1].Encoder[0]);
     }
 
     [Theory]
@@ -75,7 +74,7 @@ public sealed class AutomaticSettingsTests
     [Theory]
     [InlineData("trainer: { epochs: 10 }")]
     [InlineData("combiner: { hidden: [8] }\ntrainer: { schedule: { warmup_steps: 5 } }")]
-    public void Small_table_defaults_are_written_out_and_an_earlier_run_keeps_its_plan(string more)
+    public void Small_table_defaults_are_written_out(string more)
     {
         var config = TrainingConfigParser.Parse($"{Smallest}\n{more}");
 
@@ -84,14 +83,9 @@ public sealed class AutomaticSettingsTests
             CompletedConfiguration.Write(config, Data(300)),
             Data(300)
         );
-        var earlier = TrainingPlanner
-            .Plan(config with { UsesRevisedDefaults = false }, Data(300))
-            .Trainer;
 
         Assert.Equal(ScheduleKind.Cosine, current.Schedule.Kind);
         Assert.Equal(current, written.Trainer);
-        Assert.Equal(new OptimizerConfig { LearningRate = 0.003 }, earlier.Optimizer);
-        Assert.Equal(config.Trainer.Schedule, earlier.Schedule);
     }
 
     [Theory]
@@ -100,12 +94,10 @@ public sealed class AutomaticSettingsTests
     [InlineData("combiner: { hidden: [8] }", 1_000)]
     public void Small_table_defaults_leave_other_configurations_alone(string more, int rows)
     {
-        var config = TrainingConfigParser.Parse($"{Smallest}\n{more}");
+        var trainer = TrainingPlanner.Plan($"{Smallest}\n{more}", Data(rows)).Trainer;
 
-        Assert.Equal(
-            TrainingPlanner.Plan(config with { UsesRevisedDefaults = false }, Data(rows)).Trainer,
-            TrainingPlanner.Plan(config, Data(rows)).Trainer
-        );
+        Assert.Equal(new TrainerConfig().Schedule, trainer.Schedule);
+        Assert.Equal(new OptimizerConfig().WeightDecay, trainer.Optimizer.WeightDecay);
     }
 
     [Fact]

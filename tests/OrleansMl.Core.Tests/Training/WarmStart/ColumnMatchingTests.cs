@@ -70,20 +70,15 @@ public sealed class ColumnMatchingTests
         );
     }
 
-    [Theory]
-    [InlineData(true, "Warm start from m@1: all inputs and outputs match.")]
-    [InlineData(false, "the type changed: 'paid' from binary to category.")]
-    public void A_boolean_input_stays_binary_after_its_first_missing_values_unless_the_run_is_older(
-        bool keepsTypes,
-        string note
-    )
+    [Fact]
+    public void A_boolean_input_stays_binary_after_its_first_missing_values()
     {
         var first = TrainingPlanner.Plan(All, Payments(missing: 0)).Model;
-        var start = new ModelStart("m@1", first, null) { KeepsInputTypes = keepsTypes };
+        var start = new ModelStart("m@1", first, null);
 
         var plan = TrainingPlanner.Plan($"{All}\nstart_from: m@1", Payments(50), start: start);
 
-        Assert.Contains(plan.Notes, each => each.EndsWith(note, StringComparison.Ordinal));
+        Assert.Contains("Warm start from m@1: all inputs and outputs match.", plan.Notes);
 
         static DatasetManifest Payments(long missing)
         {

@@ -102,7 +102,7 @@ public sealed class StartRulesTests
     }
 
     [Fact]
-    public void Trees_inherit_omitted_settings_unless_the_previous_release_may_resume_the_run()
+    public void Trees_inherit_omitted_settings()
     {
         const string Trees = """
             model: m
@@ -121,14 +121,7 @@ public sealed class StartRulesTests
             $"{Trees}\nstart_from: m@1\ntrees: {{ num_leaves: 31 }}"
         );
 
-        var plan = TrainingPlanner.Plan(
-            config,
-            dataset,
-            start: start with
-            {
-                KeepsInputTypes = true,
-            }
-        );
+        var plan = TrainingPlanner.Plan(config, dataset, start: start);
 
         var expected = tuned.Model.Trees! with { NumIterations = 100, NumLeaves = 31 };
         Assert.Equivalent(expected, plan.Model.Trees);
@@ -137,7 +130,6 @@ public sealed class StartRulesTests
             TrainingConfigParser.Parse(CompletedConfiguration.Write(config, plan)).Trees
         );
         Assert.Contains("trees.lambda_l2 = 10", plan.Notes[^1], StringComparison.Ordinal);
-        Assert.Equal(0, TrainingPlanner.Plan(config, dataset, start: start).Model.Trees!.LambdaL2);
     }
 
     [Fact]

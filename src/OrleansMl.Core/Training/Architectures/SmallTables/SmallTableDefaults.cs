@@ -71,7 +71,7 @@ internal static class SmallTableDefaults
     }
 
     private static bool AppliesTo(TrainingConfig config, long rows) =>
-        config is { UsesRevisedDefaults: true, Workers: null }
+        config.Workers is null
         && rows is > 0 and <= MaxRows
         && config.Trainer.Optimizer.Kind is not OptimizerKind.Sgd
         && !config.HasKey(RateKey)

@@ -16,7 +16,7 @@ internal static class TextDefaults
     /// <summary>With fewer buckets, additional terms mostly collide with the words.</summary>
     private const int MinBucketsForCharacters = 1_024;
 
-    /// <summary>Runs of release 0.7.0 or earlier have fewer buckets if texts × buckets would exceed this.</summary>
+    /// <summary>A run that counts no vocabularies has fewer buckets if texts × buckets would exceed this.</summary>
     private const long MaxTableValues = 1 << 27;
 
     /// <summary>A short text fills few buckets, and Newton's method skips the empty ones.</summary>
@@ -26,9 +26,6 @@ internal static class TextDefaults
 
     /// <summary>The most terms × outputs, of which Newton's method holds a dozen arrays.</summary>
     private const int MaxWeights = 1 << 23;
-
-    /// <summary>Runs of release 0.7.0 or earlier hash the terms of a larger dataset.</summary>
-    private const long MaxBytesForVocabulary = 64L << 20;
 
     /// <summary>What the sparse row of a typical text costs Newton's method, in dense features.</summary>
     public const int VocabularyWidth = 256;
@@ -41,15 +38,14 @@ internal static class TextDefaults
         PlanReading reading
     )
     {
-        // Runs of release 0.3.0 or earlier keep their bag of words. The members of an ensemble are planned separately.
-        if (!config.UsesRevisedDefaults || config.Members.Count > 0 || start?.Graph is not null)
+        // The members of an ensemble are planned separately.
+        if (config.Members.Count > 0 || start?.Graph is not null)
             return (config, []);
 
         // Only Newton's method works on sparse rows. Other models would train on every zero of a vocabulary.
         if (
             config
                 is {
-                    UsesTextVocabulary: true,
                     ModelType: ModelType.Network,
                     Online: null,
                     Privacy: null,
@@ -57,7 +53,6 @@ internal static class TextDefaults
                     Combiner.Kind: not CombinerKind.Kernel
                 }
             && start is null
-            && (config.CountsVocabularies || dataset.Bytes <= MaxBytesForVocabulary)
             && config.Inputs.Any(IsHashed)
         )
         {
@@ -154,7 +149,7 @@ internal static class TextDefaults
             );
     }
 
-    /// <summary>Creates the transform. Keys that are still omitted have the defaults of release 0.3.0.</summary>
+    /// <summary>Creates the transform. Without any keys, it is a binary bag of words.</summary>
     public static TextTransform TransformOf(TextPreprocessing keys, bool allowsMissing) =>
         new(keys.VocabularySize ?? keys.Places ?? TextPreprocessing.BinaryBuckets, allowsMissing)
         {

@@ -125,11 +125,7 @@ internal static class AllInputs
             config.InputFeatures.Text
                 || config.Encoders.Any(encoder => encoder.InputType() is FeatureType.Text),
             inherited,
-            config.UsesRevisedDefaults,
-            config.UsesTextVocabulary,
-            config.DefaultsRevision,
-            keepsConstantNumbers: config.Outputs is [{ Type: FeatureType.Anomaly }]
-                && config.DefaultsRevision >= DefaultsRevisions.ConstantAnomalyInputs,
+            keepsConstantNumbers: config.Outputs is [{ Type: FeatureType.Anomaly }],
             mayBeId: column => MayBeId(column, config, inherited)
         );
         if (inheritedTypes is not null)

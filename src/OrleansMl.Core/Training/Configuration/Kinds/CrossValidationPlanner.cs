@@ -18,16 +18,6 @@ internal static class CrossValidationPlanner
             return null;
 
         if (
-            config.MaxRows is not null
-            && training.DefaultsRevision < DefaultsRevisions.SampledFolds
-        )
-            reading.ReportKey(
-                "cross_validation",
-                "max_rows",
-                "a sample is not available until the cluster's upgrade is finished ('oml upgrade finish')."
-            );
-
-        if (
             config.Time is { } time
             && SplitColumns.FindTimeProblem(dataset.Schema, time) is { } timeProblem
         )

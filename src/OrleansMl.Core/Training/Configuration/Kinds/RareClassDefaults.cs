@@ -28,7 +28,7 @@ internal static class RareClassDefaults
         DatasetManifest dataset
     )
     {
-        if (config.DefaultsRevision < DefaultsRevisions.TextAndRareClasses || config.HasKey(Key))
+        if (config.HasKey(Key))
             return (config, []);
 
         var rarest = config

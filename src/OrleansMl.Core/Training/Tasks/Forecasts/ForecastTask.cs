@@ -238,13 +238,9 @@ internal sealed class ForecastTask : TableTask
             .. config.Inputs.Select(input => input.Name),
         ]).Of(keys);
 
-        // A run of an earlier revision keeps the original methods, unless it names a later one.
         var named = ForecastMethods
             .All.Where(method => output.Methods.Contains(ForecastMethods.KeyOf(method)))
             .ToList();
-        var adjusts =
-            config.DefaultsRevision >= DefaultsRevisions.AdjustedForecasts
-            || !named.TrueForAll(ForecastMethods.IsOriginal);
         return new HeadPlan
         {
             Name = output.Name,
@@ -256,16 +252,8 @@ internal sealed class ForecastTask : TableTask
             Task = new ForecastPlan([.. keys.Select(KeyInput)], target.Name, output.Horizon!.Value)
             {
                 Interval = output.Interval,
-                AdjustsSeries = adjusts,
-                Methods =
-                    named.Count > 0
-                        ? named
-                        :
-                        [
-                            .. ForecastMethods.All.Where(method =>
-                                adjusts || ForecastMethods.IsOriginal(method)
-                            ),
-                        ],
+                AdjustsSeries = true,
+                Methods = named.Count > 0 ? named : [.. ForecastMethods.All],
                 Seasons = output.Seasons,
                 Lags = output.Lags,
                 Backtests = output.Backtests,
