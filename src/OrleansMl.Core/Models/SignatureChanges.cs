@@ -66,7 +66,7 @@ public static class SignatureChanges
             : null;
     }
 
-    // Imported models and versions of release 0.1.0 don't record their columns.
+    // Some versions, such as imported ones, don't record their columns.
     private static bool KnowsColumns(ModelSignature signature) =>
         signature.Inputs.Any(input => input.Kind is not null);
 
@@ -142,7 +142,7 @@ public static class SignatureChanges
             ? $"returns the output '{served.Name}' as {Form(next)} instead of {Form(served)}"
         : null;
 
-    // Earlier releases registered an imported output with the first dimension 1 that its file declares; one row still gives one row.
+    // A stored output of an import may have the first dimension 1 that its file declares; one row still gives one row.
     // The same holds for a larger batch size that an import now makes dynamic.
     private static TensorSignature WithRowsOf(TensorSignature next, TensorSignature served) =>
         served is { Dimensions: not null, Shape: [> 0 and var rows, ..] }

@@ -38,7 +38,7 @@ internal sealed class ServedTemplate(PackagePlan plan, IReadOnlyList<NamedParame
     /// <summary>Writes the file whose initializers the rounds overwrite.</summary>
     public void Write(StartInput start, Stream destination)
     {
-        // A plain network keeps its own file, which an earlier release may have exported with another signature.
+        // A plain network keeps its own file, which may have been exported with another signature.
         if (plan is { Model.Graph: null, Training.Encoders.Count: 0 })
         {
             using var own = File.OpenRead(start.OnnxPath);

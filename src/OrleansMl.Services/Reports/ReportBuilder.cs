@@ -221,7 +221,7 @@ internal sealed partial class ReportBuilder(
             _ when version.Lineage.QuantizedFrom is not null =>
                 "a quantized model has no gradients",
             null when isFromTrainingRun =>
-                "gradients cannot be computed for ensembles or for models that were trained with release 0.1.0",
+                "gradients cannot be computed for ensembles or for models whose file does not describe their network",
             { Trees: not null } => "a tree model has no gradients",
             not null when plan.Heads.Any(head => head.VariancePower is not null) =>
                 "reports compute no gradients for the poisson and tweedie losses",

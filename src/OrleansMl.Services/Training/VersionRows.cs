@@ -10,7 +10,7 @@ using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Training;
 
-/// <summary>Finds the rows that a version has seen: the recorded ones, or those that follow from the lineage of an earlier release.</summary>
+/// <summary>Finds the rows that a version has seen: the recorded ones, or those that follow from its lineage.</summary>
 internal static class VersionRows
 {
     /// <summary>Returns the seen rows; null if they are unknown.</summary>
@@ -31,7 +31,7 @@ internal static class VersionRows
         if (version.Judged is not null)
             return TrainedRows.OfRefit(dataset, isUpdate: false, start: null);
 
-        // An earlier release never trained on test rows, so ancestors can only add validation rows.
+        // A version that does not record its rows was never trained on test rows, so ancestors can only add validation rows.
         var fitsValidation = false;
         SeenRows? start = null;
         HashSet<ModelVersionId> visited = [];

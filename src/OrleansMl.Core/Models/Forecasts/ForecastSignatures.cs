@@ -33,7 +33,7 @@ public static class ForecastSignatures
             : null;
     }
 
-    /// <summary>Earlier releases counted 202412, 202413. A version that reads those integers as months takes the same rows.</summary>
+    /// <summary>A stored version may count 202412, 202413. A version that reads those integers as months takes the same rows.</summary>
     private static bool CorrectsCount(string before, string after) =>
         before.All(char.IsAsciiDigit) && !after.All(char.IsAsciiDigit);
 }

@@ -92,7 +92,7 @@ public static class PlanSignature
             ImputedValue = input.ImputedValue,
             Normalized = input.Transform switch
             {
-                // A vocabulary that an earlier release began may have other spellings.
+                // An inherited vocabulary may have other spellings.
                 CategoryTransform { FromInteger: false } category => category.Values.All(value =>
                     value == ValueText.Normalize(value)
                 ),

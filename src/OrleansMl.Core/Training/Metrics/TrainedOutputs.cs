@@ -36,7 +36,7 @@ public static class TrainedOutputs
         if (evaluation.Outputs.TryGetValue(output, out var summary))
             return summary;
 
-        // Release 0.2.0 stored only a confusion matrix, of the first output that has classes.
+        // An evaluation without summaries has only a confusion matrix, of the first output that has classes.
         var first = version.Signature.Outputs.FirstOrDefault(tensor =>
             !tensor.Datatype.StartsWith("FP", StringComparison.Ordinal)
         );

@@ -55,7 +55,7 @@ public static class TaskRegistry
     public static TaskDescriptor? Find(FeatureType type) =>
         All.FirstOrDefault(task => task.Type == type);
 
-    /// <summary>Returns a version's task. It follows from the signature, so imported versions and those of earlier releases have one too.</summary>
+    /// <summary>Returns a version's task. It follows from the signature, so imported versions have one too.</summary>
     public static TaskDescriptor Of(ModelSignature signature) =>
         All.FirstOrDefault(task =>
             signature.Objective is { } key ? task.Key == key : task.Recognizes(signature)

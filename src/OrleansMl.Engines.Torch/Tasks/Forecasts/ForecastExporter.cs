@@ -16,7 +16,6 @@ namespace OrleansMl.Engines.Torch.Tasks.Forecasts;
 /// <param name="combinations">The served model's combination, or for a backtest's model the one that scores each fold.</param>
 internal sealed class ForecastExporter(
     ModelPlan model,
-    SharedSeriesTraits traits,
     IReadOnlyList<Combination> combinations,
     IReadOnlyDictionary<ForecastTrees, FittedTrees> trees
 )
@@ -35,7 +34,6 @@ internal sealed class ForecastExporter(
                 new ForecastGraph(
                     graph,
                     model,
-                    traits,
                     combinations,
                     trees.ToDictionary(each => each.Key.Method, each => each.Value)
                 ).Write(),
@@ -113,17 +111,12 @@ internal sealed class ForecastExporter(
 
     private double Predict(ReadOnlySpan<double> history, ReadOnlySpan<float> known)
     {
-        var isAdjusted = _plan.AdjustsSeries;
         var weights = combinations[0]
-            .For(
-                isAdjusted
-                    ? history[HistoryFeatures.IntermittencyOf(_plan)] > 0
-                    : traits.IsIntermittent
-            )
+            .For(history[HistoryFeatures.IntermittencyOf(_plan)] > 0)
             .Weights;
         var (effect, adjustment) = KnownEffects.Evaluate(
             _plan,
-            isAdjusted ? history[HistoryFeatures.EffectsOf(_plan)..] : [],
+            history[HistoryFeatures.EffectsOf(_plan)..],
             known
         );
 
@@ -132,9 +125,6 @@ internal sealed class ForecastExporter(
             sum += weights[(int)method] * history[HistoryFeatures.PositionOf(method, _plan)];
         foreach (var (method, fitted) in trees)
             sum += weights[(int)method.Method] * method.Predict(fitted, history, known, effect);
-        return Math.Max(
-            isAdjusted ? history[HistoryFeatures.FloorOf(_plan)] : traits.Floor,
-            adjustment.Apply(sum)
-        );
+        return Math.Max(history[HistoryFeatures.FloorOf(_plan)], adjustment.Apply(sum));
     }
 }

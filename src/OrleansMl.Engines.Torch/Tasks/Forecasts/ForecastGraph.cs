@@ -19,7 +19,6 @@ namespace OrleansMl.Engines.Torch.Tasks.Forecasts;
 internal sealed class ForecastGraph(
     GraphWriter graph,
     ModelPlan model,
-    SharedSeriesTraits traits,
     IReadOnlyList<Combination> combinations,
     IReadOnlyDictionary<ForecastMethod, FittedTrees> trees
 )
@@ -51,9 +50,7 @@ internal sealed class ForecastGraph(
             spread = Multiply(factor, spread);
         }
 
-        var floor = _plan.AdjustsSeries
-            ? At(HistoryFeatures.FloorOf(_plan))
-            : graph.Double(traits.Floor);
+        var floor = At(HistoryFeatures.FloorOf(_plan));
         var forecast = graph.Node("Max", [sum, floor], output: _output);
         var (lower, upper, note) = ForecastPlan.OutputsAfter(_output);
         graph.Node("Max", [EndOf(each => each.Lower), floor], output: lower);
@@ -125,13 +122,11 @@ internal sealed class ForecastGraph(
             : ByKind(combinations[0]);
 
         string ByKind(Combination combination) =>
-            _plan.AdjustsSeries
-                ? Choose(
-                    HistoryFeatures.IntermittencyOf(_plan),
-                    write(combination.Intermittent),
-                    write(combination.Regular)
-                )
-                : write(combination.For(traits.IsIntermittent));
+            Choose(
+                HistoryFeatures.IntermittencyOf(_plan),
+                write(combination.Intermittent),
+                write(combination.Regular)
+            );
     }
 
     private string ByStep(double[] values) =>

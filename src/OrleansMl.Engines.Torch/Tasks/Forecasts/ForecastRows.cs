@@ -20,8 +20,6 @@ internal sealed record ForecastRows(
     TrainingTables? Covariates
 )
 {
-    public SharedSeriesTraits Traits { get; } = SharedSeriesTraits.Of(Plan, Fitted);
-
     /// <summary>Whether the dataset has splits that are not periods, and that training therefore ignores.</summary>
     public bool IgnoresSplits { get; private init; }
 
@@ -35,8 +33,7 @@ internal sealed record ForecastRows(
     )
     {
         var forecast = (ForecastPlan)plan.Model.Heads[0].Task!;
-        if (forecast.AdjustsSeries)
-            forecast = forecast with { Known = KnownColumn.Choose(plan.Model) };
+        forecast = forecast with { Known = KnownColumn.Choose(plan.Model) };
 
         var reader = new SeriesReader(forecast);
         foreach (var (batch, import) in tables.Read([.. reader.Columns, .. reader.Known.Columns]))

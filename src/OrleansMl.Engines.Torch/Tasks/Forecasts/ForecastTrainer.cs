@@ -71,7 +71,7 @@ internal sealed class ForecastTrainer : ITrainingAttempt
 
     public bool Run()
     {
-        var backtest = new Backtest(Forecast.ForBacktest(), _rows.Traits, _windows.Origins, Pulse);
+        var backtest = new Backtest(Forecast.ForBacktest(), _windows.Origins, Pulse);
         if (!BacktestTrees(backtest))
             return false;
 
@@ -92,7 +92,7 @@ internal sealed class ForecastTrainer : ITrainingAttempt
         _warnings.AddRange(
             new BacktestBlindSpots(Forecast, _rows.Fitted, _windows.Origins).Find(Pulse)
         );
-        _backtestModel = new ForecastExporter(Model, _rows.Traits, ofOtherFold, _trees).ToOnnx();
+        _backtestModel = new ForecastExporter(Model, ofOtherFold, _trees).ToOnnx();
         ReleaseTrees();
 
         var needed = _methods.FindAll(method => _combination.Uses(method.Method));
@@ -116,7 +116,7 @@ internal sealed class ForecastTrainer : ITrainingAttempt
         ];
         if (_windows.TestOrigins() is [_, ..] origins)
         {
-            var test = new Backtest(Forecast, _rows.Traits, origins, Pulse);
+            var test = new Backtest(Forecast, origins, Pulse);
             foreach (var (method, trees) in _trees)
                 test.Add(method.Method, method.Predict(trees, Forecast, origins, Pulse));
             splits.Add((new BacktestScores(test, _rows.Table, _ => _combination), "test"));
@@ -149,7 +149,7 @@ internal sealed class ForecastTrainer : ITrainingAttempt
 
     public void Write(ModelFiles files)
     {
-        var exporter = new ForecastExporter(Model, _rows.Traits, [_combination], _trees);
+        var exporter = new ForecastExporter(Model, [_combination], _trees);
         files.Write(
             [exporter.ToParameters()],
             exporter.ToGolden(_rows),
@@ -203,7 +203,7 @@ internal sealed class ForecastTrainer : ITrainingAttempt
 
     private FittedTrees? Train(ForecastTrees method, SplitTable rows) =>
         new TreeTrainer(
-            method.ToPlan(_rows.Traits.IsIntermittent),
+            method.ToPlan(),
             rows.Rows < MinParallelRows ? 1 : _context.Job.Cores,
             new TreesState()
         ).Fit(

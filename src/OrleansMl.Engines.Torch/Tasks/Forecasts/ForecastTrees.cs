@@ -58,8 +58,7 @@ internal sealed class ForecastTrees(
     public ForecastMethod Method => method;
 
     /// <summary>Returns the plan of the trees, which read the covariates and then the history's features.</summary>
-    /// <param name="seeksMean">Whether to predict the mean, instead of a value near the median.</param>
-    public TrainingPlan ToPlan(bool seeksMean)
+    public TrainingPlan ToPlan()
     {
         var width = _features + (ReadsEffect ? 1 : 0);
         var history = new VectorTransform(
@@ -71,7 +70,7 @@ internal sealed class ForecastTrees(
         var head = plan.Model.Heads[0] with
         {
             Task = null,
-            Loss = seeksMean ? LossKind.MeanSquared : LossKind.Huber,
+            Loss = LossKind.Huber,
             HuberDelta = HuberDelta,
         };
         return plan with
@@ -203,8 +202,7 @@ internal sealed class ForecastTrees(
     public static Span<float> FeaturesOf(SplitTable table, int row) =>
         ((FeatureColumn.Dense)table.Features[0]).Values[row];
 
-    private SplitTable Allocate(int rows) =>
-        TableLoader.Allocate(ToPlan(seeksMean: false).Model, "train", rows);
+    private SplitTable Allocate(int rows) => TableLoader.Allocate(ToPlan().Model, "train", rows);
 
     private void Write(
         ForecastOrigin origin,

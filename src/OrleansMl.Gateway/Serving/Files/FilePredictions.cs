@@ -48,7 +48,7 @@ internal sealed class FilePredictions(
             Inherited = training.Options,
             TrainingColumns = training.Columns,
             KeepsAllRows = true,
-            // A version of an earlier release does not normalize its own inputs, although the import of a text file did.
+            // A stored version may not normalize its own inputs, although the import of a text file did.
             IsVerbatim =
                 training.IsVerbatim
                 || callers.Inputs.Any(input => input.Dimensions is not null)

@@ -73,7 +73,7 @@ public sealed class DataResolver(IGrainFactory grains, TrainingSets? joins = nul
         return Derive(version, rows);
     }
 
-    /// <summary>Derives the requirement of a version that was imported, or trained by release 0.2.0 or earlier.</summary>
+    /// <summary>Derives the requirement of a version that records none, such as an imported one.</summary>
     /// <param name="rows">The dataset version of its lineage; null: it has none.</param>
     public static DataRequirement Derive(ModelVersionSnapshot version, DatasetManifest? rows)
     {

@@ -31,12 +31,7 @@ public sealed class Backtest
 
     /// <summary>Computes the forecasts of the local methods.</summary>
     /// <param name="pulse">Called for each origin; may throw to stop.</param>
-    public Backtest(
-        ForecastPlan plan,
-        SharedSeriesTraits traits,
-        IReadOnlyList<ForecastOrigin> origins,
-        Action pulse
-    )
+    public Backtest(ForecastPlan plan, IReadOnlyList<ForecastOrigin> origins, Action pulse)
     {
         _plan = plan;
         Origins = origins;
@@ -71,8 +66,8 @@ public sealed class Backtest
                     origin.Series.Values[origin.Position + step],
                     scale,
                     effects.Factor * window.Spread(step),
-                    Math.Max(traits.Floor, series.Floor),
-                    traits.IsIntermittent || series.IsIntermittent
+                    series.Floor,
+                    series.IsIntermittent
                 );
             }
         }

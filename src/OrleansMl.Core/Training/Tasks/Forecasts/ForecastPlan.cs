@@ -53,15 +53,15 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
     public bool HasYears { get; init; }
 
     /// <summary>
-    /// Whether the history input has each series' floor, intermittency and effects, and the methods after the trees. It is false for
-    /// models that earlier releases must be able to serve.
+    /// Whether the history input has each series' floor, intermittency and effects, and the methods after the trees. Training always
+    /// sets it, but a stored model may have the shorter input.
     /// </summary>
     public bool AdjustsSeries { get; init; }
 
     /// <summary>Whether each daily or weekly series is searched for a <see cref="YearlySeason"/>.</summary>
     public bool HasYearlySeason { get; init; }
 
-    /// <summary>The known columns that are read with the history; null in the plans of earlier releases.</summary>
+    /// <summary>The known columns that are read with the history; null without <see cref="AdjustsSeries"/>.</summary>
     public IReadOnlyList<KnownColumn>? Known { get; init; }
 
     /// <summary>The terms of the regression on those columns; null if there are none.</summary>
@@ -158,13 +158,11 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
                         ),
                     ],
             HasYearlySeason =
-                AdjustsSeries
-                && YearlySeason.AppliesTo(grid)
+                YearlySeason.AppliesTo(grid)
                 && (Seasons.Count == 0 || Seasons[^1] >= YearlySeason.CountSteps(grid) - 2),
-            HasYears =
-                AdjustsSeries && YearlySeason.AppliesTo(grid)
-                    ? longest >= YearlySeason.MinYears * YearlySeason.CountSteps(grid)
-                    : longest * grid.Length() >= 2 * DaysPerYear * TimeGrid.Day,
+            HasYears = YearlySeason.AppliesTo(grid)
+                ? longest >= YearlySeason.MinYears * YearlySeason.CountSteps(grid)
+                : longest * grid.Length() >= 2 * DaysPerYear * TimeGrid.Day,
         };
     }
 

@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Training.Tasks.Forecasts;
 
 /// <summary>
 /// What a version's weights keep of its backtest: each series' latest window, and the model that was fitted before all windows. That
-/// model can be scored out of sample on another version's windows too. Versions of earlier releases have only the latest windows.
+/// model can be scored out of sample on another version's windows too. Versions without that model have only the latest windows.
 /// </summary>
 public sealed class StoredBacktests
 {
