@@ -3,12 +3,15 @@ using System.Text.Json;
 using OrleansMl.Client;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Operations;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli;
 
 /// <summary>Attaches handlers to commands and maps their exceptions to messages and exit codes.</summary>
 internal static class CliAction
 {
+    private const string EncodingAdvice = "With oml, the option is --encoding NAME.";
+
     /// <summary>Sets a handler that returns the exit code.</summary>
     public static Command Runs(this Command command, Func<CliSession, Task<int>> body)
     {
@@ -66,12 +69,22 @@ internal static class CliAction
                 environment,
                 arguments.GetValue(GlobalOptions.Json),
                 known.Code,
-                e.Message,
+                Describe(e),
                 details
             );
             return known.ExitCode;
         }
     }
+
+    private static string Describe(Exception error) =>
+        error switch
+        {
+            OrleansMlException { Reason: ErrorCauses.InvalidEncoding } e =>
+                $"{e.ClusterMessage} {EncodingAdvice}",
+            InvalidInputException { Cause: ErrorCauses.InvalidEncoding } =>
+                $"{error.Message} {EncodingAdvice}",
+            _ => error.Message,
+        };
 
     /// <summary>Maps an exception to an error code and exit code. Returns null if it indicates a bug in this program.</summary>
     private static (string Code, int ExitCode)? MapError(Exception error) =>

@@ -7,7 +7,7 @@ internal sealed class CliEnvironment
 
     public required TextWriter Error { get; init; }
 
-    public required TextReader In { get; init; }
+    public required Stream In { get; init; }
 
     /// <summary>Whether standard output is a terminal, which enables live progress and table borders.</summary>
     public required bool IsTerminal { get; init; }
@@ -21,7 +21,7 @@ internal sealed class CliEnvironment
         {
             Out = Console.Out,
             Error = Console.Error,
-            In = Console.In,
+            In = Console.OpenStandardInput(),
             IsTerminal = !Console.IsOutputRedirected,
             Variable = Environment.GetEnvironmentVariable,
         };

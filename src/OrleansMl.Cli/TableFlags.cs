@@ -26,10 +26,7 @@ internal static class TableFlags
     /// <summary>Adds the options to a command and returns a function that reads their values.</summary>
     public static Func<CliSession, TableOptions?> AddTo(Command command)
     {
-        var encoding = command.Option<string?>(
-            "--encoding NAME",
-            "Text encoding, for example windows-1250. Default: detected."
-        );
+        var encoding = TextFiles.AddEncodingOption(command);
         var separator = command.Option<string?>(
             "--separator MARK",
             "Field delimiter: one character, or comma, semicolon, tab, pipe, space, none. Default: detected."

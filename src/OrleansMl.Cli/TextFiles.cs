@@ -1,24 +1,38 @@
-using System.Text;
+using System.CommandLine;
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Parsing;
 
 namespace OrleansMl.Cli;
 
-/// <summary>Decodes user-edited text files in common encodings without substituting characters.</summary>
+/// <summary>Reads the user's files, or standard input for <c>-</c>, as <see cref="StrictText"/>.</summary>
 internal static class TextFiles
 {
-    private static readonly UTF8Encoding Utf8 = new(false, throwOnInvalidBytes: true);
+    /// <summary>Reads a file of a command that has no <c>--encoding</c>, such as a configuration.</summary>
+    public static async Task<string> ReadAsync(CliSession session, string path) =>
+        StrictText.Decode(await ReadBytesAsync(session, path), NameOf(path));
 
-    /// <summary>Reads a file, or standard input for <c>-</c>. Falls back to Windows-1252, with a note, if the file is neither UTF-8 nor UTF-16.</summary>
-    public static async Task<string> ReadAsync(CliSession session, string path)
+    /// <summary>Reads a file of data, with the value of <c>--encoding</c>.</summary>
+    public static async Task<string> ReadAsync(CliSession session, string path, string? encoding) =>
+        StrictText.Decode(await ReadBytesAsync(session, path), NameOf(path), encoding);
+
+    public static async Task<byte[]> ReadBytesAsync(CliSession session, string path)
     {
-        if (path == "-")
-            return await session.Environment.In.ReadToEndAsync(session.Stopping);
-        var text = Decode(await File.ReadAllBytesAsync(path, session.Stopping), out var guessed);
-        if (guessed)
-            session.Note($"'{path}' is not UTF-8; it was read as Windows-1252");
-        return text;
+        if (path != "-")
+            return await File.ReadAllBytesAsync(path, session.Stopping);
+
+        using var bytes = new MemoryStream();
+        await session.Environment.In.CopyToAsync(bytes, session.Stopping);
+        return bytes.ToArray();
     }
+
+    public static string NameOf(string path) => path == "-" ? "standard input" : path;
+
+    public static Option<string?> AddEncodingOption(Command command) =>
+        command.Option<string?>(
+            "--encoding NAME",
+            "The encoding of text without a byte order mark, for example windows-1252. Default: UTF-8."
+        );
 
     /// <summary>Runs a JSON deserializer and reports failures as invalid input.</summary>
     /// <param name="wrong">The error message for invalid JSON.</param>
@@ -32,33 +46,6 @@ internal static class TextFiles
         catch (JsonException e)
         {
             throw new InvalidInputException($"{wrong}: {e.Message}", e);
-        }
-    }
-
-    /// <summary>Decodes text and strips the byte order mark.</summary>
-    /// <param name="guessed">Whether decoding fell back to Windows-1252, in which every byte is valid.</param>
-    public static string Decode(ReadOnlySpan<byte> bytes, out bool guessed)
-    {
-        guessed = false;
-        if (bytes.StartsWith(Encoding.UTF8.Preamble))
-            bytes = bytes[3..];
-        else if (bytes is [0xff, 0xfe, ..])
-            return Encoding.Unicode.GetString(bytes[2..]);
-        else if (bytes is [0xfe, 0xff, ..])
-            return Encoding.BigEndianUnicode.GetString(bytes[2..]);
-        // These files start with ASCII keys, so in UTF-16 every other byte is 0.
-        else if (bytes is [not 0, 0, not 0, 0, ..])
-            return Encoding.Unicode.GetString(bytes);
-        else if (bytes is [0, not 0, 0, not 0, ..])
-            return Encoding.BigEndianUnicode.GetString(bytes);
-        try
-        {
-            return Utf8.GetString(bytes);
-        }
-        catch (DecoderFallbackException)
-        {
-            guessed = true;
-            return CodePagesEncodingProvider.Instance.GetEncoding(1252)!.GetString(bytes);
         }
     }
 }

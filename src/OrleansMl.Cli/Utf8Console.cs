@@ -2,7 +2,7 @@ using System.Text;
 
 namespace OrleansMl.Cli;
 
-/// <summary>Switches the standard streams to UTF-8 on Windows, whose legacy code page would turn other characters into question marks.</summary>
+/// <summary>Switches standard output and error to UTF-8 on Windows, whose legacy code page would turn other characters into question marks.</summary>
 internal sealed class Utf8Console : IDisposable
 {
     private readonly Encoding? _previous;
@@ -27,8 +27,6 @@ internal sealed class Utf8Console : IDisposable
             Console.SetError(
                 new StreamWriter(Console.OpenStandardError(), utf8) { AutoFlush = true }
             );
-        if (Console.IsInputRedirected)
-            Console.SetIn(new StreamReader(Console.OpenStandardInput(), utf8));
     }
 
     // The code page belongs to the terminal and outlives this process.

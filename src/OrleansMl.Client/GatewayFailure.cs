@@ -94,7 +94,7 @@ internal static class GatewayFailure
 
     /// <summary>Creates the exception for a gateway error in a response or event stream.</summary>
     public static OrleansMlException Of(HttpStatusCode? status, ApiError error) =>
-        new(status, error.Code, Text(error), error.Details);
+        new(status, error.Code, Text(error), error.Details) { Reason = error.Reason };
 
     private static string Text(ApiError error) =>
         error.TraceId is null ? error.Error : $"{error.Error} (trace {error.TraceId})";

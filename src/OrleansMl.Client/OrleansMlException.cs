@@ -1,4 +1,5 @@
 using System.Net;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Client;
@@ -6,6 +7,8 @@ namespace OrleansMl.Client;
 /// <summary>The exception thrown when the cluster rejects a call or does not respond.</summary>
 public sealed class OrleansMlException : Exception
 {
+    private const string InvalidEncoding = "invalid_encoding";
+
     /// <summary>Creates an exception with an empty message.</summary>
     public OrleansMlException()
         : this("") { }
@@ -32,6 +35,15 @@ public sealed class OrleansMlException : Exception
         Code = code;
         Details = details ?? [];
     }
+
+    /// <summary>The message that describes the error.</summary>
+    public override string Message =>
+        Reason is InvalidEncoding
+            ? $"{ClusterMessage} In .NET, the option is {nameof(TableOptions)}.{nameof(TableOptions.Encoding)}."
+            : ClusterMessage;
+
+    /// <summary>The message without advice that is specific to .NET.</summary>
+    internal string ClusterMessage => base.Message;
 
     /// <summary>The HTTP status of the response, or null if no endpoint responded.</summary>
     public HttpStatusCode? Status { get; }

@@ -12,7 +12,7 @@ internal sealed class OrleansMlExceptionConverter
         new(
             value.Status,
             value.Code,
-            value.Message,
+            value.ClusterMessage,
             [.. value.Details],
             value.Reason,
             value.RetryAfter,

@@ -51,7 +51,7 @@ public sealed class CasesSilo : IAsyncLifetime
             {
                 Out = output,
                 Error = error,
-                In = TextReader.Null,
+                In = Stream.Null,
                 IsTerminal = false,
                 Variable = name =>
                     name == "OML_URL" ? url : Environment.GetEnvironmentVariable(name),

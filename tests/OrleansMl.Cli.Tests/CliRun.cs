@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using OrleansMl.Client.Tests;
 
@@ -21,7 +22,7 @@ internal sealed record CliRun(int Code, string Out, string Error)
     {
         using var output = new StringWriter { NewLine = "\n" };
         using var error = new StringWriter { NewLine = "\n" };
-        using var reader = new StringReader(input);
+        using var reader = new MemoryStream(Encoding.UTF8.GetBytes(input));
         var program = new OmlProgram(
             new CliEnvironment
             {

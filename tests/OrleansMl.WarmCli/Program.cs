@@ -20,7 +20,7 @@ async Task<int> RunAsync()
         {
             Out = TextWriter.Synchronized(output),
             Error = TextWriter.Synchronized(error),
-            In = TextReader.Null,
+            In = Stream.Null,
             IsTerminal = false,
             Variable = Environment.GetEnvironmentVariable,
         };

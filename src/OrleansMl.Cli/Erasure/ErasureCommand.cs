@@ -48,6 +48,7 @@ internal static class ErasureCommand
             "--file FILE",
             "A file with one identifier per line, which keeps them out of your shell's history. Use '-' to read standard input."
         );
+        var encoding = TextFiles.AddEncodingOption(command);
         var project = command.Option<string?>(
             "--project NAME",
             "The project to search. Default: all projects."
@@ -76,7 +77,7 @@ internal static class ErasureCommand
                 );
 
             var lines = session.Get(file) is { } path
-                ? await TextFiles.ReadAsync(session, path)
+                ? await TextFiles.ReadAsync(session, path, session.Get(encoding))
                 : "";
             var receipt = await EraseAsync(
                 session,

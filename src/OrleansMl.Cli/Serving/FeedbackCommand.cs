@@ -28,6 +28,7 @@ internal static class FeedbackCommand
             "--file FILE",
             "A file with a JSON array of outcomes. Use '-' to read standard input. Each outcome is an object with the prediction ID in 'prediction', or with continuous training, the application's own 'key'. As ground truth, add 'label' (the true class), 'actual' (the true number or grade) or 'spans' (the true entities), or say \"unobservable\": true. If the request had several rows, give the row's index in 'row' (default 0). As a reward for traffic experiments, add 'value' (higher is better). If you report only a 'value', you can omit the prediction ID. In that case, set 'version' to the model version and 'id' to any unique string."
         );
+        var encoding = TextFiles.AddEncodingOption(command);
         var correct = command.Option<bool>(
             "--correct",
             "Replace the outcomes that were reported earlier for the same rows."
@@ -48,7 +49,7 @@ internal static class FeedbackCommand
         return command.Runs(async session =>
         {
             var outcomes = session.Get(file) is { } path
-                ? await ReadAsync(session, path)
+                ? await ReadAsync(session, path, session.Get(encoding))
                 :
                 [
                     new OutcomeReport
@@ -128,10 +129,11 @@ internal static class FeedbackCommand
 
     private static async Task<IReadOnlyList<OutcomeReport>> ReadAsync(
         CliSession session,
-        string path
+        string path,
+        string? encoding
     )
     {
-        var text = await TextFiles.ReadAsync(session, path);
+        var text = await TextFiles.ReadAsync(session, path, encoding);
         return TextFiles.ReadJson(
             () => DocumentJson.Read<IReadOnlyList<OutcomeReport>>(text),
             $"'{path}' is not a JSON array of outcomes"

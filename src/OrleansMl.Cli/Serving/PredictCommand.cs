@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Core.Models.Outputs;
+using OrleansMl.Core.Parsing;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -166,18 +167,17 @@ internal static class PredictCommand
         ExplanationRequest? explanation
     )
     {
-        var text =
-            source == "-" ? await session.Environment.In.ReadToEndAsync(session.Stopping) : null;
-        var isJson = text is null
+        var piped = source == "-" ? await TextFiles.ReadBytesAsync(session, source) : null;
+        var isJson = piped is null
             ? await TablePredictions.IsJsonAsync(source, session.Stopping)
-            : TablePredictions.StartsLikeJson(text);
+            : TablePredictions.StartsLikeJson(piped);
         if (!isJson || output is not null)
         {
             var code = await TablePredictions.RunAsync(
                 session,
                 explanation is null ? client : client.WithExplainedTables(explanation),
                 source,
-                text,
+                piped,
                 table(session),
                 output
             );
@@ -186,10 +186,12 @@ internal static class PredictCommand
             return code;
         }
 
-        var instances = Instances.Parse(
-            text ?? await File.ReadAllTextAsync(source, session.Stopping),
-            source
+        var text = StrictText.Decode(
+            piped ?? await TextFiles.ReadBytesAsync(session, source),
+            TextFiles.NameOf(source),
+            table(session)?.Encoding
         );
+        var instances = Instances.Parse(text, source);
         return await PredictRowsAsync(session, client, instances, explanation);
     }
 

@@ -23,13 +23,13 @@ internal static class TablePredictions
         await using var file = File.OpenRead(path);
         var head = new byte[HeadBytes];
         var length = await file.ReadAtLeastAsync(head, HeadBytes, false, cancellationToken);
-        return StartsLikeJson(Encoding.UTF8.GetString(head, 0, length));
+        return StartsLikeJson(head.AsSpan(0, length));
     }
 
     /// <summary>Checks whether text starts like JSON examples or is valid JSON, so that a specific error can be reported.</summary>
-    public static bool StartsLikeJson(string text)
+    public static bool StartsLikeJson(ReadOnlySpan<byte> text)
     {
-        var json = text.AsSpan().Trim("\uFEFF \t\r\n");
+        var json = Encoding.UTF8.GetString(text).AsSpan().Trim("\uFEFF \t\r\n");
         if (json.IsEmpty || json[0] is '[' or '{')
             return !json.IsEmpty;
         if (json.Length > HeadBytes / 2)
@@ -50,7 +50,7 @@ internal static class TablePredictions
         CliSession session,
         ModelClient client,
         string path,
-        string? standardInput,
+        byte[]? standardInput,
         TableOptions? options,
         string? output
     )
@@ -59,7 +59,7 @@ internal static class TablePredictions
         using var predictions = standardInput is null
             ? await client.PredictPathAsync(path, options, asLines, session.Stopping)
             : await client.PredictFileAsync(
-                () => new MemoryStream(Encoding.UTF8.GetBytes(standardInput)),
+                () => new MemoryStream(standardInput),
                 "standard input",
                 options,
                 asLines,

@@ -13,11 +13,12 @@
     let suggestedName = "";
     let timer;
 
-    function show(status, { problem = "", isReady = false } = {}) {
+    function show(status, { problem = "", reason, isReady = false } = {}) {
         byId("footer").hidden = false;
         byId("status").textContent = status;
         byId("detail").textContent = "";
         byId("problem").textContent = problem;
+        byId("encodings").hidden = reason !== "invalid_encoding";
         byId("progress").removeAttribute("value");
         byId("progress").hidden = byId("cancel").hidden = running === null;
         byId("retry").hidden = running !== null || isReady;
@@ -31,7 +32,8 @@
     }
 
     function errorOf(html, status) {
-        return parse(html).querySelector("[data-error]")?.textContent.trim() || `The server returned status ${status}.`;
+        const error = parse(html).querySelector("[data-error]");
+        return new Error(error?.textContent.trim() || `The server returned status ${status}.`, { cause: error?.dataset.reason });
     }
 
     function buildBody(commandId) {
@@ -63,7 +65,7 @@
         if (response.redirected)
             throw new Error("Your session has ended. Reload the page and sign in again.");
         if (!response.ok)
-            throw new Error(errorOf(await response.text(), response.status));
+            throw errorOf(await response.text(), response.status);
     }
 
     // Resolves to the response's text. Unlike fetch, XMLHttpRequest reports the progress of an upload.
@@ -82,7 +84,7 @@
             request.upload.onprogress = (event) => showProgress(event.loaded, event.total, `${size(event.loaded)} of ${size(event.total)}`);
             request.upload.onload = () => show("Reading the rows…");
             request.onprogress = () => onText?.(request.responseText);
-            request.onload = () => (request.status < 300 ? resolve(request.responseText) : reject(new Error(errorOf(request.responseText, request.status))));
+            request.onload = () => (request.status < 300 ? resolve(request.responseText) : reject(errorOf(request.responseText, request.status)));
             request.onerror = () => reject(new Error("The connection failed, or a file has changed since you chose it."));
             request.onabort = () => reject(signal.reason);
             signal.addEventListener("abort", () => request.abort());
@@ -116,7 +118,7 @@
                 return;
             running = null;
             byId("reading").open ||= !byId("preview").hasChildNodes();
-            show("Nothing was stored.", { problem: error.message });
+            show("Nothing was stored.", { problem: error.message, reason: error.cause });
         }
     }
 
@@ -183,6 +185,12 @@
     });
 
     form.addEventListener("submit", (event) => event.preventDefault());
+    for (const button of byId("encodings").querySelectorAll("button"))
+        button.addEventListener("click", () => {
+            byId("encoding").value = button.dataset.encoding;
+            byId("encoding").focus();
+            byId("encoding").dispatchEvent(new Event("change", { bubbles: true }));
+        });
     byId("retry").addEventListener("click", preview);
     byId("accept").addEventListener("click", accept);
     byId("cancel").addEventListener("click", () => {

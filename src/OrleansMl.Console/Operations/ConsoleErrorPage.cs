@@ -36,6 +36,7 @@ internal sealed class ConsoleErrorPage : IErrorPage
             {
                 [nameof(ErrorView.Status)] = errorResult.Status,
                 [nameof(ErrorView.Message)] = errorResult.Body.Error,
+                [nameof(ErrorView.Reason)] = errorResult.Body.Reason,
                 [nameof(ErrorView.TraceId)] = errorResult.Body.TraceId,
             }
         );

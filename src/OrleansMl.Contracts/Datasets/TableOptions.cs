@@ -2,12 +2,15 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>Options for parsing a table. Any option that is left null is detected automatically from the file.</summary>
+/// <summary>Options for parsing a table. Any option that is left null, except <see cref="Encoding"/>, is detected from the file.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TableOptions")]
 public sealed record TableOptions
 {
-    /// <summary>The name of the text encoding, such as <c>utf-8</c>, <c>utf-16</c> or <c>windows-1252</c>.</summary>
+    /// <summary>
+    /// The encoding of text without a byte order mark, such as <c>windows-1252</c> or <c>utf-16</c>. The default is UTF-8. A dataset
+    /// remembers the encoding, and applies it to the files of later appends, syncs and flows that are not UTF-8.
+    /// </summary>
     [Id(0)]
     public string? Encoding { get; init; }
 

@@ -24,4 +24,8 @@ public sealed record AttemptEnd
     /// <summary>The error code, as listed in docs/reference/http-api.md.</summary>
     [Id(4)]
     public string? Code { get; init; }
+
+    /// <summary>The error's <see cref="InvalidInputException.Cause"/>.</summary>
+    [Id(90)]
+    public string? Cause { get; init; }
 }

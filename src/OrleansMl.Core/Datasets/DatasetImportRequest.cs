@@ -29,6 +29,9 @@ public sealed record DatasetImportRequest
     /// <summary>The caller's parsing options.</summary>
     public TableOptions Table { get; init; } = new();
 
+    /// <inheritdoc cref="ImportSpec.DatasetEncoding"/>
+    public string? DatasetEncoding { get; init; }
+
     /// <summary>The version to append to. Its schema must be compatible, and its rows are included in the statistics.</summary>
     public DatasetManifest? AppendTo { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Contracts.Trust;
@@ -19,6 +20,13 @@ public sealed record ImportSpec : IUsesResources
     public DatasetSource? Source { get; init; }
 
     public SyncMode? Sync { get; init; }
+
+    /// <summary>
+    /// The encoding of the files that are not UTF-8, unless <see cref="TableOptions.Encoding"/> names that of all files. If it is null, an
+    /// append takes its parent's.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DatasetEncoding { get; init; }
 
     /// <exception cref="Contracts.InvalidInputException">The request is malformed.</exception>
     public static ImportSpec ForSource(

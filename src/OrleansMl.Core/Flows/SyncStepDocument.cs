@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Parsing;
 using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Flows;
@@ -44,6 +45,13 @@ public sealed record SyncStepDocument : IUsesResources
 
     [Key("Read the entire source and replace the dataset's rows.")]
     public bool Full { get; init; }
+
+    [Key(
+        "The encoding of the files that are not UTF-8, such as windows-1252.",
+        Unset = "the dataset's setting"
+    )]
+    [Text("the name of an encoding", 50)]
+    public string? Encoding { get; init; }
 
     [Key("Column types to use instead of the source's types.", Unset = "those of the last sync")]
     [Count(1, 2_000, Keys = "column names")]
@@ -105,6 +113,9 @@ public sealed record SyncStepDocument : IUsesResources
                 Options = options,
                 Full = Full,
             }
-        );
+        ) with
+        {
+            DatasetEncoding = Encoding is null ? null : StrictText.Find(Encoding).WebName,
+        };
     }
 }

@@ -56,7 +56,7 @@ public sealed class ModelConfiguration
             .Items()
             .Any(name => name.Text()?.EndsWith(suffix, StringComparison.Ordinal) == true);
 
-    internal string? Text(string name) => _files.GetValueOrDefault(name)?.TrimStart('\uFEFF');
+    internal string? Text(string name) => _files.GetValueOrDefault(name);
 
     internal ConfigValue Json(string name) => ConfigValue.Parse(name, Text(name));
 

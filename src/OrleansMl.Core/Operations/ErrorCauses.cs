@@ -21,6 +21,9 @@ public static class ErrorCauses
     /// <summary>A request has a value of the wrong type or shape.</summary>
     public const string InvalidValue = "invalid_value";
 
+    /// <summary>A file is not valid text in its encoding, and the option <c>encoding</c> can name another.</summary>
+    public const string InvalidEncoding = "invalid_encoding";
+
     /// <summary>The model returned NaN or overflowed.</summary>
     public const string NonFinitePrediction = "non_finite_prediction";
 }

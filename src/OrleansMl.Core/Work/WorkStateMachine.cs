@@ -49,6 +49,9 @@ public sealed record WorkStateMachine
     /// <summary>The error code of a failed task.</summary>
     public string? ErrorCode { get; init; }
 
+    /// <summary>The <see cref="Contracts.InvalidInputException.Cause"/> of a failed task.</summary>
+    public string? ErrorCause { get; init; }
+
     /// <summary>When the task was submitted.</summary>
     public DateTimeOffset SubmittedAt { get; init; }
 
@@ -166,6 +169,7 @@ public sealed record WorkStateMachine
         return closed.End(WorkPhase.Failed, Truncate(error, MaxErrorLength), now) with
         {
             ErrorCode = end.Code,
+            ErrorCause = end.Cause,
         };
     }
 
@@ -195,6 +199,7 @@ public sealed record WorkStateMachine
             CancelRequested = false,
             Error = null,
             ErrorCode = null,
+            ErrorCause = null,
             EndedAt = null,
         };
 

@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Parsing;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Datasets.Inbox;
 using OrleansMl.Services.Datasets;
@@ -33,6 +34,12 @@ internal sealed class ImportStep(
     public override string Name => "import";
 
     public override IReadOnlyList<string> ResultFields => ["dataset", "rows", "files"];
+
+    protected override void Check(ImportStepDocument document)
+    {
+        if (document.Encoding is { } encoding)
+            StrictText.Find(encoding);
+    }
 
     protected override async Task<StepResult> RunAsync(
         StepCall call,
@@ -160,6 +167,7 @@ internal sealed class ImportStep(
                 {
                     Dataset = document.Dataset,
                     Files = files,
+                    DatasetEncoding = document.Encoding ?? dataset?.Latest?.Form?.Encoding,
                     Options = new DatasetImportOptions
                     {
                         Append = appends,

@@ -27,6 +27,13 @@ internal sealed record ImportStepDocument : IUsesResources
     [Key("Append the rows to the existing ones instead of replacing them.")]
     public bool Append { get; init; } = true;
 
+    [Key(
+        "The encoding of the files that are not UTF-8, such as windows-1252.",
+        Unset = "the dataset's setting"
+    )]
+    [Text("the name of an encoding", 50)]
+    public string? Encoding { get; init; }
+
     [Key("Column types to use instead of the inferred types.", Unset = "inferred")]
     [Count(1, 2_000, Keys = "column names")]
     public IReadOnlyDictionary<string, ColumnKind> Columns { get; init; } =

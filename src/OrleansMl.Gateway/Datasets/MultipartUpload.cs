@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
@@ -167,7 +166,7 @@ internal static class MultipartUpload
     )
     {
         var text = await MultipartParts.ReadSmallAsync(section, "text", limits, cancellationToken);
-        return Encoding.UTF8.GetString(text);
+        return DocumentText.Read(text, "form field");
     }
 
     private static RequestException TooLarge(GatewayOptions limits) =>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Json;
 using OrleansMl.Gateway.Operations;
 
@@ -9,20 +8,10 @@ namespace OrleansMl.Gateway.Models;
 internal static class ClassLabelText
 {
     /// <summary>Reads the labels verbatim, ordered by class index.</summary>
-    /// <exception cref="RequestException">The JSON is invalid or omits a class.</exception>
-    public static IReadOnlyList<string> Read(ReadOnlySpan<byte> utf8, string part = "labels")
+    /// <exception cref="RequestException">The bytes are not text, or the JSON is invalid or omits a class.</exception>
+    public static IReadOnlyList<string> Read(ReadOnlySpan<byte> bytes, string part = "labels")
     {
-        string text;
-        try
-        {
-            text = new UTF8Encoding(false, throwOnInvalidBytes: true).GetString(utf8);
-        }
-        catch (DecoderFallbackException)
-        {
-            // Fall back to the legacy encoding, in which every byte is valid.
-            text = Encoding.Latin1.GetString(utf8);
-        }
-        text = text.TrimStart('\uFEFF');
+        var text = DocumentText.Read(bytes, $"part '{part}'");
         var start = text.AsSpan().TrimStart();
         if (start.StartsWith("[\"") || start.StartsWith("{") || IsList(start))
             return ReadJson(text, part);

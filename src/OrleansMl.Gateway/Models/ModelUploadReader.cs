@@ -130,7 +130,8 @@ internal sealed class ModelUploadReader(
                 ),
             context.RequestAborted
         );
-        var text = await File.ReadAllTextAsync(path, context.RequestAborted);
+        var bytes = await File.ReadAllBytesAsync(path, context.RequestAborted);
+        var text = DocumentText.Read(bytes, $"part '{part}'");
         if (text.StartsWith("version https://git-lfs", StringComparison.Ordinal))
             throw RequestException.Invalid(
                 $"{part} is a Git LFS pointer. Run 'git lfs pull' in the model's folder."

@@ -1,5 +1,6 @@
-using System.Text;
 using Microsoft.AspNetCore.Http;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Parsing;
 
 namespace OrleansMl.Gateway.Operations;
 
@@ -19,8 +20,6 @@ internal static class DocumentText
         "text/plain",
     ];
 
-    private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
-
     /// <summary>The body as text.</summary>
     /// <param name="what">The document kind for error messages, such as <c>job</c>.</param>
     public static async Task<string> ReadAsync(HttpContext context, string what)
@@ -34,16 +33,16 @@ internal static class DocumentText
     }
 
     /// <summary>A body's bytes as text.</summary>
-    /// <exception cref="RequestException">The body is not valid UTF-8.</exception>
+    /// <exception cref="RequestException">The body is not valid text.</exception>
     public static string Read(ReadOnlySpan<byte> body, string what)
     {
         try
         {
-            return Strict.GetString(body);
+            return StrictText.Decode(body, $"The {what}");
         }
-        catch (DecoderFallbackException e)
+        catch (InvalidInputException e)
         {
-            throw RequestException.Invalid($"The {what} is not UTF-8: byte {e.Index} is invalid.");
+            throw RequestException.Invalid(e.Message);
         }
     }
 }

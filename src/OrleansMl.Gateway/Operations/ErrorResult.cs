@@ -87,6 +87,15 @@ internal sealed record ErrorResult(
                     Details = details,
                 }
             ),
+            InvalidInputException { Cause: ErrorCauses.InvalidEncoding } e => new(
+                StatusCodes.Status400BadRequest,
+                new ApiError
+                {
+                    Error = e.Message,
+                    Code = ErrorCodes.InvalidInput,
+                    Reason = e.Cause,
+                }
+            ),
             InvalidInputException => Make(400, ErrorCodes.InvalidInput, exception.Message),
             NotFoundException or ArtifactNotFoundException => Make(
                 404,

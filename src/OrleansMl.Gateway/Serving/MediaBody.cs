@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using System.Text.Unicode;
 using Microsoft.Net.Http.Headers;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Parsing;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Operations;
@@ -18,7 +18,7 @@ internal static partial class MediaBody
     public const string ImageType = "image/*";
     public const string TextType = "text/plain";
 
-    private const int SniffedBytes = 256;
+    private const int SniffedLength = 256;
 
     [GeneratedRegex(
         """^\s*\{.*"(?:instances|inputs)"\s*:\s*\[""",
@@ -87,21 +87,14 @@ internal static partial class MediaBody
         )
             throw RequestException.UnsupportedMediaType(contentType, $"{TextType}; charset=utf-8");
 
-        if (!Utf8.IsValid(body.Span))
-            throw new InvalidInputException("The body is not valid UTF-8 text.");
-
-        var text = body.Span.StartsWith(Encoding.UTF8.Preamble)
-            ? body[Encoding.UTF8.Preamble.Length..]
-            : body;
+        var text = StrictText.Decode(body.Span, "The body");
 
         // JavaScript's fetch and .NET's StringContent label JSON as plain text by default.
-        return JsonRequest.IsMatch(
-            Encoding.UTF8.GetString(text.Span[..Math.Min(text.Length, SniffedBytes)])
-        )
+        return JsonRequest.IsMatch(text.AsSpan(0, Math.Min(text.Length, SniffedLength)))
             ? throw RequestException.UnsupportedMediaType(
                 contentType,
                 "application/json, because the body is a JSON request"
             )
-            : text;
+            : Encoding.UTF8.GetBytes(text);
     }
 }

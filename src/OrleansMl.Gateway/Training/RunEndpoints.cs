@@ -24,7 +24,6 @@ internal static class RunEndpoints
     private const int DefaultPoints = 1000;
     private const int MaxPoints = 10_000;
     private const int MaxCompared = 50;
-    private static readonly UTF8Encoding StrictUtf8 = new(false, throwOnInvalidBytes: true);
     private static readonly string[] Series =
     [
         "step",
@@ -218,22 +217,7 @@ internal static class RunEndpoints
                 contentType,
                 "application/yaml or application/json"
             );
-        using var body = await RequestBodies.ReadAsync(
-            context,
-            context.Options.MaxBodyBytes,
-            nameof(GatewayOptions.MaxBodyBytes)
-        );
-        try
-        {
-            // Strip the byte order mark that some editors add.
-            return (StrictUtf8.GetString(body.Span).TrimStart('\uFEFF'), runId);
-        }
-        catch (DecoderFallbackException e)
-        {
-            throw RequestException.Invalid(
-                $"The configuration is not UTF-8: byte {e.Index} is invalid. Save it as UTF-8, or submit it with 'oml train', which also reads other encodings."
-            );
-        }
+        return (await DocumentText.ReadAsync(context, "configuration"), runId);
     }
 
     private static Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets.Deltas;
@@ -27,6 +28,11 @@ internal sealed record PackedManifest
     [Id(4)]
     public int Revision { get; init; }
 
+    /// <summary>Whether the dataset's encoding is that of the base, and not in <see cref="Header"/>. Only the storage sets it.</summary>
+    [Id(5)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasBaseEncoding { get; init; }
+
     public static PackedManifest Of(DatasetManifest manifest, DatasetManifest? basis) =>
         new()
         {
@@ -38,7 +44,7 @@ internal sealed record PackedManifest
 
     public DatasetManifest Unpack(DatasetManifest? basis) =>
         ChangedAt(basis) == BaseChangedAt
-            ? ManifestDelta.Decode(Header, Delta, basis)
+            ? ManifestDelta.Decode(CompleteHeader(basis), Delta, basis)
             : throw new UnavailableException(
                 $"The manifest of dataset {Header.Id} builds on version {Base}, whose record is missing or has changed. Try again; if the error persists, restore the database from a backup."
             );
@@ -46,6 +52,14 @@ internal sealed record PackedManifest
     public bool IsSameWrite(PackedManifest other) =>
         (Revision, Base, ChangedAt(Header)) == (other.Revision, other.Base, ChangedAt(other.Header))
         && Delta.AsSpan().SequenceEqual(other.Delta);
+
+    private DatasetManifest CompleteHeader(DatasetManifest? basis) =>
+        HasBaseEncoding && basis?.Form?.Encoding is { } encoding
+            ? Header with
+            {
+                Form = (Header.Form ?? new()) with { Encoding = encoding },
+            }
+            : Header;
 
     private static DateTimeOffset? ChangedAt(DatasetManifest? manifest) =>
         manifest?.ErasedAt ?? manifest?.CreatedAt;

@@ -53,6 +53,7 @@ internal static class ImportRequests
             Splits = import.Options.Splits ?? parent?.Splits ?? new SplitPolicy(),
             ColumnKinds = import.Options.ColumnKinds ?? new Dictionary<string, ColumnKind>(),
             Table = import.Options.Table ?? new TableOptions(),
+            DatasetEncoding = import.DatasetEncoding,
             ClassNames = import.Options.ClassNames ?? [],
             SkipBadImages = import.Options.SkipBadImages,
             AppendTo = parent,

@@ -232,6 +232,7 @@ public sealed class ImportWork(
                 $"{repeats}",
                 JsonSerializer.Serialize(options, ContractsJson.Options),
                 .. spec.Files.Select(file => $"{file.Name}/{file.Artifact}"),
+                .. spec.DatasetEncoding is { } encoding ? [encoding] : Array.Empty<string>(),
                 .. projects.CacheScopeOf(spec.Dataset),
             ]),
             Files = [.. spec.Files.Select(file => file.Artifact!.Value)],

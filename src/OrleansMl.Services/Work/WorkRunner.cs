@@ -263,6 +263,7 @@ internal sealed partial class WorkRunner(
                             _ => error.Message,
                         },
                         Code = isAbsent ? WorkError.Unavailable : WorkError.CodeOf(error),
+                        Cause = (error as InvalidInputException)?.Cause,
                     }
                 );
             }

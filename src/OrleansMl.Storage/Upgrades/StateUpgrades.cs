@@ -14,6 +14,7 @@ internal static class StateUpgrades
     /// <summary>In the order in which they run. The states are named, because their classes are in projects that use this one.</summary>
     public static IReadOnlyList<(string State, Action<JsonObject> Upgrade)> All { get; } =
     [
+        ("DatasetVersionState", DatasetEncodingUpgrade.Apply),
         ("FederatedJobState", FederatedRoundUpgrade.Apply),
         ("ModelTrafficState", CanaryRollbackUpgrade.Apply),
         ("ModelVersionState", RejectedPromotionUpgrade.Apply),

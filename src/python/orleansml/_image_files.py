@@ -30,9 +30,9 @@ def list_folder(folder: Path, prefix: str = "") -> Iterator[Entry]:
             yield prefix + path.name, path if path.is_file() else None
 
 
-def list_referenced(table: pd.DataFrame | Path, columns: list[str]) -> list[Entry]:
+def list_referenced(table: pd.DataFrame | Path, columns: list[str], encoding: str | None) -> list[Entry]:
     """Returns the existing files that some columns name. The import reports the missing ones with their rows."""
-    folder, frame = (table.parent, _read(table)) if isinstance(table, Path) else (Path(), table)
+    folder, frame = (table.parent, _read(table, encoding)) if isinstance(table, Path) else (Path(), table)
     cells = (cell for column in columns if column in frame for cell in frame[column] if isinstance(cell, str))
     paths = {Path(cell.strip().replace("\\", "/")) for cell in cells}
     return [(path.as_posix(), folder / path) for path in sorted(paths) if (folder / path).is_file()]
@@ -52,16 +52,17 @@ def pack(entries: Iterable[Entry], target: Path) -> Path:
     return target
 
 
-def _read(table: Path) -> pd.DataFrame:
+def _read(table: Path, encoding: str | None) -> pd.DataFrame:
     suffix = table.suffix.lower()
     try:
         if suffix in {".json", ".jsonl", ".ndjson"}:
-            return pd.read_json(table, lines=suffix != ".json")
+            return pd.read_json(table, lines=suffix != ".json", encoding=encoding)
         if suffix in {".csv", ".tsv", ".txt"}:
-            with table.open(encoding="utf-8-sig", errors="replace", newline="") as file:
+            # Only paths are taken from here. The cluster reads the table, and rejects invalid bytes.
+            with table.open(encoding=encoding or "utf-8-sig", errors="replace", newline="") as file:
                 separator = max(",;\t|", key=file.readline().count)
                 file.seek(0)
                 return pd.DataFrame(list(csv.DictReader(file, delimiter=separator, skipinitialspace=True)))
-    except (ValueError, csv.Error) as error:
+    except (ValueError, LookupError, csv.Error) as error:
         raise InvalidInputError(f"Cannot read the image paths in '{table}': {error}. Pass `images`.") from error
     return pd.DataFrame()

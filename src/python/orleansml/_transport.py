@@ -232,6 +232,8 @@ def _read_error(response: urllib.error.HTTPError, url: str) -> errors.OrleansMlE
         lines.append(f"Trace ID in the silo's log: {body['traceId']}")
     if response.code == 401 and DEVICE_ROUTES not in response.url:
         lines.append("Set OML_API_KEY, or pass the key to orleansml.Client(url, key).")
+    if body.get("reason") == "invalid_encoding":
+        lines.append("In Python, pass `encoding=` to import_dataset, append_dataset, sync_dataset or import_labels.")
     error = kind("\n".join(lines), code, response.code)
     error.reason = body.get("reason")
     return error

@@ -13,7 +13,7 @@ class OrleansMlError(Exception):
         self.retry_after: int | None = None
         """The seconds that the cluster asks the caller to wait."""
         self.reason: str | None = None
-        """The device protocol's refinement of `code`, such as `forgotten`."""
+        """A refinement of `code`, such as `invalid_encoding` or `forgotten`."""
 
 
 class InvalidInputError(OrleansMlError, ValueError):

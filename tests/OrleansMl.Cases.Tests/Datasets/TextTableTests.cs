@@ -118,11 +118,6 @@ public sealed class TextTableTests(CasesSilo silo)
         "'yes' or 'no'"
     )]
     [InlineData(
-        "windows-1252",
-        "café:text=Zoë|Crème|Jürgen|Señor city:text=Köln|Besançon|Málaga|Århus seats:integer=24|18|40|32",
-        "encoded as windows-1252"
-    )]
-    [InlineData(
         "utf-16",
         "name:text=Zoë|Crème|Jürgen|Señor city:text=Köln|Besançon|Málaga|Århus seats:integer=24|18|40|32",
         "separated by tabs"

@@ -59,19 +59,10 @@ public sealed class TemplateTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task A_configuration_in_Windows_1252_keeps_its_letters()
+    public async Task A_configuration_that_is_not_UTF_8_is_rejected()
     {
-        (await silo.Oml("dataset", "import", "codes", CasesSilo.File("data/codes.csv"))).Done();
+        var run = await silo.Oml("train", CasesSilo.File("data/config-windows-1252.yaml"));
 
-        var run = await silo.Oml(
-            "train",
-            CasesSilo.File("data/config-windows-1252.yaml"),
-            "--json"
-        );
-
-        Assert.Equal(
-            "Übersicht der Stücke",
-            run.Done().Json.GetProperty("spec").GetProperty("name").GetString()
-        );
+        Assert.Contains("0xFC near byte 3 (line 1). Save it as UTF-8.", run.Ended(2).Error);
     }
 }

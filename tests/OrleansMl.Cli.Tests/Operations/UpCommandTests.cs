@@ -185,7 +185,7 @@ public sealed class UpCommandTests : IDisposable
             {
                 Out = new StringWriter(),
                 Error = error,
-                In = TextReader.Null,
+                In = Stream.Null,
                 IsTerminal = false,
                 Variable = name => name == "OML_SILO" ? silo : null,
             }

@@ -39,6 +39,9 @@ public sealed partial class DatasetSweep
         await page.GotoAsync($"{Site.Console}import");
 
         await page.EvaluateAsync(Drop, new[] { "Dropped Sizes.csv", csv });
+        await Expect(page.Locator("#problem")).ToContainTextAsync("expected text in utf-8");
+        await page.GetByRole(AriaRole.Button, new() { Name = "Windows-1252" }).ClickAsync();
+        await Expect(page.Locator("#encodings")).ToBeHiddenAsync();
         await Expect(page.Locator("#preview .facts dd"))
             .ToHaveTextAsync(["28", "4", "windows-1252", "semicolons"]);
         await Expect(page.Locator("#preview"))
@@ -68,6 +71,7 @@ public sealed partial class DatasetSweep
                 ["email"] = PersonalDataAction.Drop,
             },
             Splits = new SplitPolicy { Time = "day" },
+            Table = new TableOptions { Encoding = "windows-1252" },
         };
         var expected = await Site.Own.Client.Datasets.ImportAsync(
             "shop.typed-sizes",

@@ -187,14 +187,13 @@ public sealed class CsvImportTests : IDisposable
     )
     {
         _import.Options.InferenceRows = 2;
-        foreach (var encoding in new[] { Encoding.UTF8, Encoding.Latin1 })
-        {
-            var late = encoding.GetBytes($"a,b\n{value},1\n{value},2\n{value},3\n{other},4\n");
-            var result = await _import.RunAsync(_import.File("late.csv", late));
-            Assert.Equal(kind, result.Schema[0].Kind);
-            Assert.Equal(expected, _import.Rows(result)[3][0]);
-            Assert.Equal(4, result.Shards.Sum(s => s.Rows));
-        }
+        var late = $"a,b\n{value},1\n{value},2\n{value},3\n{other},4\n";
+
+        var result = await _import.RunAsync(_import.File("late.csv", late));
+
+        Assert.Equal(kind, result.Schema[0].Kind);
+        Assert.Equal(expected, _import.Rows(result)[3][0]);
+        Assert.Equal(4, result.Shards.Sum(s => s.Rows));
     }
 
     [Fact]
@@ -222,22 +221,17 @@ public sealed class CsvImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Bytes_that_fit_no_encoding_are_rejected_with_the_location()
+    public async Task Invalid_bytes_are_rejected_with_the_location()
     {
         byte[] cut = [.. "a\nJos"u8, 0xC3];
         Assert.Contains(
-            "the file looks like UTF-8 but has the invalid byte 0xC3 at offset 5 (line 2)",
+            "expected text in utf-8, got the invalid byte 0xC3 near byte 5 (line 2)",
             await _import.RefusalAsync(_import.File("t.csv", cut))
         );
         byte[] mixed = [.. "a\nZoë\nJos"u8, 0xE9, .. "\nEve\n"u8];
         Assert.Contains("(line 3)", await _import.RefusalAsync(_import.File("t.csv", mixed)));
         byte[] zero = [.. "a,b\n1,x\n2,"u8, 0, .. "\n3,y\n"u8];
         Assert.Contains("a zero byte", await _import.RefusalAsync(_import.File("t.csv", zero)));
-        byte[] cyrillic = [.. "a,b\n1,"u8, 0xCF, 0xF0, 0xE8, 0xE2, 0xE5, 0xF2, .. "\n"u8];
-        Assert.Contains(
-            "encoding=windows-1250, windows-1251",
-            await _import.RefusalAsync(_import.File("t.csv", cyrillic))
-        );
     }
 
     [Fact]

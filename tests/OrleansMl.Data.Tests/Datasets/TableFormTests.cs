@@ -66,7 +66,8 @@ public sealed class TableFormTests : IDisposable
         var code =
             CodePagesEncodingProvider.Instance.GetEncoding(encoding)
             ?? Encoding.GetEncoding(encoding);
-        Assert.Equal(Expected, await RowsAsync([.. code.GetPreamble(), .. code.GetBytes(text)]));
+        var option = code.Preamble.IsEmpty ? encoding : null;
+        Assert.Equal(Expected, await RowsAsync([.. code.Preamble, .. code.GetBytes(text)], option));
     }
 
     [Theory]
@@ -367,9 +368,16 @@ public sealed class TableFormTests : IDisposable
             Table = options,
         };
 
-    private async Task<IEnumerable<object?[]>> RowsAsync(byte[] content)
+    private async Task<IEnumerable<object?[]>> RowsAsync(byte[] content, string? encoding = null)
     {
-        var result = await _import.RunAsync(_import.File("t.csv", content));
+        var result = await _import.RunAsync(
+            new DatasetImportRequest
+            {
+                Name = "d",
+                Files = [_import.File("t.csv", content)],
+                Table = new() { Encoding = encoding },
+            }
+        );
         return _import
             .Rows(result)
             .Select(r =>

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Simulation;
+using OrleansMl.Core.Parsing;
 using OrleansMl.Simulation;
 
 namespace OrleansMl.Cli.Federated.Simulation;
@@ -44,7 +45,7 @@ internal static class SimulateCommand
         return command.Runs(async session =>
         {
             var path = Path.GetFullPath(session.Get(config));
-            var text = await File.ReadAllTextAsync(session.Get(config), session.Stopping);
+            var text = await TextFiles.ReadAsync(session, session.Get(config));
             var spec = SimulationDocument.Parse(text);
             var folder = Path.GetDirectoryName(path)!;
             var devices = await SecretAsync(session.Get(secret), session.Stopping);
@@ -72,7 +73,10 @@ internal static class SimulateCommand
     ) =>
         spec.Job is null
             ? null
-            : await File.ReadAllTextAsync(Path.Combine(folder, spec.Job), cancellationToken);
+            : StrictText.Decode(
+                await File.ReadAllBytesAsync(Path.Combine(folder, spec.Job), cancellationToken),
+                spec.Job
+            );
 
     private static async Task<int> RunAsync(
         CliSession session,

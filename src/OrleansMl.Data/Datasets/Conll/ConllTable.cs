@@ -19,7 +19,7 @@ internal sealed class ConllTable : IForeignTable
     /// <summary>Finds the file's layout, and scans it for its tags.</summary>
     public ConllTable(DatasetSourceFile file, TableOptions options, DataOptions limits)
     {
-        var form = EncodingDetector.Find(file, options.Encoding, whole: true);
+        var form = FileEncoding.Of(file, options.Encoding);
         var sample = ReadSample(OpenLines());
         var layout =
             ConllLayout.Find(sample)

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Parsing;
 using OrleansMl.Data.Datasets.Tables;
 using OrleansMl.Data.Datasets.Tables.Cells;
 using static System.FormattableString;
@@ -20,17 +21,22 @@ internal sealed class ExportedCsvSource : IRowSource
 
     private readonly DatasetSourceFile _file;
     private readonly DataOptions _options;
+    private readonly string? _encoding;
     private DecodedText? _text;
 
     public ExportedCsvSource(DatasetImportRequest request, DataOptions options)
     {
-        if (request.Files is not [var file] || request.Table != new TableOptions())
+        if (
+            request.Files is not [var file]
+            || request.Table with { Encoding = null } != new TableOptions()
+        )
             throw new InvalidInputException(
                 $"Dataset '{request.Name}': the format '{Format}' requires exactly one file and does not accept table options such as 'separator'."
             );
 
         _file = file;
         _options = options;
+        _encoding = request.Table.Encoding;
         BytesTotal = new FileInfo(file.Path).Length;
         Schema = FindSchema(request);
     }
@@ -79,7 +85,7 @@ internal sealed class ExportedCsvSource : IRowSource
     /// <summary>Opens the file with its header as the current record.</summary>
     private RecordReader Open()
     {
-        _text = new DecodedText(_file, EncodingDetector.Find(_file, "utf-8", whole: false));
+        _text = new DecodedText(_file, FileEncoding.Of(_file, _encoding));
         var records = new RecordReader(_text, _file.Name, ',', _options.MaxRecordLength)
         {
             IsVerbatim = true,

@@ -208,7 +208,7 @@ internal sealed class JsonTable : IForeignTable
         DataOptions limits
     )
     {
-        var form = EncodingDetector.Find(file, options.Encoding, whole: true);
+        var form = FileEncoding.Of(file, options.Encoding);
         return () =>
             new JsonRecords(new DecodedText(file, form), file.Name, limits.MaxRecordLength);
     }

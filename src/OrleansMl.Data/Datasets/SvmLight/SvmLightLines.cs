@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Parsing;
 using OrleansMl.Data.Datasets.Tables;
 using static System.FormattableString;
 

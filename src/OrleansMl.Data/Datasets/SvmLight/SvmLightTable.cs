@@ -22,7 +22,7 @@ internal sealed partial class SvmLightTable : IForeignTable
     /// <summary>Scans the file for its columns.</summary>
     public SvmLightTable(DatasetSourceFile file, TableOptions options, DataOptions limits)
     {
-        var form = EncodingDetector.Find(file, options.Encoding, whole: true);
+        var form = FileEncoding.Of(file, options.Encoding);
         _open = () =>
             new SvmLightLines(new DecodedText(file, form), file.Name, limits.MaxRecordLength);
         using var lines = _open();

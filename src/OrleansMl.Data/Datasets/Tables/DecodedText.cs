@@ -1,7 +1,7 @@
 using System.Text;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
-using static System.FormattableString;
+using OrleansMl.Core.Parsing;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -10,7 +10,7 @@ internal sealed class DecodedText : TextReader
 {
     private readonly DatasetSourceFile _file;
     private readonly SourceStream _source;
-    private readonly DetectedEncoding _form;
+    private readonly FileEncoding _form;
     private readonly Decoder _decoder;
     private readonly byte[] _bytes = new byte[1 << 16];
     private int _start;
@@ -19,7 +19,7 @@ internal sealed class DecodedText : TextReader
     private bool _ended;
     private bool _flushed;
 
-    public DecodedText(DatasetSourceFile file, DetectedEncoding form)
+    public DecodedText(DatasetSourceFile file, FileEncoding form)
     {
         _file = file;
         _form = form;
@@ -72,25 +72,11 @@ internal sealed class DecodedText : TextReader
         }
         catch (DecoderFallbackException e)
         {
-            if (!_form.IsSettled)
-                throw new ReadAgainException(
-                    "The file contains bytes that are not valid UTF-8.",
-                    e
-                );
-            var bad = e.BytesUnknown is [var first, ..] ? first : (byte)0;
-            throw CreateError(
-                _start + e.Index,
-                $"the byte 0x{bad:X2}, which is invalid in {_form.Name} at that position",
-                e
-            );
+            throw CreateError(_start + e.Index, e);
         }
         var zero = buffer[..written].IndexOf('\0');
         if (zero >= 0)
-            throw CreateError(
-                _start + _form.Encoding.GetByteCount(buffer[..zero]),
-                "a zero byte",
-                null
-            );
+            throw CreateError(_start + _form.Encoding.GetByteCount(buffer[..zero]), error: null);
         _start += read;
         _flushed = _ended && completed && _start == _end;
         return written;
@@ -104,15 +90,12 @@ internal sealed class DecodedText : TextReader
         _ended = _end < _bytes.Length;
     }
 
-    private InvalidInputException CreateError(int at, string got, Exception? inner)
+    private InvalidInputException CreateError(int at, DecoderFallbackException? error)
     {
         var place = Math.Max(0, _offset + at);
-        var message = Invariant(
-            $"{_file.Name}: expected text in {_form.Name}, got {got}, near byte {place} (line {LineOf(place)}). Fix the file, or specify its encoding (encoding=…)."
+        return StrictText.AskForEncoding(
+            StrictText.Describe(_file.Name, _form.Encoding, error, place, LineOf(place))
         );
-        return inner is null
-            ? new InvalidInputException(message)
-            : new InvalidInputException(message, inner);
     }
 
     // Count lines only on error, to avoid slowing every read.

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Parsing;
 using OrleansMl.Data.Datasets.Tables.Cells;
 using static System.FormattableString;
 
@@ -10,12 +11,10 @@ namespace OrleansMl.Data.Datasets.Tables;
 internal static class LayoutFinder
 {
     /// <param name="expected">The expected column names.</param>
-    /// <param name="whole">Whether to scan the whole file when that improves detection.</param>
     public static TableLayout Find(
         DatasetSourceFile file,
         TableOptions options,
         IReadOnlyList<string> expected,
-        bool whole,
         DataOptions limits
     )
     {
@@ -26,9 +25,7 @@ internal static class LayoutFinder
         var foreign = FileFormats.Open(file, options, limits);
         if (foreign?.Names is { } known)
             return Named(foreign, known);
-        var form = foreign is null
-            ? EncodingDetector.Find(file, options.Encoding, whole)
-            : EncodingDetector.Unicode;
+        var form = foreign is null ? FileEncoding.Of(file, options.Encoding) : FileEncoding.Utf8;
         var text = new SampleText(
             file.Name,
             foreign is null ? new DecodedText(file, form) : foreign.Read()
@@ -86,7 +83,7 @@ internal static class LayoutFinder
     private static TableLayout Named(IForeignTable foreign, IReadOnlyList<string> names) =>
         new()
         {
-            Text = EncodingDetector.Unicode,
+            Text = FileEncoding.Utf8,
             Foreign = foreign,
             Separator = RecordText.Separator,
             SkippedLines = 0,
@@ -99,7 +96,7 @@ internal static class LayoutFinder
     // The first record is unreadable; read it again to get the error.
     private static InvalidInputException Empty(
         DatasetSourceFile file,
-        DetectedEncoding form,
+        FileEncoding form,
         char separator,
         int skipped
     )

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Datasets.Normalization;
+using OrleansMl.Core.Parsing;
 
 namespace OrleansMl.Data.Datasets.Tables;
 

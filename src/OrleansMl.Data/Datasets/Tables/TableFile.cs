@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Parsing;
 using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Tables;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Parsing;
 using OrleansMl.Data.Datasets.Tables.Cells;
 using static System.FormattableString;
 

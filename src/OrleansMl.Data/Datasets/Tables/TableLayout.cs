@@ -1,9 +1,11 @@
+using OrleansMl.Core.Parsing;
+
 namespace OrleansMl.Data.Datasets.Tables;
 
 /// <summary>The position and format of a table in a text file.</summary>
 internal sealed record TableLayout
 {
-    public required DetectedEncoding Text { get; init; }
+    public required FileEncoding Text { get; init; }
 
     /// <summary>The table that the text was converted from; null for a text file.</summary>
     public IForeignTable? Foreign { get; init; }

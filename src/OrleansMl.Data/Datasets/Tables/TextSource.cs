@@ -35,7 +35,10 @@ internal sealed class TextSource : IRowSource
         _table = new TextTable(
             request.Files,
             request.Table,
-            parent?.Form,
+            (parent?.Form ?? new()) with
+            {
+                Encoding = DatasetEncoding,
+            },
             [
                 .. parent?.Schema.Select(c => c.Name) ?? [],
                 .. request.ColumnKinds.Keys,
@@ -131,6 +134,7 @@ internal sealed class TextSource : IRowSource
             var before = _request.AppendTo?.Form;
             return new TableOptions
             {
+                Encoding = _request.Table.Encoding ?? DatasetEncoding,
                 DecimalMark = mark,
                 DateOrder = order,
                 Missing =
@@ -140,6 +144,9 @@ internal sealed class TextSource : IRowSource
             };
         }
     }
+
+    private string? DatasetEncoding =>
+        _request.DatasetEncoding ?? _request.AppendTo?.Form?.Encoding;
 
     public IEnumerable<SourceBatch> ReadBatches(CancellationToken cancellationToken)
     {

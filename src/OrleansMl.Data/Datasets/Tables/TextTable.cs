@@ -16,6 +16,7 @@ internal sealed class TextTable
     private readonly ColumnTypeEvidence[] _evidence;
     private readonly DataOptions _limits;
     private readonly SortedDictionary<string, List<string>> _skipped = new(StringComparer.Ordinal);
+    private readonly List<string> _encodingNotes = [];
     private readonly int _widest;
     private bool _hasUnquoted;
 
@@ -37,7 +38,12 @@ internal sealed class TextTable
         _limits = limits;
         IsWhole = isWhole;
         Missing = MissingWords.Of(options, before, limits);
-        _layouts = [.. files.Select(f => LayoutFinder.Find(f, options, expected, isWhole, limits))];
+        _layouts =
+        [
+            .. files.Select(file =>
+                LayoutFinder.Find(file, WithEncoding(file, options, before), expected, limits)
+            ),
+        ];
         if (adjust is not null)
             _layouts = [.. _layouts.Select(adjust)];
         _widest = ColumnUnion.FindWidest(
@@ -95,9 +101,11 @@ internal sealed class TextTable
 
     /// <summary>Lists everything that the layouts skip or assume.</summary>
     public IEnumerable<string> Notes() =>
-        _layouts
-            .SelectMany(
-                (l, i) => l.Notes.Select(n => _files.Count == 1 ? n : $"{_files[i].Name}: {n}")
+        _encodingNotes
+            .Concat(
+                _layouts.SelectMany(
+                    (l, i) => l.Notes.Select(n => _files.Count == 1 ? n : $"{_files[i].Name}: {n}")
+                )
             )
             .Concat(
                 _skipped.SelectMany(file =>
@@ -131,6 +139,28 @@ internal sealed class TextTable
 
     private static string NameOf(TableLayout layout, int column) =>
         layout.Names[column] ?? Invariant($"column_{column + 1}");
+
+    /// <summary>The caller's encoding is always obeyed. The dataset's applies only to files that are not UTF-8.</summary>
+    private TableOptions WithEncoding(
+        DatasetSourceFile file,
+        TableOptions options,
+        TableOptions? before
+    )
+    {
+        if ((options.Encoding ?? before?.Encoding) is not { } encoding)
+            return options;
+        if (!Utf8Files.WouldBeMisread(file, encoding))
+            return options with { Encoding = encoding };
+
+        // One note is enough, and leaves space for the others.
+        if (_encodingNotes.Count == 0)
+            _encodingNotes.Add(
+                options.Encoding is null
+                    ? $"{file.Name} is UTF-8, so the dataset's encoding {encoding} was not applied to it"
+                    : $"warning: {file.Name} looks like UTF-8, but was read as {encoding} because of the option 'encoding'; check its letters"
+            );
+        return options;
+    }
 
     private IEnumerable<string> DescribeAbsent()
     {

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Parsing;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -8,7 +9,7 @@ namespace OrleansMl.Data.Datasets.Tables;
 /// </summary>
 internal sealed class UnescapedQuotes(
     DatasetSourceFile file,
-    DetectedEncoding encoding,
+    FileEncoding encoding,
     int skippedLines,
     DataOptions limits
 )

@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Parsing;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Serving.Json;
 
@@ -71,7 +72,7 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
         // Python's json module writes a missing number as NaN, which is not JSON.
         var text = StringOrNaN()
             .Replace(
-                Encoding.UTF8.GetString(body),
+                StrictText.Decode(body, "The body"),
                 match => match.Value == "NaN" ? "null" : match.Value
             );
         var request = JsonNode.Parse(text, documentOptions: Strict) as JsonObject ?? [];

@@ -108,7 +108,11 @@ public sealed class SourceImport(
     {
         var erased = await stages.FindErasedAsync(work.Document, cancellationToken);
         var plan = SourcePlan.Create(work.Document, start, erased);
-        var import = work.Document with { Options = plan.OptionsToApply };
+        var import = work.Document with
+        {
+            Options = plan.OptionsToApply,
+            DatasetEncoding = work.Document.DatasetEncoding ?? plan.DatasetEncoding,
+        };
         var personalData = await GrainRetry.CallAsync(
             () => protection.PlanAsync(import, plan.Parent, cancellationToken),
             time,

@@ -20,6 +20,9 @@ internal sealed record SourcePlan(
     DatasetSync? Previous
 )
 {
+    /// <summary>The remembered encoding of a sync that names none. Unlike a given one, it does not apply to files that are UTF-8.</summary>
+    public string? DatasetEncoding { get; private init; }
+
     /// <summary>The dataset itself remembers how it treats personal data.</summary>
     public DatasetImportOptions OptionsToRemember =>
         Options with
@@ -31,7 +34,17 @@ internal sealed record SourcePlan(
 
     /// <summary>An unchanged split policy is taken from the parent, which also has its boundaries.</summary>
     public DatasetImportOptions OptionsToApply =>
-        Options.Splits == Previous?.Options.Splits ? Options with { Splits = null } : Options;
+        Options with
+        {
+            Splits = Options.Splits == Previous?.Options.Splits ? null : Options.Splits,
+            Table =
+                DatasetEncoding is not null && Options.Table is { } table
+                    ? table with
+                    {
+                        Encoding = null,
+                    }
+                    : Options.Table,
+        };
 
     public string Description =>
         $"{Source.Connection}: {Source.Prefix ?? string.Join(' ', Source.Query!.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))}";
@@ -59,6 +72,9 @@ internal sealed record SourcePlan(
         var recorded = SourceEraser.Redact(erased, source);
         var last = start.Sync is null ? null : SourceEraser.Redact(erased, start.Sync);
         var options = Merge(import.Options, recorded, last);
+        var encoding = import.Options.Table?.Encoding is null
+            ? options.Table?.Encoding ?? start.Latest?.Form?.Encoding
+            : null;
         if (import.Sync is SyncMode.Full || start.Latest is null)
             return new SourcePlan(
                 source,
@@ -68,7 +84,10 @@ internal sealed record SourcePlan(
                 },
                 Parent: null,
                 Previous: null
-            );
+            )
+            {
+                DatasetEncoding = encoding,
+            };
 
         if (last is not { } previous)
             throw new ConflictException(
@@ -97,7 +116,10 @@ internal sealed record SourcePlan(
             options,
             start.Latest,
             previous
-        );
+        )
+        {
+            DatasetEncoding = encoding,
+        };
     }
 
     private static DatasetSource ResolveSource(ImportSpec import, DatasetSync? last)
@@ -147,6 +169,15 @@ internal sealed record SourcePlan(
             _ => null,
         };
 
+    // The error about invalid bytes asks for the encoding alone, which must not reset the other options.
+    private static TableOptions? Merge(TableOptions? given, TableOptions? remembered) =>
+        given is { Encoding: { } encoding } && given == new TableOptions { Encoding = encoding }
+            ? (remembered ?? given) with
+            {
+                Encoding = encoding,
+            }
+            : given ?? remembered;
+
     private static DatasetImportOptions Merge(
         DatasetImportOptions given,
         DatasetSource source,
@@ -167,7 +198,7 @@ internal sealed record SourcePlan(
         return given with
         {
             Format = given.Format ?? remembered.Format,
-            Table = given.Table ?? remembered.Table,
+            Table = Merge(given.Table, remembered.Table),
             ClassNames = given.ClassNames ?? remembered.ClassNames,
             SkipBadImages = given.SkipBadImages || remembered.SkipBadImages,
             ColumnKinds =

@@ -42,6 +42,7 @@ class DatasetCalls(TaskCalls):
         images: Folder | None = None,
         skip_bad_images: bool = False,
         unpivot: str | Sequence[str] | None = None,
+        encoding: str | None = None,
     ) -> Dataset:
         """Stores a DataFrame, or a CSV, Excel, JSON or Parquet file, as the dataset's next version.
 
@@ -49,6 +50,9 @@ class DatasetCalls(TaskCalls):
         whole groups if `group` does, otherwise rows chosen by a hash. Alternatively, `split_by` names a column that
         holds each row's split. With a `key` column, a row keeps its split when its other values change.
         `kinds` overrides the kinds of columns.
+
+        A text file is UTF-8, unless its byte order mark or `encoding`, such as `windows-1252`, says otherwise.
+        The dataset remembers the encoding for the files of later appends and syncs that are not UTF-8.
 
         `unpivot` lists columns that hold one series each. The columns `series` and `value` replace them.
 
@@ -71,7 +75,7 @@ class DatasetCalls(TaskCalls):
         options = given(
             splits=splits or None,
             columnKinds=kinds,
-            table=given(unpivot=listed(unpivot)) or None,
+            table=given(unpivot=listed(unpivot), encoding=encoding) or None,
             personalData=personal_data,
             personalColumns=personal_columns,
             skipBadImages=skip_bad_images or None,
@@ -79,11 +83,18 @@ class DatasetCalls(TaskCalls):
         return self._upload(name, data, images, options, kinds or {})
 
     def append_dataset(
-        self, name: str, data: Table | Source, *, images: Folder | None = None, skip_bad_images: bool = False
+        self,
+        name: str,
+        data: Table | Source,
+        *,
+        images: Folder | None = None,
+        skip_bad_images: bool = False,
+        encoding: str | None = None,
     ) -> Dataset:
         """Creates the dataset's next version from its rows and these, which must have the same columns."""
         kinds = {column["name"]: column["kind"] for column in self.get_dataset(name).raw["schema"]}
-        return self._upload(name, data, images, given(append=True, skipBadImages=skip_bad_images or None), kinds)
+        options = given(append=True, table=given(encoding=encoding) or None, skipBadImages=skip_bad_images or None)
+        return self._upload(name, data, images, options, kinds)
 
     def sync_dataset(
         self,
@@ -97,6 +108,7 @@ class DatasetCalls(TaskCalls):
         personal_data: Literal["drop", "pseudonymize", "keep"] | None = None,
         personal_columns: Mapping[str, PersonalDataAction] | None = None,
         skip_bad_images: bool = False,
+        encoding: str | None = None,
     ) -> SyncResult:
         """Appends the rows that a source has gained. The dataset remembers the source and options of its last sync.
 
@@ -112,6 +124,7 @@ class DatasetCalls(TaskCalls):
             commandId=new_id(),
             splits=given(time=time, group=group) or None,
             columnKinds=kinds,
+            table=given(encoding=encoding) or None,
             personalData=personal_data,
             personalColumns=personal_columns,
             skipBadImages=skip_bad_images or None,
@@ -189,8 +202,7 @@ class DatasetCalls(TaskCalls):
             manifest = self._transport.send("POST", api("datasets", name, "import-source"), body)
         else:
             with tempfile.TemporaryDirectory(prefix="oml-upload-") as temporary:
-                time = options.get("splits", {}).get("time")
-                body = multipart({"options": options}, _prepare_files(data, images, kinds, time, Path(temporary)))
+                body = multipart({"options": options}, _prepare_files(data, images, kinds, options, Path(temporary)))
                 manifest = self._transport.send("POST", api("datasets", name, "import"), body)
 
         dataset = Dataset(self._transport, manifest)
@@ -208,8 +220,10 @@ def _warn_of(dataset: Dataset, notes: list[str]) -> None:
 
 
 def _prepare_files(
-    data: Table, images: Folder | None, kinds: Mapping[str, str], time: str | None, temporary: Path
+    data: Table, images: Folder | None, kinds: Mapping[str, str], options: Json, temporary: Path
 ) -> dict[str, bytes | Path]:
+    time = options.get("splits", {}).get("time")
+    encoding = options.get("table", {}).get("encoding")
     files: dict[str, bytes | Path] = {}
     columns = [name for name, kind in kinds.items() if kind in {"image", "imageFile"}]
 
@@ -232,7 +246,7 @@ def _prepare_files(
 
     if images is not None:
         add(Path(images))
-    elif columns and (referenced := _image_files.list_referenced(table, columns)):
+    elif columns and (referenced := _image_files.list_referenced(table, columns, encoding)):
         files["referenced images"] = _image_files.pack(referenced, temporary / "referenced.zip")
     return files
 

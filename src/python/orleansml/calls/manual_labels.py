@@ -65,10 +65,12 @@ class ManualLabelCalls(DatasetCalls):
         *,
         column: str | None = None,
         skip_unknown_rows: bool = False,
+        encoding: str | None = None,
     ) -> int:
         """Imports a DataFrame or file of labels, all or none, and returns the number that changed.
 
         Rows are identified by `row_id`, as a column or the index, or by the labeling's key columns.
+        `encoding` names that of a text file that is not UTF-8.
         """
         content: bytes | Path
         if isinstance(labels, pd.DataFrame):
@@ -82,6 +84,7 @@ class ManualLabelCalls(DatasetCalls):
             "name": name,
             "column": column,
             "skip-unknown-rows": skip_unknown_rows,
+            "encoding": encoding,
             "commandId": uuid.uuid4().hex,
         }
         body = Body("application/octet-stream", [content])

@@ -2,13 +2,13 @@ using OrleansMl.Contracts;
 using OrleansMl.Updates.Values;
 using static System.FormattableString;
 
-namespace OrleansMl.Data.Datasets.Tables;
+namespace OrleansMl.Core.Parsing;
 
 /// <summary>
 /// Splits text into records and fields. Quoted fields may follow spaces and contain line breaks; unquoted fields are trimmed; empty records are
 /// skipped. Memory is bounded by the longest record. Not thread-safe.
 /// </summary>
-internal sealed class RecordReader : IDisposable
+public sealed class RecordReader : IDisposable
 {
     /// <summary>No separator: each line is one value.</summary>
     public const char None = '\0';
@@ -48,7 +48,7 @@ internal sealed class RecordReader : IDisposable
         Malformed,
     }
 
-    /// <summary>Whether each record counts as one line even if its values contain line breaks, as in <see cref="RecordText"/>.</summary>
+    /// <summary>Whether each record counts as one line even if its values contain line breaks, as in a table that was converted from another format.</summary>
     public bool CountsRecordsAsLines { get; init; }
 
     /// <summary>Whether quoted fields stay exactly as written, and a record of empty quoted fields counts as one with a value.</summary>
@@ -117,7 +117,7 @@ internal sealed class RecordReader : IDisposable
                     break;
                 case Parsed.Cut:
                     problem = Invariant(
-                        $"{_name}, line {Line}: expected a record of at most {_longest} characters (Data:{nameof(DataOptions.MaxRecordLength)}), got a longer one. Check for an unclosed quote."
+                        $"{_name}, line {Line}: expected a record of at most {_longest} characters (Data:MaxRecordLength), got a longer one. Check for an unclosed quote."
                     );
                     return null;
                 default:
