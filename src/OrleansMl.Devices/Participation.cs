@@ -227,7 +227,7 @@ internal sealed class Participation(
             .ForJob(job, _graphs?.Model.Manifest.Targets)
             .TakePartAsync(request, GetWeightsAsync, TrainAsync, interruption.Token);
 
-        Task<byte[]> GetWeightsAsync(CheckInAnswer task)
+        Task<byte[]> GetWeightsAsync(CheckInResponse task)
         {
             interruption.Check();
             if (RequireSupport(task.Plan!.Model).Manifest != _graphs?.File)

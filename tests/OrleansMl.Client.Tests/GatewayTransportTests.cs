@@ -333,7 +333,7 @@ public sealed class GatewayTransportTests
         await using var busy = await FakeGateway.StartAsync();
         await using var gateway = await FakeGateway.StartAsync();
         busy.On("POST", NackPath, (context, _) => FakeGateway.Error(context, 429, "busy", "full"));
-        gateway.OnJson("POST", NackPath, new NackAnswer { Tries = 1, Dead = false });
+        gateway.OnJson("POST", NackPath, new NackResponse { Tries = 1, Dead = false });
         // The clock is frozen, so any backoff would hang.
         using var client = Client(
             new ManualClock(),

@@ -130,16 +130,15 @@ internal static class ValidationCommands
         return command.Runs(async session =>
         {
             var reference = DatasetReference.Parse(session.Get(dataset));
-            var updated = await session.Client.Datasets.JudgeAsync(
-                reference.Name,
+            var version =
                 reference.Version
-                    ?? throw new InvalidInputException(
-                        $"'{reference.Name}' does not specify a version. Use {reference.Name}@VERSION."
-                    ),
-                isBlocked,
-                session.Get(reason),
-                session.Stopping
-            );
+                ?? throw new InvalidInputException(
+                    $"'{reference.Name}' does not specify a version. Use {reference.Name}@VERSION."
+                );
+            var (datasets, why) = (session.Client.Datasets, session.Get(reason));
+            var updated = isBlocked
+                ? await datasets.BlockAsync(reference.Name, version, why, session.Stopping)
+                : await datasets.UnblockAsync(reference.Name, version, why, session.Stopping);
             session.Result(
                 updated,
                 $"{session.Get(dataset)} is {(isBlocked ? "blocked" : "unblocked")}. {updated.Note}".TrimEnd()

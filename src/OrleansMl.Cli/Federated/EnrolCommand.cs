@@ -35,10 +35,10 @@ internal static class EnrolCommand
                     $"--days: expected more than 0 and at most {MaxDays}, got {session.Get(days)}."
                 );
 
-            var token = await session.Client.Federated.CreateLabeledEnrolmentTokenAsync(
+            var token = await session.Client.Federated.CreateEnrolmentTokenAsync(
                 TimeSpan.FromDays(session.Get(days)),
-                ReadLabels(session.Get(labels) ?? []),
                 session.Get(project),
+                ReadLabels(session.Get(labels) ?? []),
                 session.Stopping
             );
             session.Result(new { token }, token);

@@ -118,7 +118,7 @@ internal static class TrafficText
     private static string Estimate(double value) =>
         Math.Abs(value) < 0.001 ? Digits(value) : TextFormat.Number(value);
 
-    private static void Show(CliSession session, ShadowTally shadow)
+    private static void Show(CliSession session, ShadowStatistics shadow)
     {
         session.Line(
             $"shadow {shadow.Shadow} of {shadow.Version}: {shadow.Compared} requests compared, {shadow.Failed} failed, {shadow.Dropped} dropped"

@@ -179,14 +179,14 @@ internal static class KeyCommand
             "The ID of the API key: the eight characters that follow the key's 'oml_' prefix."
         );
 
-    private static ApiKeyAnswer RequireSecret(ApiKeyAnswer response) =>
+    private static ApiKeyResponse RequireSecret(ApiKeyResponse response) =>
         response.Secret is not null
             ? response
             : throw new ConflictException(
                 $"An earlier attempt succeeded, but the response containing the secret was lost. To get a new secret, run oml key rotate {response.Key.Id}."
             );
 
-    private static void Show(CliSession session, ApiKeyAnswer response)
+    private static void Show(CliSession session, ApiKeyResponse response)
     {
         session.Line(
             $"key {response.Key.Id} ({response.Key.Name}): {Roles(response.Key)}; models {string.Join(", ", response.Key.Models)}; expires {(response.Key.ExpiresAt is { } at ? TextFormat.Time(at) : "never")}"
@@ -195,7 +195,7 @@ internal static class KeyCommand
         ShowSilos(session, response);
     }
 
-    public static void ShowSilos(CliSession session, ApiKeyAnswer response)
+    public static void ShowSilos(CliSession session, ApiKeyResponse response)
     {
         if (response.Unconfirmed.Count > 0)
             session.Note(

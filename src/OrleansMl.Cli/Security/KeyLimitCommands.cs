@@ -102,7 +102,7 @@ internal static class KeyLimitCommands
         );
     }
 
-    private static void Show(CliSession session, UsageAnswer usage)
+    private static void Show(CliSession session, UsageResponse usage)
     {
         session.Line(
             $"{usage.Subject}: {(usage.Limits is { } limits ? Text(limits) : "no limits, usage is not tracked")}{(usage.IsDefault ? " (the cluster's default)" : "")}"

@@ -53,7 +53,7 @@ internal static class ScheduleText
         + (firing.Job is null ? "" : $", job {firing.Job}")
         + (firing.Error is null ? "" : $": {firing.Error}");
 
-    public static string DescribeRequest(BatchAsk request) =>
+    public static string DescribeRequest(BatchScoringRequest request) =>
         $"{request.Model}{(request.Reference.Length == 0 ? "" : $"@{request.Reference}")} on {request.Dataset}@{request.DatasetVersion?.ToString(CultureInfo.InvariantCulture) ?? "latest"}"
         + (request.Output is null ? "" : $" into {request.Output}")
         + (

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Datasets;
@@ -347,7 +346,7 @@ public sealed class DatasetsClient : IDatasetsClient
         int version,
         string reason,
         CancellationToken cancellationToken = default
-    ) => JudgeAsync(name, version, isBlocked: true, reason, cancellationToken);
+    ) => SendVerdictAsync(name, version, isBlocked: true, reason, cancellationToken);
 
     /// <summary>Unblocks a version and adds its rows back to the dataset, without duplicating them.</summary>
     /// <param name="name">The dataset.</param>
@@ -364,34 +363,7 @@ public sealed class DatasetsClient : IDatasetsClient
         int version,
         string reason,
         CancellationToken cancellationToken = default
-    ) => JudgeAsync(name, version, isBlocked: false, reason, cancellationToken);
-
-    /// <summary>Does the same as <see cref="BlockAsync"/> or <see cref="UnblockAsync"/>.</summary>
-    /// <param name="name">The dataset.</param>
-    /// <param name="version">The version.</param>
-    /// <param name="isBlocked">True to block the version, or false to unblock it.</param>
-    /// <param name="reason">The reason, which is stored with the decision.</param>
-    /// <param name="cancellationToken">Cancels the wait for the response, but the decision may already have been stored.</param>
-    /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<DatasetSnapshot> JudgeAsync(
-        string name,
-        int version,
-        bool isBlocked,
-        string reason,
-        CancellationToken cancellationToken = default
-    ) =>
-        _transport.SendAsync<DatasetSnapshot>(
-            Version(name, version).Add("verdict").Call(HttpMethod.Post) with
-            {
-                Content = GatewayContent.Json(
-                    new VerdictRequest { IsBlocked = isBlocked, Reason = reason }
-                ),
-                // A new version's statistics are computed from all its rows.
-                Transfer = true,
-            },
-            cancellationToken
-        );
+    ) => SendVerdictAsync(name, version, isBlocked: false, reason, cancellationToken);
 
     /// <summary>Deletes a version, or the whole dataset.</summary>
     /// <param name="name">The dataset.</param>
@@ -410,6 +382,25 @@ public sealed class DatasetsClient : IDatasetsClient
         var path = version is null ? Path(name) : Version(name, version);
         await path.DeleteAsync(cancellationToken);
     }
+
+    private Task<DatasetSnapshot> SendVerdictAsync(
+        string name,
+        int version,
+        bool isBlocked,
+        string reason,
+        CancellationToken cancellationToken
+    ) =>
+        _transport.SendAsync<DatasetSnapshot>(
+            Version(name, version).Add("verdict").Call(HttpMethod.Post) with
+            {
+                Content = GatewayContent.Json(
+                    new VerdictRequest { IsBlocked = isBlocked, Reason = reason }
+                ),
+                // A new version's statistics are computed from all its rows.
+                Transfer = true,
+            },
+            cancellationToken
+        );
 
     private async Task<bool> HasImagePathsAsync(
         string name,

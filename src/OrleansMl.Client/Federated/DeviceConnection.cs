@@ -59,7 +59,7 @@ internal sealed class DeviceConnection(
             cancellationToken
         );
 
-    public Task<CheckInAnswer> CheckInAsync(
+    public Task<CheckInResponse> CheckInAsync(
         CheckInRequest request,
         CancellationToken cancellationToken
     ) =>
@@ -72,7 +72,7 @@ internal sealed class DeviceConnection(
                         ? TimeSpan.Zero
                         : TimeSpan.FromSeconds(request.WaitSeconds) + Margin,
             },
-            DeviceJson.Default.CheckInAnswer,
+            DeviceJson.Default.CheckInResponse,
             cancellationToken
         );
 
@@ -194,7 +194,7 @@ internal sealed class DeviceConnection(
     /// Sends an update. The call is idempotent, so a retry gets the original response. If <paramref name="isResumable"/> is set, a large
     /// update continues where an earlier call stopped.
     /// </summary>
-    public async Task<UpdateAnswer> SendUpdateAsync(
+    public async Task<UpdateResponse> SendUpdateAsync(
         string task,
         byte[] update,
         bool isResumable,
@@ -260,7 +260,7 @@ internal sealed class DeviceConnection(
         }
     }
 
-    private async Task<UpdateAnswer> SendPartsAsync(
+    private async Task<UpdateResponse> SendPartsAsync(
         GatewayPath path,
         byte[] update,
         CancellationToken cancellationToken
@@ -300,7 +300,7 @@ internal sealed class DeviceConnection(
         }
     }
 
-    private Task<UpdateAnswer> PutAsync(
+    private Task<UpdateResponse> PutAsync(
         GatewayPath path,
         ReadOnlyMemory<byte> body,
         ContentRangeHeaderValue? range,
@@ -317,7 +317,7 @@ internal sealed class DeviceConnection(
                 Transfer = true,
                 TransferBytes = body.Length,
             },
-            DeviceJson.Default.UpdateAnswer,
+            DeviceJson.Default.UpdateResponse,
             cancellationToken
         );
 

@@ -187,7 +187,7 @@ public sealed class DeviceSession
     /// <summary>Takes part with the caller's limits and source of weights.</summary>
     internal Task<RoundOutcome> TakePartAsync(
         CheckInRequest request,
-        Func<CheckInAnswer, Task<byte[]>> getWeights,
+        Func<CheckInResponse, Task<byte[]>> getWeights,
         LocalTraining training,
         CancellationToken cancellationToken
     ) =>
@@ -219,7 +219,7 @@ public sealed class DeviceSession
 
     private async Task<RoundOutcome> CheckInAsync(
         CheckInRequest request,
-        Func<CheckInAnswer, Task<RoundOutcome>> run,
+        Func<CheckInResponse, Task<RoundOutcome>> run,
         CancellationToken cancellationToken
     )
     {
@@ -258,8 +258,8 @@ public sealed class DeviceSession
 
     /// <summary>Trains for a task that the device has been given, and sends the update.</summary>
     internal async Task<RoundOutcome> RunTaskAsync(
-        CheckInAnswer response,
-        Func<CheckInAnswer, Task<byte[]>> getWeights,
+        CheckInResponse response,
+        Func<CheckInResponse, Task<byte[]>> getWeights,
         LocalTraining training,
         CancellationToken cancellationToken
     )

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-using System.Text.Json.Serialization;
 using OrleansMl.Core.Federated.Secure;
 using OrleansMl.Updates.Secure;
 
@@ -43,20 +41,7 @@ public sealed record DeviceSessionOptions
     /// opens. With the default of 0, the device holds no connection open, which suits phones. Instead, the server tells the device when to
     /// check in again.
     /// </summary>
-    [JsonIgnore]
-    public TimeSpan LongPollTimeout
-    {
-        get => Patience;
-        init => Patience = value;
-    }
-
-    /// <summary>
-    /// How long one request waits for work (long polling), 0 to 60 s. While a request waits, the device gets a task as soon as a round
-    /// opens. With the default of 0, the device holds no connection open, which suits phones. Instead, the server tells the device when to
-    /// check in again.
-    /// </summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public TimeSpan Patience { get; init; }
+    public TimeSpan LongPollTimeout { get; init; }
 
     /// <summary>
     /// A function that takes the device's number and returns the device's certified key. Jobs with <c>secure.mode: active</c> require such

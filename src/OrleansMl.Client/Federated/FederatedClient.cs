@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Json;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Work;
@@ -35,26 +34,14 @@ public sealed class FederatedClient : IFederatedClient
     /// The project that the devices will train for. If omitted, it is your own project, provided that you belong to exactly one.
     /// Otherwise, it is the default project.
     /// </param>
+    /// <param name="labels">The labels that the token gives to its devices, such as <c>region: eu</c>. Jobs select devices by their labels.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The token, to be set as <see cref="DeviceSessionOptions.EnrolmentToken"/>.</returns>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
-    public Task<string> CreateEnrolmentTokenAsync(
+    public async Task<string> CreateEnrolmentTokenAsync(
         TimeSpan lifetime,
         string? project = null,
-        CancellationToken cancellationToken = default
-    ) => CreateLabeledEnrolmentTokenAsync(lifetime, labels: null, project, cancellationToken);
-
-    /// <summary>Creates an enrolment token that gives labels to its devices, by which jobs select them.</summary>
-    /// <param name="lifetime">How long the token is valid, from one minute to 365 days.</param>
-    /// <param name="labels">The labels, such as <c>region</c> and <c>eu</c>.</param>
-    /// <param name="project">The project, as in <see cref="CreateEnrolmentTokenAsync"/>.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public async Task<string> CreateLabeledEnrolmentTokenAsync(
-        TimeSpan lifetime,
-        IReadOnlyDictionary<string, string>? labels,
-        string? project = null,
+        IReadOnlyDictionary<string, string>? labels = null,
         CancellationToken cancellationToken = default
     )
     {

@@ -16,6 +16,7 @@ public interface IFederatedClient
     Task<string> CreateEnrolmentTokenAsync(
         TimeSpan lifetime,
         string? project = null,
+        IReadOnlyDictionary<string, string>? labels = null,
         CancellationToken cancellationToken = default
     );
 

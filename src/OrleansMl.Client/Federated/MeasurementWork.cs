@@ -48,7 +48,7 @@ internal static class MeasurementWork
 
     /// <summary>Runs a simulated device's statistics task, which has no weights.</summary>
     public static async Task<PendingUpdate> CountAsync(
-        CheckInAnswer response,
+        CheckInResponse response,
         LocalTraining count,
         CancellationToken cancellationToken
     )
@@ -72,7 +72,7 @@ internal static class MeasurementWork
 
     /// <summary>Turns the device's sums into an update that is ready to be sent or masked. They never exceed the plan's clipping norm.</summary>
     public static PendingUpdate Finish(
-        CheckInAnswer response,
+        CheckInResponse response,
         float[] sums,
         SkippedExamples? skipped = null
     )

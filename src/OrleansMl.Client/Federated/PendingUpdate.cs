@@ -5,7 +5,7 @@ namespace OrleansMl.Client.Federated;
 /// <summary>The result of local training, with everything that a restarted device needs to finish the round.</summary>
 internal sealed class PendingUpdate
 {
-    public required CheckInAnswer Task { get; init; }
+    public required CheckInResponse Task { get; init; }
 
     /// <summary>The model that was trained, if the job has several.</summary>
     public int? Model { get; init; }

@@ -1,6 +1,3 @@
-using System.ComponentModel;
-using System.Text.Json.Serialization;
-
 namespace OrleansMl.Client.Federated;
 
 /// <summary>The outcome of one check-in, in which a device asks the cluster for work.</summary>
@@ -46,16 +43,7 @@ public sealed record RoundOutcome
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>How long the server asks the device to wait before the next check-in.</summary>
-    [JsonIgnore]
-    public TimeSpan RetryAfter
-    {
-        get => ComeBackIn;
-        init => ComeBackIn = value;
-    }
-
-    /// <summary>How long the server asks the device to wait before the next check-in.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public TimeSpan ComeBackIn { get; init; }
+    public TimeSpan RetryAfter { get; init; }
 
     /// <summary>
     /// Whether the server accepted the update and stored it durably. With secure aggregation, an accepted update is used only if enough

@@ -29,7 +29,7 @@ internal sealed class RoundWeights(
     /// <summary>Reads the weights and the device's stored state.</summary>
     /// <exception cref="InvalidDataException">The file does not match the plan.</exception>
     public static async Task<RoundWeights> BeginAsync(
-        CheckInAnswer response,
+        CheckInResponse response,
         DevicePlan plan,
         byte[] file,
         DeviceMemory memory,
@@ -124,7 +124,7 @@ internal sealed class RoundWeights(
 
     /// <summary>Turns the trained weights into an update that is ready to be sent or masked.</summary>
     /// <exception cref="SecureFailedException">The update must not be sent; the message says why.</exception>
-    public PendingUpdate Finish(CheckInAnswer response, LocalUpdate told)
+    public PendingUpdate Finish(CheckInResponse response, LocalUpdate told)
     {
         // Encoding changes the control variate and the residual, so it comes before they are copied.
         var file = _plan.Secure is null ? Encode(told) : null;

@@ -56,7 +56,7 @@ public sealed class GrpcInferenceClient : IInferenceClient
     /// The stream could not be opened, or broke. An invalid request causes no exception, because its error is returned as an item of the
     /// stream.
     /// </exception>
-    public async IAsyncEnumerable<InferenceStreamAnswer> StreamAsync(
+    public async IAsyncEnumerable<InferenceStreamResponse> StreamAsync(
         string model,
         IAsyncEnumerable<InferenceRequest> requests,
         InferenceCallOptions? options = null,
@@ -143,10 +143,10 @@ public sealed class GrpcInferenceClient : IInferenceClient
         }
     }
 
-    private static InferenceStreamAnswer Read(ModelStreamInferResponse message)
+    private static InferenceStreamResponse Read(ModelStreamInferResponse message)
     {
         if (message.ErrorMessage.Length > 0)
-            return new InferenceStreamAnswer(
+            return new InferenceStreamResponse(
                 null,
                 new OrleansMlException(
                     null,
@@ -156,7 +156,7 @@ public sealed class GrpcInferenceClient : IInferenceClient
             );
         try
         {
-            return new InferenceStreamAnswer(GrpcMessages.Read(message.InferResponse), null);
+            return new InferenceStreamResponse(GrpcMessages.Read(message.InferResponse), null);
         }
         catch (FormatException e)
         {

@@ -62,7 +62,7 @@ public static class ClusterTokenClientBuilderExtensions
     /// <param name="issue">A function that requests a token. Use an <c>async</c> lambda, so that the compiler can convert the token response to the expected type.</param>
     public static IClientBuilder UseOrleansMlToken(
         this IClientBuilder builder,
-        Func<CancellationToken, Task<ClusterTokenAnswer>> issue
+        Func<CancellationToken, Task<ClusterTokenResponse>> issue
     )
     {
         ArgumentNullException.ThrowIfNull(builder);

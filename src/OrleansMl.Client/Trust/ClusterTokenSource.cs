@@ -14,7 +14,7 @@ public sealed class ClusterTokenSource : IDisposable
     // Keeps every call from contacting an unavailable gateway.
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(2);
 
-    private readonly Func<CancellationToken, Task<ClusterTokenAnswer>> _issue;
+    private readonly Func<CancellationToken, Task<ClusterTokenResponse>> _issue;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _disposed = new();
     private readonly CancellationToken _stop;
@@ -25,7 +25,7 @@ public sealed class ClusterTokenSource : IDisposable
 
     /// <summary>Creates a token source from a function that requests a token, such as <c>client.Tokens.IssueAsync</c>.</summary>
     public ClusterTokenSource(
-        Func<CancellationToken, Task<ClusterTokenAnswer>> issue,
+        Func<CancellationToken, Task<ClusterTokenResponse>> issue,
         TimeProvider? time = null
     )
     {

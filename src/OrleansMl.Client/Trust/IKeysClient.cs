@@ -10,30 +10,33 @@ public interface IKeysClient
     Task<IReadOnlyList<ApiKeySnapshot>> ListAsync(CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="KeysClient.CreateAsync"/>
-    Task<ApiKeyAnswer> CreateAsync(
+    Task<ApiKeyResponse> CreateAsync(
         ApiKeyRequest request,
         CancellationToken cancellationToken = default
     );
 
     /// <inheritdoc cref="KeysClient.RotateAsync"/>
-    Task<ApiKeyAnswer> RotateAsync(
+    Task<ApiKeyResponse> RotateAsync(
         string id,
         TimeSpan? grace = null,
         CancellationToken cancellationToken = default
     );
 
     /// <inheritdoc cref="KeysClient.RevokeAsync"/>
-    Task<ApiKeyAnswer> RevokeAsync(string id, CancellationToken cancellationToken = default);
+    Task<ApiKeyResponse> RevokeAsync(string id, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="KeysClient.SetLimitsAsync"/>
-    Task<ApiKeyAnswer> SetLimitsAsync(
+    Task<ApiKeyResponse> SetLimitsAsync(
         string id,
         LimitPolicy? limits,
         CancellationToken cancellationToken = default
     );
 
     /// <inheritdoc cref="KeysClient.UsageAsync"/>
-    Task<UsageAnswer> UsageAsync(string? id = null, CancellationToken cancellationToken = default);
+    Task<UsageResponse> UsageAsync(
+        string? id = null,
+        CancellationToken cancellationToken = default
+    );
 
     /// <inheritdoc cref="KeysClient.AuditAsync"/>
     Task<AuditPage> AuditAsync(

@@ -6,11 +6,11 @@ namespace OrleansMl.Client.Trust;
 public interface ITokensClient
 {
     /// <inheritdoc cref="TokensClient.IssueAsync"/>
-    Task<ClusterTokenAnswer> IssueAsync(
+    Task<ClusterTokenResponse> IssueAsync(
         ClusterTokenRequest? request = null,
         CancellationToken cancellationToken = default
     );
 
     /// <inheritdoc cref="TokensClient.RotateKeyAsync"/>
-    Task<ClusterKeyAnswer> RotateKeyAsync(CancellationToken cancellationToken = default);
+    Task<ClusterKeyResponse> RotateKeyAsync(CancellationToken cancellationToken = default);
 }

@@ -23,14 +23,14 @@ public sealed class KeysClient : IKeysClient
     /// <exception cref="OrleansMlException">
     /// The request is invalid (<c>invalid_input</c>), the key's name is already taken (<c>conflict</c>), or the cluster did not respond.
     /// </exception>
-    public Task<ApiKeyAnswer> CreateAsync(
+    public Task<ApiKeyResponse> CreateAsync(
         ApiKeyRequest request,
         CancellationToken cancellationToken = default
     )
     {
         ArgumentNullException.ThrowIfNull(request);
         return Path()
-            .PostAsync<ApiKeyAnswer>(
+            .PostAsync<ApiKeyResponse>(
                 GatewayContent.Json(request with { CommandId = request.CommandId ?? NewCommand() }),
                 cancellationToken
             );
@@ -41,14 +41,14 @@ public sealed class KeysClient : IKeysClient
     /// <param name="grace">How long the old secret remains valid, or null for one day.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The key does not exist, the key is revoked or expired (<c>conflict</c>), or the cluster did not respond.</exception>
-    public Task<ApiKeyAnswer> RotateAsync(
+    public Task<ApiKeyResponse> RotateAsync(
         string id,
         TimeSpan? grace = null,
         CancellationToken cancellationToken = default
     ) =>
         Path()
             .Add(id, "rotate")
-            .PostAsync<ApiKeyAnswer>(
+            .PostAsync<ApiKeyResponse>(
                 GatewayContent.Json(
                     new ApiKeyRotationRequest
                     {
@@ -61,25 +61,28 @@ public sealed class KeysClient : IKeysClient
 
     /// <summary>Revokes an API key. The response shows on which silos the revocation is already in effect.</summary>
     /// <exception cref="OrleansMlException">The key does not exist, or the cluster did not respond.</exception>
-    public Task<ApiKeyAnswer> RevokeAsync(
+    public Task<ApiKeyResponse> RevokeAsync(
         string id,
         CancellationToken cancellationToken = default
     ) =>
-        Path().Add(id).With("commandId", NewCommand()).DeleteAsync<ApiKeyAnswer>(cancellationToken);
+        Path()
+            .Add(id)
+            .With("commandId", NewCommand())
+            .DeleteAsync<ApiKeyResponse>(cancellationToken);
 
     /// <summary>Replaces an API key's rate limits and quotas, which apply across the whole cluster.</summary>
     /// <param name="id">The key's ID.</param>
     /// <param name="limits">The new limits, or null to use the cluster's default limits.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The key does not exist, a limit is out of range (<c>invalid_input</c>), or the cluster did not respond.</exception>
-    public Task<ApiKeyAnswer> SetLimitsAsync(
+    public Task<ApiKeyResponse> SetLimitsAsync(
         string id,
         LimitPolicy? limits,
         CancellationToken cancellationToken = default
     ) =>
         Path()
             .Add(id, "limits")
-            .PutAsync<ApiKeyAnswer>(
+            .PutAsync<ApiKeyResponse>(
                 GatewayContent.Json(
                     new KeyLimitRequest { Limits = limits, CommandId = NewCommand() }
                 ),
@@ -90,13 +93,13 @@ public sealed class KeysClient : IKeysClient
     /// <param name="id">The key's ID, or null for the key that this client uses.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The key does not exist, or the cluster did not respond. You also get <c>not_found</c> if you request your own key's usage and that key has no limits.</exception>
-    public Task<UsageAnswer> UsageAsync(
+    public Task<UsageResponse> UsageAsync(
         string? id = null,
         CancellationToken cancellationToken = default
     ) =>
         (
             id is null ? _transport.At("api/v1/usage") : Path().Add(id, "usage")
-        ).GetAsync<UsageAnswer>(cancellationToken);
+        ).GetAsync<UsageResponse>(cancellationToken);
 
     /// <summary>Gets a page of the audit log, newest first.</summary>
     /// <param name="actor">Selects records by who performed the action. Pass the exact name, or null for everyone.</param>

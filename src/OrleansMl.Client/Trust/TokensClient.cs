@@ -13,13 +13,13 @@ public sealed class TokensClient : ITokensClient
     /// <param name="request">The token's permissions. By default, the token has all permissions of this client.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The request asks for permissions that this client lacks (<c>forbidden</c>), or the cluster did not respond.</exception>
-    public Task<ClusterTokenAnswer> IssueAsync(
+    public Task<ClusterTokenResponse> IssueAsync(
         ClusterTokenRequest? request = null,
         CancellationToken cancellationToken = default
     ) =>
         _transport
             .At("api/v1/cluster-tokens")
-            .PostAsync<ClusterTokenAnswer>(
+            .PostAsync<ClusterTokenResponse>(
                 GatewayContent.Json(request ?? new ClusterTokenRequest()),
                 cancellationToken
             );
@@ -28,9 +28,9 @@ public sealed class TokensClient : ITokensClient
     /// <exception cref="OrleansMlException">
     /// The signing key was rotated moments ago (<c>conflict</c>), or the cluster did not respond. You can also get a conflict if your own call succeeded and the client then retried it.
     /// </exception>
-    public Task<ClusterKeyAnswer> RotateKeyAsync(CancellationToken cancellationToken = default) =>
+    public Task<ClusterKeyResponse> RotateKeyAsync(CancellationToken cancellationToken = default) =>
         _transport
             .At("api/v1/cluster-tokens")
             .Add("key", "rotate")
-            .PostAsync<ClusterKeyAnswer>(cancellationToken);
+            .PostAsync<ClusterKeyResponse>(cancellationToken);
 }

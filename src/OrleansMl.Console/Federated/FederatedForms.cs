@@ -151,7 +151,7 @@ internal static class FederatedForms
 
         async Task IssueAsync()
         {
-            var issued = await ApiCalls.SendAsync<EnrolmentAnswer>(
+            var issued = await ApiCalls.SendAsync<EnrolmentResponse>(
                 context,
                 new("POST", "federated/enrolments") { Json = request }
             );

@@ -28,7 +28,7 @@ internal static class KeyPages
     private static async Task CreateAsync(TimeProvider time, HttpContext context)
     {
         var form = await ConsoleForm.ReadAsync(context);
-        ApiKeyAnswer created;
+        ApiKeyResponse created;
         try
         {
             created = await KeyEndpoints.CreateKeyAsync(

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -8,16 +7,8 @@ namespace OrleansMl.Contracts.Flows;
 public sealed record FlowRunRequest
 {
     /// <summary>Values that override the flow's parameters.</summary>
-    [JsonIgnore]
-    public IReadOnlyDictionary<string, string>? Parameters
-    {
-        get => Values;
-        init => Values = value;
-    }
-
-    /// <summary>Values that override the flow's parameters.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public IReadOnlyDictionary<string, string>? Values { get; init; }
+    [JsonPropertyName("values")]
+    public IReadOnlyDictionary<string, string>? Parameters { get; init; }
 
     /// <summary>The event to use as the run's trigger. Pass a JSON object with the fields <c>id</c>, <c>key</c>, <c>type</c> and <c>data</c>.</summary>
     public JsonElement? Event { get; init; }
@@ -32,17 +23,6 @@ public sealed record FlowRunRequest
     /// The ID of an earlier run. If you rerun only some steps, that run supplies the results of the other steps. If null, the flow's
     /// latest run is used.
     /// </summary>
-    [JsonIgnore]
-    public string? SourceRunId
-    {
-        get => Of;
-        init => Of = value;
-    }
-
-    /// <summary>
-    /// The ID of an earlier run. If you rerun only some steps, that run supplies the results of the other steps. If null, the flow's latest run is
-    /// used.
-    /// </summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public string? Of { get; init; }
+    [JsonPropertyName("of")]
+    public string? SourceRunId { get; init; }
 }

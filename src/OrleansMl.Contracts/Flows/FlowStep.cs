@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -14,28 +13,12 @@ public sealed record FlowStep
     public FlowStepPhase Phase { get; init; }
 
     /// <summary>The task, training run or scoring job that executes the step: <c>work/ID</c>, <c>run/ID</c> or <c>job/ID</c>.</summary>
-    [JsonIgnore]
-    public string? ExecutionId
-    {
-        get => By;
-        init => By = value;
-    }
-
-    /// <summary>The task, training run or scoring job that executes the step: <c>work/ID</c>, <c>run/ID</c> or <c>job/ID</c>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public string? By { get; init; }
+    [JsonPropertyName("by")]
+    public string? ExecutionId { get; init; }
 
     /// <summary>Whether the step reused the result of an identical earlier execution instead of running again.</summary>
-    [JsonIgnore]
-    public bool IsCached
-    {
-        get => WasThere;
-        init => WasThere = value;
-    }
-
-    /// <summary>Whether the step reused the result of an identical earlier execution instead of running again.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public bool WasThere { get; init; }
+    [JsonPropertyName("wasThere")]
+    public bool IsCached { get; init; }
 
     /// <summary>The step's result, which later steps can reference.</summary>
     public JsonElement? Result { get; init; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Artifacts;
 
@@ -23,16 +22,8 @@ public sealed record SearchTrial
     public bool IsDone { get; init; }
 
     /// <summary>Whether the trial was stopped early (pruned) because other trials scored better.</summary>
-    [JsonIgnore]
-    public bool IsPruned
-    {
-        get => IsLeft;
-        init => IsLeft = value;
-    }
-
-    /// <summary>Whether the trial was stopped early (pruned) because other trials scored better.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public bool IsLeft { get; init; }
+    [JsonPropertyName("isLeft")]
+    public bool IsPruned { get; init; }
 
     /// <summary>Whether the search ran out of time and stopped the trial after only some of its cross-validation folds.</summary>
     public bool IsStoppedAtDeadline { get; init; }
@@ -45,8 +36,8 @@ public sealed record SearchTrial
         new Dictionary<string, double>();
 
     /// <summary>
-    /// The value of the search's primary metric on each fold. Empty if that metric depends on a tuned decision threshold. Trials from
-    /// release 0.2.0 have no fold scores either.
+    /// The value of the search's primary metric on each fold. Empty if that metric depends on a tuned decision threshold, or if
+    /// the scores were not recorded.
     /// </summary>
     public IReadOnlyList<double> FoldScores { get; init; } = [];
 
@@ -65,19 +56,8 @@ public sealed record SearchTrial
     /// The number of trees or epochs that early stopping chose, averaged over the folds. The value is 0 if the trial did not use early
     /// stopping. It is also 0 for a tree model with several outputs.
     /// </summary>
-    [JsonIgnore]
-    public double BestIteration
-    {
-        get => Length;
-        init => Length = value;
-    }
-
-    /// <summary>
-    /// The number of trees or epochs that early stopping chose, averaged over the folds. The value is 0 if the trial did not use early
-    /// stopping. It is also 0 for a tree model with several outputs.
-    /// </summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public double Length { get; init; }
+    [JsonPropertyName("length")]
+    public double BestIteration { get; init; }
 
     /// <summary>The trial's held-out predictions for all rows.</summary>
     public ArtifactId? HeldOut { get; init; }

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace OrleansMl.Contracts.Trust;
 
 /// <summary>The HTTP response to an API key change.</summary>
@@ -24,32 +22,4 @@ public sealed record ApiKeyResponse
 
     /// <summary>Silos that have not yet confirmed the change to the API key will apply it within this many seconds.</summary>
     public double WithinSeconds { get; init; }
-
-    /// <summary>Converts an <see cref="ApiKeyAnswer"/>, which is this type's earlier name, to an <see cref="ApiKeyResponse"/>.</summary>
-    [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator ApiKeyResponse?(ApiKeyAnswer? value) =>
-        value is null
-            ? null
-            : new()
-            {
-                Key = value.Key,
-                Secret = value.Secret,
-                Confirmed = value.Confirmed,
-                Unconfirmed = value.Unconfirmed,
-                WithinSeconds = value.WithinSeconds,
-            };
-
-    /// <summary>Converts an <see cref="ApiKeyResponse"/> to an <see cref="ApiKeyAnswer"/>, which is this type's earlier name.</summary>
-    [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator ApiKeyAnswer?(ApiKeyResponse? value) =>
-        value is null
-            ? null
-            : new()
-            {
-                Key = value.Key,
-                Secret = value.Secret,
-                Confirmed = value.Confirmed,
-                Unconfirmed = value.Unconfirmed,
-                WithinSeconds = value.WithinSeconds,
-            };
 }

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace OrleansMl.Contracts.Trust;
 
 /// <summary>A token that authorizes an Orleans client to call grains.</summary>
@@ -31,36 +29,4 @@ public sealed record ClusterTokenResponse
     /// project are listed in <see cref="Permissions"/>.
     /// </summary>
     public IReadOnlyDictionary<string, string>? Projects { get; init; }
-
-    /// <summary>Converts a <see cref="ClusterTokenAnswer"/>, which is this type's earlier name, to a <see cref="ClusterTokenResponse"/>.</summary>
-    [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator ClusterTokenResponse?(ClusterTokenAnswer? value) =>
-        value is null
-            ? null
-            : new()
-            {
-                Token = value.Token,
-                Subject = value.Subject,
-                Permissions = value.Permissions,
-                Models = value.Models,
-                ExpiresAt = value.ExpiresAt,
-                ExpiresInSeconds = value.ExpiresInSeconds,
-                Projects = value.Projects,
-            };
-
-    /// <summary>Converts a <see cref="ClusterTokenResponse"/> to a <see cref="ClusterTokenAnswer"/>, which is this type's earlier name.</summary>
-    [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator ClusterTokenAnswer?(ClusterTokenResponse? value) =>
-        value is null
-            ? null
-            : new()
-            {
-                Token = value.Token,
-                Subject = value.Subject,
-                Permissions = value.Permissions,
-                Models = value.Models,
-                ExpiresAt = value.ExpiresAt,
-                ExpiresInSeconds = value.ExpiresInSeconds,
-                Projects = value.Projects,
-            };
 }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Work;
@@ -13,17 +12,9 @@ public sealed record WorkProgress
     public required long Done { get; init; }
 
     /// <summary>The total number of units of work, such as rows or bytes; null if the total is unknown.</summary>
-    [JsonIgnore]
-    public long? Total
-    {
-        get => Of;
-        init => Of = value;
-    }
-
-    /// <summary>The total number of units of work, such as rows or bytes; null if the total is unknown.</summary>
     [Id(1)]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public long? Of { get; init; }
+    [JsonPropertyName("of")]
+    public long? Total { get; init; }
 
     /// <summary>The unit in which progress is counted, such as <c>rows</c> or <c>bytes</c>.</summary>
     [Id(2)]

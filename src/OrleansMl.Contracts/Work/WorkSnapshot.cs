@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Training;
 
@@ -82,31 +81,15 @@ public sealed record WorkSnapshot
     public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <summary>The id of an identical earlier task whose result was reused; null if this task was executed.</summary>
-    [JsonIgnore]
-    public string? ReusedFromId
-    {
-        get => FoundIn;
-        init => FoundIn = value;
-    }
-
-    /// <summary>The id of an identical earlier task whose result was reused; null if this task was executed.</summary>
     [Id(17)]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public string? FoundIn { get; init; }
-
-    /// <summary>The task's latest checkpoint, as JSON. Its structure depends on the kind of task. Null once the task has a result.</summary>
-    [JsonIgnore]
-    public string? Checkpoint
-    {
-        get => Reached;
-        init => Reached = value;
-    }
+    [JsonPropertyName("foundIn")]
+    public string? ReusedFromId { get; init; }
 
     /// <summary>The task's latest checkpoint, as JSON. Its structure depends on the kind of task. Null once the task has a result.</summary>
     [Id(18)]
     [JsonConverter(typeof(RawJsonConverter))]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public string? Reached { get; init; }
+    [JsonPropertyName("reached")]
+    public string? Checkpoint { get; init; }
 
     /// <summary>
     /// The reason why none of the cluster's compute slots can run this queued task. Null if the task is not queued, or is only waiting for

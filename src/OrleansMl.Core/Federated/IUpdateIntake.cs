@@ -8,7 +8,7 @@ public interface IUpdateIntake
     /// <summary>Submits an update. Once accepted, it counts despite any crash. Idempotent.</summary>
     /// <exception cref="Contracts.OverloadedException">Too many updates are queued. Nothing was written.</exception>
     /// <exception cref="Contracts.UnavailableException">The database or the round's silo is unavailable. The device may retry.</exception>
-    Task<UpdateAnswer> SubmitAsync(
+    Task<UpdateResponse> SubmitAsync(
         TaskClaims task,
         UpdateBody body,
         CancellationToken cancellationToken

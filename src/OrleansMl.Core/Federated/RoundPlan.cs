@@ -79,7 +79,7 @@ public sealed record RoundPlan
     public bool IsRehearsal { get; init; }
 
     /// <summary>Returns the response to a check-in that got a place in this round.</summary>
-    public CheckInAnswer ToTask(string task, long device, DateTimeOffset now) =>
+    public CheckInResponse ToTask(string task, long device, DateTimeOffset now) =>
         new()
         {
             Task = task,

@@ -33,7 +33,7 @@ public sealed record FlowRunDocument : IUsesResources
     /// <inheritdoc/>
     public IEnumerable<ResourceUse> GetUses() =>
         // Steps are checked as they start, once the values in their documents are known.
-        Ask?.Of
+        Ask?.SourceRunId
             is { } earlierRun
             ? [ResourceUse.Read(ResourceKind.Task, earlierRun)]
             : [];

@@ -96,13 +96,13 @@ public static class UsageLedgers
     }
 
     /// <summary>Returns the quota that is neither used nor reserved.</summary>
-    public static QuotaRest GetRemainingQuota(UsageLedger ledger, LimitPolicy policy)
+    public static RemainingQuota GetRemainingQuota(UsageLedger ledger, LimitPolicy policy)
     {
         ArgumentNullException.ThrowIfNull(ledger);
         ArgumentNullException.ThrowIfNull(policy);
         var today = ledger.Holdings.Where(h => h.Day == ledger.Day).ToList();
         var month = ledger.Holdings.Where(h => IsSameMonth(h.Day, ledger.Day)).ToList();
-        return new QuotaRest
+        return new RemainingQuota
         {
             RequestsToday = GetRemainingQuota(
                 policy.RequestsPerDay,
@@ -181,7 +181,7 @@ public static class UsageLedgers
 
     private static (string Name, double Seconds) Exhausted(
         UsageReport report,
-        QuotaRest rest,
+        RemainingQuota rest,
         DateTimeOffset now
     )
     {

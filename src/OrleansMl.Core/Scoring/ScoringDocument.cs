@@ -97,7 +97,7 @@ public sealed record ScoringDocument
         );
 
     /// <summary>Converts the document to a request, leaving references unresolved.</summary>
-    public BatchAsk ToRequest() =>
+    public BatchScoringRequest ToRequest() =>
         new()
         {
             Model = Model.Model,

@@ -25,7 +25,7 @@ public static class ResourceUses
     }
 
     /// <summary>Lists what a request to score a dataset uses.</summary>
-    public static IEnumerable<ResourceUse> Of(BatchAsk batch) =>
+    public static IEnumerable<ResourceUse> Of(BatchScoringRequest batch) =>
         OfScoring(batch.Model, batch.Dataset, batch.Output);
 
     /// <summary>Lists what a scoring job uses.</summary>

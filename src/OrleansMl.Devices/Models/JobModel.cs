@@ -63,7 +63,7 @@ internal sealed class JobModel(string job, DeviceFolder folder) : IStoredModel
     public async Task<byte[]> GetWeightsAsync(
         DeviceConnection connection,
         JobDownloads downloads,
-        CheckInAnswer task,
+        CheckInResponse task,
         CancellationToken cancellationToken
     )
     {

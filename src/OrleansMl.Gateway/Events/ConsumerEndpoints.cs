@@ -36,7 +36,7 @@ internal static class ConsumerEndpoints
             .Accepts<NackRequest>("application/json");
     }
 
-    private static async Task<FetchAnswer> FetchAsync(
+    private static async Task<FetchResponse> FetchAsync(
         string topic,
         string group,
         EventReading reading,
@@ -86,7 +86,7 @@ internal static class ConsumerEndpoints
         return await groups.GetAsync(lease.Group, context.RequestAborted);
     }
 
-    private static async Task<NackAnswer> NackAsync(
+    private static async Task<NackResponse> NackAsync(
         string topic,
         string group,
         IConsumerGroups groups,
@@ -122,7 +122,7 @@ internal static class ConsumerEndpoints
                 },
                 context.RequestAborted
             );
-            return new NackAnswer { Tries = spec.MaxTries + 1, Dead = true };
+            return new NackResponse { Tries = spec.MaxTries + 1, Dead = true };
         }
         if (failed.Position > batch.Position)
             await groups.CommitAsync(
@@ -147,7 +147,7 @@ internal static class ConsumerEndpoints
                 },
                 context.RequestAborted
             );
-        return new NackAnswer { Tries = tries, Dead = isDead };
+        return new NackResponse { Tries = tries, Dead = isDead };
     }
 
     private static async Task<(PartitionLease Lease, PartitionBatch Batch)> LeaseAsync(

@@ -116,7 +116,7 @@ internal static class TopicEndpoints
         return await log.PutTopicAsync(topic, spec, context.RequestAborted);
     }
 
-    private static async Task<PublishAnswer> PublishAsync(
+    private static async Task<PublishResponse> PublishAsync(
         string topic,
         IEventLog log,
         HttpContext context
@@ -124,7 +124,7 @@ internal static class TopicEndpoints
     {
         var events = await ReadEventsAsync(context);
         var receipts = await log.PublishAsync(topic, events, context.RequestAborted);
-        return new PublishAnswer { Receipts = receipts };
+        return new PublishResponse { Receipts = receipts };
     }
 
     private static async ValueTask<IReadOnlyList<EventMessage>> ReadEventsAsync(HttpContext context)

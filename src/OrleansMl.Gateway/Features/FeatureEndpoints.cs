@@ -81,7 +81,7 @@ internal static class FeatureEndpoints
             .WithSummary("Read the features of the given keys")
             .WithMetadata(ServedCall.Metadata)
             .TakesBody(typeof(FeatureReadBody))
-            .Produces<FeatureReadAnswer>();
+            .Produces<FeatureReadResponse>();
         routes
             .MapPost("/get-online-features", FeastEndpoint.ReadAsync)
             .InArea("Features")

@@ -86,7 +86,7 @@ internal sealed class CheckInEndpoint(
     private static byte[] Share(RoundPlan round)
     {
         var json = JsonSerializer.SerializeToUtf8Bytes(
-            new CheckInAnswer
+            new CheckInResponse
             {
                 Job = round.Job,
                 Round = round.Round,

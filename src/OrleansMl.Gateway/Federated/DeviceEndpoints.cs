@@ -53,7 +53,7 @@ internal static class DeviceEndpoints
             .WithSummary("Request a task")
             .WithName("checkIn")
             .Accepts<CheckInRequest>("application/json")
-            .Produces<CheckInAnswer>()
+            .Produces<CheckInResponse>()
             .ProducesErrors(400, 401, 403, 429);
         MapForget(devices);
         MapJobs(devices.MapGroup("/jobs/{job}"));
@@ -113,7 +113,7 @@ internal static class DeviceEndpoints
             .WithSummary("Upload an update, whole or in chunks")
             .TakesQuery("sha256", "The whole update's SHA-256.", isRequired: true)
             .Accepts<Stream>(Tensors, "*/*")
-            .Produces<UpdateAnswer>()
+            .Produces<UpdateResponse>()
             .Produces<PartReceived>(StatusCodes.Status202Accepted)
             .ProducesErrors(401, 403, 409, 413, 416, 422);
     }

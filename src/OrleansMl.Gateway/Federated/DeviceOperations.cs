@@ -73,12 +73,12 @@ internal sealed class DeviceOperations(
         );
         context.Response.Headers.CacheControl = "no-store";
         return JsonResults.Of(
-            new EnrolmentAnswer(tokens.IssueEnrolment(claims), claims.Labels, claims.Expires),
+            new EnrolmentResponse(tokens.IssueEnrolment(claims), claims.Labels, claims.Expires),
             StatusCodes.Status201Created
         );
     }
 
-    public async Task<DevicesAnswer> RegisterAsync(HttpContext context)
+    public async Task<DevicesResponse> RegisterAsync(HttpContext context)
     {
         var request = await RequestBodies.ReadJsonAsync<DevicesRequest>(context);
         if (request.Count is < 1 or > MaxAtOnce)
@@ -105,7 +105,7 @@ internal sealed class DeviceOperations(
             )
         );
         context.Response.Headers.CacheControl = "no-store";
-        return new DevicesAnswer([
+        return new DevicesResponse([
             .. devices.Zip(
                 secrets,
                 (device, secret) =>

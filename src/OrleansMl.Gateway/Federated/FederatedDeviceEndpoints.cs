@@ -45,7 +45,7 @@ internal static class FederatedDeviceEndpoints
             .Audited("federated.enrolment.issue", "federated-enrolment")
             .WithSummary("Issue an enrolment token that registers devices with the given labels")
             .Accepts<EnrolmentRequest>("application/json")
-            .Produces<EnrolmentAnswer>(StatusCodes.Status201Created);
+            .Produces<EnrolmentResponse>(StatusCodes.Status201Created);
         federated
             .MapPost(
                 "/devices",

@@ -52,7 +52,7 @@ internal static class LimitEndpoints
             );
     }
 
-    private static async Task<ApiKeyAnswer> SetAsync(
+    private static async Task<ApiKeyResponse> SetAsync(
         string id,
         IOptions<KeyRingOptions> ring,
         HttpContext context
@@ -80,7 +80,7 @@ internal static class LimitEndpoints
         return KeyEndpoints.CreateResponse(changed, secret: null, ring.Value);
     }
 
-    private static async Task<UsageAnswer> OfKeyAsync(
+    private static async Task<UsageResponse> OfKeyAsync(
         string id,
         LimitRegistry registry,
         HttpContext context
@@ -91,7 +91,7 @@ internal static class LimitEndpoints
     }
 
     /// <summary>Returns the usage and the limits of a key that the caller may manage.</summary>
-    public static Task<UsageAnswer> UsageOfAsync(
+    public static Task<UsageResponse> UsageOfAsync(
         ApiKeySnapshot key,
         LimitRegistry registry,
         HttpContext context
@@ -104,7 +104,7 @@ internal static class LimitEndpoints
             context
         );
 
-    private static Task<UsageAnswer> OfCallerAsync(HttpContext context) =>
+    private static Task<UsageResponse> OfCallerAsync(HttpContext context) =>
         Caller.Of(context).Limits is { } limits
             ? UsageAsync(
                 Caller.Of(context).KeyId ?? Caller.Name(context),
@@ -117,7 +117,7 @@ internal static class LimitEndpoints
                 $"The caller '{Caller.Name(context)}' has no limits, so its usage is not tracked."
             );
 
-    private static async Task<UsageAnswer> OfModelAsync(string model, HttpContext context)
+    private static async Task<UsageResponse> OfModelAsync(string model, HttpContext context)
     {
         QueryReading.Name(model, "model");
         var policy = await context
@@ -132,7 +132,7 @@ internal static class LimitEndpoints
         );
     }
 
-    private static async Task<UsageAnswer> UsageAsync(
+    private static async Task<UsageResponse> UsageAsync(
         string subject,
         string grain,
         LimitPolicy? limits,
@@ -141,7 +141,7 @@ internal static class LimitEndpoints
     )
     {
         var ledger = await context.Grain<ILimitGrain>(grain).GetUsageAsync(context.RequestAborted);
-        return new UsageAnswer
+        return new UsageResponse
         {
             Subject = subject,
             Limits = limits,

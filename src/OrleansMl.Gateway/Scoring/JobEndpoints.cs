@@ -64,7 +64,7 @@ internal static class JobEndpoints
             .TakesNoBody();
         jobs.MapGet("/{id}/result", ResultAsync)
             .WithSummary("Get the response to a job's request, in Open Inference Protocol format")
-            .Produces<InferAnswer>(
+            .Produces<InferResponse>(
                 StatusCodes.Status200OK,
                 "application/json",
                 InferenceResponder.OctetStream

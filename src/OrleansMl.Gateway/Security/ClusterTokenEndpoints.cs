@@ -24,7 +24,7 @@ internal static class ClusterTokenEndpoints
             .NotAudited()
             .WithSummary("Issue a token with which an Orleans client calls grains")
             .Accepts<ClusterTokenRequest>("application/json")
-            .Produces<ClusterTokenAnswer>(StatusCodes.Status201Created);
+            .Produces<ClusterTokenResponse>(StatusCodes.Status201Created);
         tokens
             .MapPost("/key/rotate", RotateAsync)
             .Needs(Permission.Administer)
@@ -83,7 +83,7 @@ internal static class ClusterTokenEndpoints
         );
         context.Response.Headers.CacheControl = "no-store";
         return JsonResults.Of(
-            new ClusterTokenAnswer
+            new ClusterTokenResponse
             {
                 Token = token,
                 Subject = claims.Subject,
@@ -100,7 +100,7 @@ internal static class ClusterTokenEndpoints
         );
     }
 
-    private static async Task<ClusterKeyAnswer> RotateAsync(
+    private static async Task<ClusterKeyResponse> RotateAsync(
         ClusterKeyRotation rotation,
         HttpContext context
     )

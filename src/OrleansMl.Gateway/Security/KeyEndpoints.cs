@@ -30,7 +30,7 @@ internal static class KeyEndpoints
             .Audited("key.create", "key")
             .WithSummary("Create an API key; its secret is shown only once")
             .Accepts<ApiKeyRequest>("application/json")
-            .Produces<ApiKeyAnswer>(StatusCodes.Status201Created);
+            .Produces<ApiKeyResponse>(StatusCodes.Status201Created);
         keys.MapPost("/{id}/rotate", RotateAsync)
             .Audited("key.rotate", "key", "id")
             .WithSummary("Rotate an API key's secret; the old one stays valid for a grace period")
@@ -90,7 +90,7 @@ internal static class KeyEndpoints
     }
 
     /// <summary>Creates a key if the caller may grant its roles, and notes it in the audit log.</summary>
-    public static async Task<ApiKeyAnswer> CreateKeyAsync(
+    public static async Task<ApiKeyResponse> CreateKeyAsync(
         ApiKeyRequest request,
         HttpContext context
     )
@@ -126,7 +126,7 @@ internal static class KeyEndpoints
         return CreateResponse(made, secret, ring.Value);
     }
 
-    private static async Task<ApiKeyAnswer> RotateAsync(
+    private static async Task<ApiKeyResponse> RotateAsync(
         string id,
         IOptions<KeyRingOptions> ring,
         HttpContext context
@@ -163,7 +163,7 @@ internal static class KeyEndpoints
     }
 
     /// <summary>Revokes a key that the caller may manage, and notes it in the audit log.</summary>
-    public static async Task<ApiKeyAnswer> RevokeAsync(
+    public static async Task<ApiKeyResponse> RevokeAsync(
         string id,
         IOptions<KeyRingOptions> ring,
         HttpContext context
@@ -190,7 +190,7 @@ internal static class KeyEndpoints
     }
 
     /// <summary>Builds the response to a key change. The secret is returned only this once.</summary>
-    public static ApiKeyAnswer CreateResponse(
+    public static ApiKeyResponse CreateResponse(
         ApiKeyOutcome outcome,
         string? secret,
         KeyRingOptions ring

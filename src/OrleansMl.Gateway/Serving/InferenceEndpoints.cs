@@ -122,7 +122,7 @@ internal static class InferenceEndpoints
                     "Length in bytes of the JSON that precedes the binary tensors in the body. Use 0 if the body has no JSON and holds just the raw bytes of a single input.",
                     JsonSchemaType.Integer
                 )
-                .Produces<InferAnswer>(
+                .Produces<InferResponse>(
                     StatusCodes.Status200OK,
                     "application/json",
                     InferenceResponder.OctetStream

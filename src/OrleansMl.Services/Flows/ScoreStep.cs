@@ -33,7 +33,7 @@ public sealed class ScoreStep(
     /// <exception cref="ConflictException">Someone else submitted a job with this id.</exception>
     internal async Task<InferenceJobSnapshot> StartAsync(
         string id,
-        BatchAsk request,
+        BatchScoringRequest request,
         string by,
         CancellationToken cancellationToken
     )
@@ -100,7 +100,7 @@ public sealed class ScoreStep(
         await grains.GetGrain<IInferenceJobGrain>(id).GetAsync(cancellationToken)
             is { Phase: < InferenceJobPhase.Succeeded };
 
-    private static BatchAsk Parse(string document) =>
+    private static BatchScoringRequest Parse(string document) =>
         ScoringDocument.TryParse(document, out var parsed, out var errors)
             ? parsed.ToRequest()
             : throw DocumentError.ToException("job", errors);

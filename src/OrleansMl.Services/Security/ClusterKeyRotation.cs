@@ -50,7 +50,7 @@ public sealed class ClusterKeyRotation(
     /// <summary>Adds a key, which signs after <see cref="ClusterTokenOptions.ActivationDelay"/>.</summary>
     /// <exception cref="ConflictException">Another key was added concurrently, or the newest is not yet active.</exception>
     /// <exception cref="UnavailableException">The database is unavailable.</exception>
-    public async Task<ClusterKeyAnswer> RotateAsync(CancellationToken cancellationToken)
+    public async Task<ClusterKeyResponse> RotateAsync(CancellationToken cancellationToken)
     {
         var read = await keys.ReadAsync(cancellationToken);
         var begins = read[0].CreatedAt + options.Value.ActivationDelay;
@@ -62,7 +62,7 @@ public sealed class ClusterKeyRotation(
             await keys.AddAsync(read[0].Id, cancellationToken)
             ?? throw new ConflictException("Another silo rotated the key at the same time.");
         ring.Apply(await keys.ReadAsync(cancellationToken));
-        return new ClusterKeyAnswer
+        return new ClusterKeyResponse
         {
             Id = made,
             SignsFrom = time.GetUtcNow() + options.Value.ActivationDelay,

@@ -174,7 +174,7 @@ internal sealed class SimulationRunner : IDisposable
         );
         return outcome;
 
-        Task<byte[]> GetWeightsAsync(CheckInAnswer task) =>
+        Task<byte[]> GetWeightsAsync(CheckInResponse task) =>
             request.WeightsPath is { } path
                 ? File.ReadAllBytesAsync(path, _end.Token)
                 : session.Connection.GetWeightsAsync(

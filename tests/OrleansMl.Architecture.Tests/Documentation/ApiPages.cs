@@ -23,7 +23,6 @@ internal sealed class ApiPages
         var pages = new ApiPages();
         var index = new StringBuilder(
             "# API reference\n\nGenerated from the code's doc comments by `scripts/docs`. The HTTP API is in [http-api.md](../http-api.md).\n"
-                + "\nSignatures show the current names of [renamed types](../earlier-names.md#net-types). They are declared with the earlier types, which convert implicitly.\n"
         );
         foreach (var name in assemblies)
         {

@@ -25,14 +25,12 @@ internal static class TypeText
         [typeof(decimal)] = "decimal",
     };
 
-    /// <summary>Checks whether a type or member is an earlier name, kept only for compatibility.</summary>
+    /// <summary>Checks whether a type or member is hidden from IntelliSense.</summary>
     public static bool IsHidden(MemberInfo member) =>
         member.GetCustomAttribute<EditorBrowsableAttribute>()?.State is EditorBrowsableState.Never;
 
     public static string Name(Type type)
     {
-        if (IsHidden(type) && FindCurrent(type) is { } current)
-            return current.Name;
         if (type.IsByRef)
             return Name(type.GetElementType()!);
         if (Keywords.TryGetValue(type, out var keyword))
@@ -66,12 +64,6 @@ internal static class TypeText
         method.IsGenericMethod
             ? $"<{string.Join(", ", method.GetGenericArguments().Select(Name))}>"
             : "";
-
-    // A renamed type's successor declares the conversions between the two.
-    private static Type? FindCurrent(Type earlier) =>
-        earlier
-            .Assembly.GetExportedTypes()
-            .FirstOrDefault(type => type.GetMethod("op_Implicit", [earlier])?.ReturnType == type);
 
     private static string Of(ParameterInfo parameter) =>
         Told(parameter.ParameterType, new NullabilityInfoContext().Create(parameter).ReadState);

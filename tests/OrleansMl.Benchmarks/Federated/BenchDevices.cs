@@ -23,7 +23,7 @@ internal sealed class BenchDevices(Uri url) : IDisposable
                         .Range(0, Math.Min(Connected, size - _sessions.Count))
                         .Select(_ =>
                             _client.Federated.OpenDeviceAsync(
-                                new() { Patience = TimeSpan.FromSeconds(60) },
+                                new() { LongPollTimeout = TimeSpan.FromSeconds(60) },
                                 cancellationToken
                             )
                         )

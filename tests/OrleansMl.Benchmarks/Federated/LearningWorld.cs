@@ -174,7 +174,7 @@ internal sealed class LearningWorld : IDisposable
                 Seed = _seed * 10_000 + Round,
             },
         };
-        var answer = new CheckInAnswer { Job = "bench", Round = Round };
+        var answer = new CheckInResponse { Job = "bench", Round = Round };
         // The store is memory: nothing here waits.
         var round = RoundWeights
             .BeginAsync(answer, plan, _bases[version], _memories[device], device, stop)
@@ -235,7 +235,7 @@ internal sealed class LearningWorld : IDisposable
             {
                 var round = RoundWeights
                     .BeginAsync(
-                        new CheckInAnswer { Job = "bench", Round = Round },
+                        new CheckInResponse { Job = "bench", Round = Round },
                         plan,
                         _bases[^1],
                         _memories[0],

@@ -12,7 +12,7 @@ public sealed class TopicCommandTests
         gateway.OnJson(
             "POST",
             "/api/v1/topics/clicks/events",
-            new PublishAnswer
+            new PublishResponse
             {
                 Receipts =
                 [
@@ -85,7 +85,7 @@ public sealed class TopicCommandTests
             terminal: false,
             TestContext.Current.CancellationToken,
             "subscription",
-            "set",
+            "create",
             "in",
             "s",
             "-"

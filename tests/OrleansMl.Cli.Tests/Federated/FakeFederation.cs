@@ -146,8 +146,8 @@ internal sealed class FakeFederation : IAsyncDisposable
         await FakeGateway.Json(
             context,
             !isTurn
-                ? new CheckInAnswer { RetryAfterSeconds = 0 }
-                : new CheckInAnswer
+                ? new CheckInResponse { RetryAfterSeconds = 0 }
+                : new CheckInResponse
                 {
                     Task = $"{_round}",
                     Job = "phones",
@@ -193,7 +193,7 @@ internal sealed class FakeFederation : IAsyncDisposable
         await (
             isLate
                 ? FakeGateway.Error(context, 409, "round_closed", "the round ended")
-                : FakeGateway.Json(context, new UpdateAnswer { Round = round })
+                : FakeGateway.Json(context, new UpdateResponse { Round = round })
         );
     }
 

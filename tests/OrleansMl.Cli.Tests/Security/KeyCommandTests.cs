@@ -23,7 +23,7 @@ public sealed class KeyCommandTests
         gateway.OnJson(
             "POST",
             "/api/v1/keys",
-            new ApiKeyAnswer { Key = Key, Secret = "oml_4f7k2m9x_secret" },
+            new ApiKeyResponse { Key = Key, Secret = "oml_4f7k2m9x_secret" },
             201
         );
 
@@ -50,7 +50,7 @@ public sealed class KeyCommandTests
     public async Task A_lost_secret_says_what_to_do()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.OnJson("POST", "/api/v1/keys", new ApiKeyAnswer { Key = Key }, 201);
+        gateway.OnJson("POST", "/api/v1/keys", new ApiKeyResponse { Key = Key }, 201);
 
         var run = await CliRun.Of(
             gateway,
@@ -73,7 +73,7 @@ public sealed class KeyCommandTests
         gateway.OnJson(
             "DELETE",
             "/api/v1/keys/4f7k2m9x",
-            new ApiKeyAnswer
+            new ApiKeyResponse
             {
                 Key = Key,
                 Confirmed = ["silo-1"],
@@ -119,7 +119,15 @@ public sealed class KeyCommandTests
             }
         );
 
-        var run = await CliRun.Of(gateway, "audit", "--subject", "model/fashion", "--limit", "5");
+        var run = await CliRun.Of(
+            gateway,
+            "audit",
+            "list",
+            "--subject",
+            "model/fashion",
+            "--limit",
+            "5"
+        );
 
         Assert.Contains("champion -> version 3", run.Out, StringComparison.Ordinal);
         var request = Assert.Single(gateway.Requests);
@@ -134,7 +142,7 @@ public sealed class KeyCommandTests
         gateway.OnJson(
             "PUT",
             "/api/v1/keys/4f7k2m9x/limits",
-            new ApiKeyAnswer
+            new ApiKeyResponse
             {
                 Key = Key with
                 {
@@ -168,14 +176,14 @@ public sealed class KeyCommandTests
         gateway.OnJson(
             "GET",
             "/api/v1/keys/4f7k2m9x/usage",
-            new UsageAnswer
+            new UsageResponse
             {
                 Subject = "4f7k2m9x",
                 Limits = new LimitPolicy { RequestsPerDay = 2000 },
                 Day = new DateOnly(2026, 11, 24),
                 Today = new UsageCounts { Requests = 1234, Refused = 5 },
                 Month = new UsageCounts { Requests = 4321 },
-                Remaining = new QuotaRest { RequestsToday = 766 },
+                Remaining = new RemainingQuota { RequestsToday = 766 },
             }
         );
 

@@ -13,7 +13,7 @@ public sealed class TokenCommandTests
         gateway.OnJson(
             "POST",
             "/api/v1/cluster-tokens",
-            new ClusterTokenAnswer
+            new ClusterTokenResponse
             {
                 Token = "omlt_a.b",
                 Subject = "shop",
@@ -28,7 +28,7 @@ public sealed class TokenCommandTests
         var run = await CliRun.Of(
             gateway,
             "token",
-            "issue",
+            "create",
             "--role",
             "predictor",
             "--model",
@@ -57,7 +57,7 @@ public sealed class TokenCommandTests
         gateway.OnJson(
             "POST",
             "/api/v1/cluster-tokens/key/rotate",
-            new ClusterKeyAnswer { Id = "k2", SignsFrom = DateTimeOffset.UnixEpoch }
+            new ClusterKeyResponse { Id = "k2", SignsFrom = DateTimeOffset.UnixEpoch }
         );
 
         var run = await CliRun.Of(gateway, "token", "rotate-key");

@@ -17,7 +17,15 @@ public sealed class ScheduleCommandTests : IDisposable
         gateway.OnJson("PUT", "/api/v1/schedules/nightly", Schedule());
         await File.WriteAllTextAsync(_file, "cron: x", TestContext.Current.CancellationToken);
 
-        var run = await CliRun.Of(gateway, "schedule", "set", "nightly", _file, "--expected", "2");
+        var run = await CliRun.Of(
+            gateway,
+            "schedule",
+            "create",
+            "nightly",
+            _file,
+            "--expected",
+            "2"
+        );
 
         Assert.Equal(0, run.Code);
         Assert.Contains("30 2 * * * in Europe/Berlin", run.Out);
@@ -59,7 +67,7 @@ public sealed class ScheduleCommandTests : IDisposable
             {
                 Cron = "30 2 * * *",
                 TimeZone = "Europe/Berlin",
-                Batch = new BatchAsk
+                Batch = new BatchScoringRequest
                 {
                     Model = "m",
                     Reference = "champion",

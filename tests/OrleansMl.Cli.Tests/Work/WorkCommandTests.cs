@@ -44,7 +44,7 @@ public sealed class WorkCommandTests : IDisposable
             "rows: 3",
             terminal,
             Cancel,
-            ["work", "submit", "tidy", "-", "--follow", "--priority", "-5", "--keep-seconds", "90"]
+            ["task", "create", "tidy", "-", "--follow", "--priority", "-5", "--keep-seconds", "90"]
         );
 
         Assert.Equal(code, run.Code);
@@ -94,14 +94,14 @@ public sealed class WorkCommandTests : IDisposable
 
         var list = await CliRun.Of(
             gateway,
-            "work",
-            "ls",
+            "task",
+            "list",
             "--status",
             "running",
             "--status",
             "queued"
         );
-        var cancel = await CliRun.Of(gateway, "work", "cancel", "w");
+        var cancel = await CliRun.Of(gateway, "task", "cancel", "w");
 
         Assert.Matches(@"w +import +running +12,000 rows", list.Out);
         Assert.StartsWith("?status=Running%2CQueued", gateway.Requests.First().Query);
@@ -124,7 +124,7 @@ public sealed class WorkCommandTests : IDisposable
         );
         var target = Path.Combine(_folder, "sum.txt");
 
-        var run = await CliRun.Of(gateway, "work", "get", "w", "a b.txt", target);
+        var run = await CliRun.Of(gateway, "task", "download", "w", "a b.txt", target);
 
         Assert.Equal(("", $"{target}: 2 B\n"), (run.Error, run.Out));
         Assert.Equal("42", await File.ReadAllTextAsync(target, Cancel));
@@ -153,7 +153,7 @@ public sealed class WorkCommandTests : IDisposable
             }
         );
 
-        var run = await CliRun.Of(gateway, "work", "show", "w");
+        var run = await CliRun.Of(gateway, "task", "show", "w");
 
         Assert.Contains("train: succeeded: trained m@2\n", run.Out);
         Assert.Contains("same: succeeded: 'next' stays at m@2", run.Out);
@@ -169,7 +169,7 @@ public sealed class WorkCommandTests : IDisposable
             Progress = new WorkProgress
             {
                 Done = done,
-                Of = 4 << 20,
+                Total = 4 << 20,
                 Unit = "bytes",
                 Counts = new Dictionary<string, long> { ["rows"] = 1_234 },
             },

@@ -181,7 +181,7 @@ public sealed class ClusteredDevicesTests : IDisposable
         int device
     ) =>
         await RoundWeights.BeginAsync(
-            new CheckInAnswer { Job = "phones", Round = 1 },
+            new CheckInResponse { Job = "phones", Round = 1 },
             plan,
             await File.ReadAllBytesAsync(weights, TestContext.Current.CancellationToken),
             new DeviceMemory(new MemoryDeviceStore()),

@@ -363,7 +363,7 @@ public sealed class DeviceSessionTests
                 if (count == 2)
                     return FakeGateway.Json(
                         context,
-                        new CheckInAnswer { RetryAfterSeconds = 47, Reason = "no round is open" }
+                        new CheckInResponse { RetryAfterSeconds = 47, Reason = "no round is open" }
                     );
                 context.Response.Headers.RetryAfter = "7";
                 return FakeGateway.Error(context, 503, "unavailable", "the silo leaves");

@@ -99,7 +99,7 @@ internal sealed class FakeRounds : IAsyncDisposable
         var file = File();
         return FakeGateway.Json(
             context,
-            new CheckInAnswer
+            new CheckInResponse
             {
                 Task = "t1",
                 Job = "phones",
@@ -187,7 +187,7 @@ internal sealed class FakeRounds : IAsyncDisposable
                 },
                 status
             )
-            : FakeGateway.Json(context, new UpdateAnswer { Round = _round });
+            : FakeGateway.Json(context, new UpdateResponse { Round = _round });
 
     private byte[] File()
     {

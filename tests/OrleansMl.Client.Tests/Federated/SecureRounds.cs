@@ -105,7 +105,7 @@ internal sealed class SecureRounds : IAsyncDisposable
             Updates.Add(file);
             Apply(SecureStep.Update, DeviceOf(context), default);
         }
-        await FakeGateway.Json(context, new UpdateAnswer { Round = 1 });
+        await FakeGateway.Json(context, new UpdateResponse { Round = 1 });
     }
 
     private void Apply(SecureStep step, long device, ReadOnlyMemory<byte> message)

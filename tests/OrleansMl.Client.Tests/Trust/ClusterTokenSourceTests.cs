@@ -7,14 +7,14 @@ namespace OrleansMl.Client.Tests.Trust;
 public sealed class ClusterTokenSourceTests : IDisposable
 {
     private readonly StepClock _time = new();
-    private readonly List<TaskCompletionSource<ClusterTokenAnswer>> _asked = [];
+    private readonly List<TaskCompletionSource<ClusterTokenResponse>> _asked = [];
     private readonly ClusterTokenSource _tokens;
 
     public ClusterTokenSourceTests() =>
         _tokens = new ClusterTokenSource(
             _ =>
             {
-                var asked = new TaskCompletionSource<ClusterTokenAnswer>();
+                var asked = new TaskCompletionSource<ClusterTokenResponse>();
                 _asked.Add(asked);
                 return asked.Task;
             },
@@ -23,7 +23,7 @@ public sealed class ClusterTokenSourceTests : IDisposable
 
     public void Dispose() => _tokens.Dispose();
 
-    private static ClusterTokenAnswer Answer(string token) =>
+    private static ClusterTokenResponse Answer(string token) =>
         new()
         {
             Token = token,

@@ -31,7 +31,7 @@ public sealed class KilledImportTests(ClusterFixture cluster, ITestOutputHelper 
             var work = await RunningAsync();
             var silo = work.Attempts[^1].Slot.Split('/')[0];
             output.WriteLine(
-                $"{silo} is killed at {work.Progress!.Done} of {work.Progress.Of} bytes"
+                $"{silo} is killed at {work.Progress!.Done} of {work.Progress.Total} bytes"
             );
             await cluster.Script.RunAsync("kill", silo);
             await cluster.Script.RunAsync("scale", "3");
@@ -63,7 +63,8 @@ public sealed class KilledImportTests(ClusterFixture cluster, ITestOutputHelper 
                     .Client.Work.WatchAsync(found.Id, Token)
                     .FirstAsync(
                         seen =>
-                            seen.EndedAt is not null || seen.Progress?.Done > seen.Progress?.Of / 4,
+                            seen.EndedAt is not null
+                            || seen.Progress?.Done > seen.Progress?.Total / 4,
                         Token
                     );
             await timer.WaitForNextTickAsync(Token);

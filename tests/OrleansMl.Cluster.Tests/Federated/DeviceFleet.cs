@@ -61,7 +61,7 @@ internal sealed class DeviceFleet : IAsyncDisposable
                         {
                             Job = job,
                             Labels = new Dictionary<string, string> { ["fleet"] = job },
-                            Patience = Patience,
+                            LongPollTimeout = Patience,
                         },
                         cancellationToken
                     )

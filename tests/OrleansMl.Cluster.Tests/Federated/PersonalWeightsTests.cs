@@ -30,7 +30,7 @@ public sealed class PersonalWeightsTests(ClusterFixture cluster)
                     {
                         Job = Job,
                         Labels = new Dictionary<string, string> { ["fleet"] = Job },
-                        Patience = TimeSpan.FromSeconds(5),
+                        LongPollTimeout = TimeSpan.FromSeconds(5),
                     },
                     Token
                 )

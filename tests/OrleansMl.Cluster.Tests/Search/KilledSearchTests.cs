@@ -112,6 +112,6 @@ public sealed class KilledSearchTests(ClusterFixture cluster, ITestOutputHelper 
         );
         Assert.Equal(state.Configuration, same.Configuration);
         var found = await client.Work.GetAsync($"{again.Id}.t1.{state.Folds}", Token);
-        Assert.Equal($"{work.Id}.t1.{state.Folds}", found.FoundIn);
+        Assert.Equal($"{work.Id}.t1.{state.Folds}", found.ReusedFromId);
     }
 }

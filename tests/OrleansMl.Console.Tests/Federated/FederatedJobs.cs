@@ -93,7 +93,7 @@ internal static class FederatedJobs
                         {
                             Job = job,
                             EnrolmentToken = enrolment,
-                            Patience = Patience,
+                            LongPollTimeout = Patience,
                         },
                         Token
                     )

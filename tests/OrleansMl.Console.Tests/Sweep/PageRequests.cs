@@ -73,7 +73,7 @@ internal static class PageRequests
     }
 
     /// <summary>Creates a key with one role in a project.</summary>
-    public static Task<ApiKeyAnswer> CreateKeyAsync(
+    public static Task<ApiKeyResponse> CreateKeyAsync(
         this SweepProject project,
         string name,
         AccessRole role

@@ -155,7 +155,7 @@ public sealed class FlowRunSchedulerTests
                 {
                     Name = name,
                     Phase = FlowStepPhase.Succeeded,
-                    By = $"work/{new string('w', 100)}",
+                    ExecutionId = $"work/{new string('w', 100)}",
                     Reason = string.Concat(Enumerable.Repeat("'column' is odd; ", 200)),
                     Result = JsonSerializer.SerializeToElement(new { rows = 7, longText = text }),
                 }

@@ -76,7 +76,7 @@ public sealed class FoundConfigurationTests
                             Number = i + 1,
                             Space = space.Name,
                             Values = space.First[0],
-                            Length = space.Name == "trees" ? 83.4 : 0,
+                            BestIteration = space.Name == "trees" ? 83.4 : 0,
                         },
                         i + 1
                     )

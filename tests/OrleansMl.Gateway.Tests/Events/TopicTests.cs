@@ -141,12 +141,12 @@ public sealed class TopicTests(GatewayCluster cluster)
             $$"""{"partition":0,"fence":{{first.Fence}},"next":1}"""
         );
         var nack = $$"""{"partition":0,"fence":{{first.Fence}},"position":1,"error":"no"}""";
-        var failed = await gateway.SendAsync<NackAnswer>(
+        var failed = await gateway.SendAsync<NackResponse>(
             HttpMethod.Post,
             Group + "/nack",
             TestGateway.Json(nack)
         );
-        var dead = await gateway.SendAsync<NackAnswer>(
+        var dead = await gateway.SendAsync<NackResponse>(
             HttpMethod.Post,
             Group + "/nack",
             TestGateway.Json(nack)
@@ -211,7 +211,7 @@ public sealed class TopicTests(GatewayCluster cluster)
 
         async Task<IReadOnlyList<FetchedPartition>> FetchUpToAsync(int max) =>
             (
-                await gateway.SendAsync<FetchAnswer>(
+                await gateway.SendAsync<FetchResponse>(
                     HttpMethod.Post,
                     Group + "/fetch",
                     TestGateway.Json($$"""{"consumer":"me","max":{{max}}}""")
@@ -307,7 +307,7 @@ public sealed class TopicTests(GatewayCluster cluster)
     ) =>
         Assert.Single(
             (
-                await gateway.SendAsync<FetchAnswer>(
+                await gateway.SendAsync<FetchResponse>(
                     HttpMethod.Post,
                     group + "/fetch",
                     TestGateway.Json($$"""{"consumer":"{{consumer}}"}""")
@@ -322,12 +322,12 @@ public sealed class TopicTests(GatewayCluster cluster)
             TestGateway.Json(spec)
         );
 
-    private static Task<PublishAnswer> PublishAsync(
+    private static Task<PublishResponse> PublishAsync(
         TestGateway gateway,
         string topic,
         string body
     ) =>
-        gateway.SendAsync<PublishAnswer>(
+        gateway.SendAsync<PublishResponse>(
             HttpMethod.Post,
             $"/api/v1/topics/{topic}/events",
             TestGateway.Json(body)

@@ -84,7 +84,7 @@ internal sealed class DeviceGateway(TestGateway gateway) : IAsyncDisposable
     public static string NewSecret() =>
         Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(DeviceSecrets.Bytes));
 
-    public async Task<CheckInAnswer> CheckInAsync(string token, CheckInRequest? request = null)
+    public async Task<CheckInResponse> CheckInAsync(string token, CheckInRequest? request = null)
     {
         var (status, text) = await SendAsync(
             token,
@@ -93,7 +93,7 @@ internal sealed class DeviceGateway(TestGateway gateway) : IAsyncDisposable
             TestGateway.Json(request ?? new CheckInRequest())
         );
         Assert.True(status == 200, $"{status}: {text}");
-        return JsonSerializer.Deserialize<CheckInAnswer>(text, ContractsJson.Options)!;
+        return JsonSerializer.Deserialize<CheckInResponse>(text, ContractsJson.Options)!;
     }
 
     /// <summary>Sends an update whole.</summary>

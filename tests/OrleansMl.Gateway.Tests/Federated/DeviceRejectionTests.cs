@@ -165,7 +165,7 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var (token, task) = await DeviceProtocolTests.WorkAsync(world, "refused");
-        world.Intake.Answer = _ => new UpdateAnswer { Refusal = rejection, Error = "Not so." };
+        world.Intake.Answer = _ => new UpdateResponse { Refusal = rejection, Error = "Not so." };
 
         var error = DeviceGateway.Rejected(
             await world.PutAsync(token, task, Update),

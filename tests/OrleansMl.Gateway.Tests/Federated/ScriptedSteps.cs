@@ -10,12 +10,12 @@ internal sealed class ScriptedSteps : ISecureSteps
 {
     public ConcurrentQueue<(long Device, string Step, byte[] Message)> Sent { get; } = new();
 
-    public UpdateAnswer Answer { get; set; } = new() { Round = 7 };
+    public UpdateResponse Answer { get; set; } = new() { Round = 7 };
 
     /// <summary>Returns a step's input for a device, or throws.</summary>
     public Func<string, byte[]?> Needed { get; set; } = static _ => null;
 
-    public Task<UpdateAnswer> SendAsync(
+    public Task<UpdateResponse> SendAsync(
         TaskClaims task,
         string step,
         ReadOnlyMemory<byte> message,

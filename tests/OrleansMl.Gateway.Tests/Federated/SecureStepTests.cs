@@ -45,7 +45,7 @@ public sealed class SecureStepTests(GatewayCluster cluster)
                 ]
         )
         {
-            steps.Answer = new UpdateAnswer { Refusal = rejection, Error = "why" };
+            steps.Answer = new UpdateResponse { Refusal = rejection, Error = "why" };
             DeviceGateway.Rejected(
                 await PutAsync(world, device, work, "unmask"),
                 status,
@@ -73,7 +73,7 @@ public sealed class SecureStepTests(GatewayCluster cluster)
         DeviceGateway.Rejected(await PutAsync(world, device, work, "keys"), 400, "invalid_request");
     }
 
-    private static async Task<(DeviceRegistered Device, CheckInAnswer Work)> WorkAsync(
+    private static async Task<(DeviceRegistered Device, CheckInResponse Work)> WorkAsync(
         DeviceGateway world,
         SecureSpec? secure
     )
@@ -99,7 +99,7 @@ public sealed class SecureStepTests(GatewayCluster cluster)
     private static Task<(int Status, string Text)> PutAsync(
         DeviceGateway world,
         DeviceRegistered device,
-        CheckInAnswer work,
+        CheckInResponse work,
         string step
     ) =>
         world.SendAsync(
@@ -112,7 +112,7 @@ public sealed class SecureStepTests(GatewayCluster cluster)
     private static Task<(int Status, string Text)> GetAsync(
         DeviceGateway world,
         DeviceRegistered device,
-        CheckInAnswer work,
+        CheckInResponse work,
         string step
     ) => world.SendAsync(device.Token, HttpMethod.Get, $"/fl/v1/tasks/{work.Task}/steps/{step}");
 }

@@ -9,10 +9,10 @@ public sealed class WorldIntake : IUpdateIntake
 {
     public ConcurrentQueue<(TaskClaims Task, UpdateBody Body, byte[] Bytes)> Taken { get; } = new();
 
-    public Func<TaskClaims, UpdateAnswer> Answer { get; set; } =
-        task => new UpdateAnswer { Round = task.Round };
+    public Func<TaskClaims, UpdateResponse> Answer { get; set; } =
+        task => new UpdateResponse { Round = task.Round };
 
-    public async Task<UpdateAnswer> SubmitAsync(
+    public async Task<UpdateResponse> SubmitAsync(
         TaskClaims task,
         UpdateBody body,
         CancellationToken cancellationToken

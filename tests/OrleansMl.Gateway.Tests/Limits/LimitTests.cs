@@ -39,10 +39,10 @@ public sealed class LimitTests(GatewayCluster cluster)
             : new AuthenticationHeaderValue("Bearer", key);
 
     /// <summary>Creates a key with the given JSON limits and switches the gateway's client to it.</summary>
-    private static async Task<ApiKeyAnswer> KeyAsync(TestGateway gateway, string limits)
+    private static async Task<ApiKeyResponse> KeyAsync(TestGateway gateway, string limits)
     {
         As(gateway, Bootstrap);
-        var made = await gateway.SendAsync<ApiKeyAnswer>(
+        var made = await gateway.SendAsync<ApiKeyResponse>(
             HttpMethod.Post,
             "/api/v1/keys",
             TestGateway.Json(
@@ -116,7 +116,7 @@ public sealed class LimitTests(GatewayCluster cluster)
         As(gateway, Bootstrap);
         var path = $"/api/v1/keys/{made.Key.Id}";
 
-        var set = await gateway.SendAsync<ApiKeyAnswer>(
+        var set = await gateway.SendAsync<ApiKeyResponse>(
             HttpMethod.Put,
             $"{path}/limits",
             TestGateway.Json("""{"limits":{"requestsPerDay":2,"rowsPerMonth":100}}""")
@@ -141,7 +141,7 @@ public sealed class LimitTests(GatewayCluster cluster)
             .ReleaseAsync((_, error) => Assert.Fail(error.ToString()), Token);
 
         As(gateway, Bootstrap);
-        var usage = await gateway.GetAsync<UsageAnswer>($"{path}/usage");
+        var usage = await gateway.GetAsync<UsageResponse>($"{path}/usage");
         Assert.Equal(2, usage.Today.Requests);
         Assert.Equal(7, usage.Month.Rows);
         Assert.Equal(0, usage.Remaining.RequestsToday);
@@ -157,7 +157,7 @@ public sealed class LimitTests(GatewayCluster cluster)
             400,
             "invalid_input"
         );
-        await gateway.SendAsync<ApiKeyAnswer>(
+        await gateway.SendAsync<ApiKeyResponse>(
             HttpMethod.Put,
             $"{path}/limits",
             TestGateway.Json("""{"limits":null}""")
@@ -231,7 +231,7 @@ public sealed class LimitTests(GatewayCluster cluster)
             "rate_limited"
         );
         Assert.Contains("model lim-model", rejected.Error, StringComparison.Ordinal);
-        var usage = await gateway.GetAsync<UsageAnswer>("/api/v1/models/lim-model/usage");
+        var usage = await gateway.GetAsync<UsageResponse>("/api/v1/models/lim-model/usage");
         Assert.Equal("lim-model", usage.Subject);
     }
 

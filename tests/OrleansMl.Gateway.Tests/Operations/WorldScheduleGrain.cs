@@ -45,7 +45,7 @@ internal sealed class WorldScheduleGrain : Grain, IBatchScheduleGrain
                 Due = DateTimeOffset.UnixEpoch,
                 Outcome = FiringOutcome.Started,
                 Job = $"{this.GetPrimaryKeyString()}-run-{commandId}",
-                ByHand = true,
+                IsManual = true,
             }
         );
 

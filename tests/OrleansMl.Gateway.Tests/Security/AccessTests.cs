@@ -34,13 +34,13 @@ public sealed class AccessTests(GatewayCluster cluster)
             ? null
             : new AuthenticationHeaderValue("Bearer", key);
 
-    private static Task<ApiKeyAnswer> CreateAsync(
+    private static Task<ApiKeyResponse> CreateAsync(
         TestGateway gateway,
         string roles,
         string models = "*",
         string expires = "null"
     ) =>
-        gateway.SendAsync<ApiKeyAnswer>(
+        gateway.SendAsync<ApiKeyResponse>(
             HttpMethod.Post,
             "/api/v1/keys",
             TestGateway.Json(
@@ -219,7 +219,7 @@ public sealed class AccessTests(GatewayCluster cluster)
                 await list.Content.ReadAsStringAsync(TestContext.Current.CancellationToken),
                 StringComparison.Ordinal
             );
-        var rotated = await gateway.SendAsync<ApiKeyAnswer>(
+        var rotated = await gateway.SendAsync<ApiKeyResponse>(
             HttpMethod.Post,
             $"/api/v1/keys/{made.Key.Id}/rotate",
             TestGateway.Json("""{"graceSeconds":3600}""")
@@ -230,7 +230,7 @@ public sealed class AccessTests(GatewayCluster cluster)
             await gateway.GetAsync<object>("/api/v1/datasets");
         }
         As(gateway, Bootstrap);
-        var again = await gateway.SendAsync<ApiKeyAnswer>(
+        var again = await gateway.SendAsync<ApiKeyResponse>(
             HttpMethod.Post,
             $"/api/v1/keys/{made.Key.Id}/rotate",
             TestGateway.Json("""{"graceSeconds":0}""")
@@ -245,7 +245,7 @@ public sealed class AccessTests(GatewayCluster cluster)
         );
         Assert.Contains("was rotated", replaced.Error, StringComparison.Ordinal);
         As(gateway, Bootstrap);
-        var revoked = await gateway.SendAsync<ApiKeyAnswer>(
+        var revoked = await gateway.SendAsync<ApiKeyResponse>(
             HttpMethod.Delete,
             $"/api/v1/keys/{made.Key.Id}"
         );
@@ -359,7 +359,7 @@ public sealed class AccessTests(GatewayCluster cluster)
         var end = TimeProvider.System.GetUtcNow().AddSeconds(300);
         As(gateway, (await CreateAsync(gateway, "reader", expires: $"\"{end:O}\"")).Secret);
 
-        var token = await gateway.SendAsync<ClusterTokenAnswer>(
+        var token = await gateway.SendAsync<ClusterTokenResponse>(
             HttpMethod.Post,
             "/api/v1/cluster-tokens",
             TestGateway.Json("{}"),

@@ -176,7 +176,7 @@ internal sealed class JobWorld : IAsyncDisposable
         MathF.Sin((device * 31) + (round * 7) + i) / device;
 
     /// <summary>A device's update for a round, sent until it is answered.</summary>
-    public Task<UpdateAnswer> SendAsync(RoundPlan round, long device, int silo = 0) =>
+    public Task<UpdateResponse> SendAsync(RoundPlan round, long device, int silo = 0) =>
         DriveAsync(
             InsistAsync(async () =>
             {

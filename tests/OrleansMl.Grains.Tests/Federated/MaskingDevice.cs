@@ -64,7 +64,7 @@ internal sealed class MaskingDevice(
         };
     }
 
-    public Task<UpdateAnswer> SendAsync(SecureStep step) =>
+    public Task<UpdateResponse> SendAsync(SecureStep step) =>
         InsistAsync(() =>
             step is SecureStep.Update
                 ? intake()

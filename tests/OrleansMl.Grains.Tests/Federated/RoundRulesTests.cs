@@ -307,7 +307,7 @@ public sealed class RoundRulesTests
         return await failed;
     }
 
-    private static Task<UpdateAnswer> SendAsync(
+    private static Task<UpdateResponse> SendAsync(
         RoundsWorld world,
         int device,
         float value,

@@ -188,7 +188,7 @@ internal sealed class RoundsWorld : IAsyncDisposable
     }
 
     /// <summary>Sends an update to a silo's gateway.</summary>
-    public async Task<UpdateAnswer> SendAsync(
+    public async Task<UpdateResponse> SendAsync(
         long device,
         byte[] update,
         int silo = 0,
@@ -220,7 +220,7 @@ internal sealed class RoundsWorld : IAsyncDisposable
     }
 
     /// <summary>Calls <see cref="SendAsync"/> and retries on retryable errors, as a device does.</summary>
-    public async Task<UpdateAnswer> InsistAsync(long device, byte[] update, int silo)
+    public async Task<UpdateResponse> InsistAsync(long device, byte[] update, int silo)
     {
         while (true)
         {

@@ -269,9 +269,9 @@ public sealed class FlowGrainTests
         var part = await flow.RunAsync("two", """{"from":"second"}""", GrainCluster.Cancel);
         var steps = Read<FlowRun>(await world.DriveAsync(part.Job!, WorkPhase.Succeeded)).Steps;
 
-        Assert.StartsWith($"work/{whole.Job}", steps[0].By);
-        Assert.StartsWith($"work/{part.Job}", steps[1].By);
-        Assert.StartsWith($"work/{part.Job}", steps[2].By);
+        Assert.StartsWith($"work/{whole.Job}", steps[0].ExecutionId);
+        Assert.StartsWith($"work/{part.Job}", steps[1].ExecutionId);
+        Assert.StartsWith($"work/{part.Job}", steps[2].ExecutionId);
         await Assert.ThrowsAsync<InvalidInputException>(() =>
             flow.RunAsync("three", """{"from":"secnd"}""", GrainCluster.Cancel)
         );
@@ -454,7 +454,7 @@ public sealed class FlowGrainTests
         await people.CommitAsync(TestDatasets.Commit("a"), GrainCluster.Cancel);
         await RemindAsync(flow);
         var run = (await flow.GetAsync(GrainCluster.Cancel))!.Run!;
-        await world.DriveAsync(run, seen => seen.Reached is not null);
+        await world.DriveAsync(run, seen => seen.Checkpoint is not null);
         await people.CommitAsync(TestDatasets.Commit("b"), GrainCluster.Cancel);
         var fill = await flow.BackfillAsync(
             new FlowBackfill { Dataset = "people", LastVersion = 1 },

@@ -79,10 +79,10 @@ public sealed class LineageTests
         var again = await DoAsync("c", spec with { Again = true });
         var other = await DoAsync("d", spec with { Document = "number: 22" });
 
-        Assert.Equal((null, 1), (first.FoundIn, first.Attempt));
-        Assert.Equal(("a", 0, first.Result), (found.FoundIn, found.Attempt, found.Result));
-        Assert.Equal((null, 1, first.Result), (again.FoundIn, again.Attempt, again.Result));
-        Assert.Equal((null, """{"number":44}"""), (other.FoundIn, other.Result));
+        Assert.Equal((null, 1), (first.ReusedFromId, first.Attempt));
+        Assert.Equal(("a", 0, first.Result), (found.ReusedFromId, found.Attempt, found.Result));
+        Assert.Equal((null, 1, first.Result), (again.ReusedFromId, again.Attempt, again.Result));
+        Assert.Equal((null, """{"number":44}"""), (other.ReusedFromId, other.Result));
 
         async Task<WorkSnapshot> DoAsync(string id, WorkSpec ask)
         {

@@ -31,7 +31,7 @@ public sealed class WorkGrainTests
         Assert.Equal([1, 1, 1], WorkWorld.Counted(done));
         Assert.Equal(
             (3L, 3L, "numbers"),
-            (done.Progress!.Done, done.Progress.Of, done.Progress.Unit)
+            (done.Progress!.Done, done.Progress.Total, done.Progress.Unit)
         );
         Assert.Equal(AttemptOutcome.Succeeded, Assert.Single(done.Attempts).Outcome);
         var file = Assert.Single(done.Files);

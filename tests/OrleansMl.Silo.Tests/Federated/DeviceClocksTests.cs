@@ -37,7 +37,7 @@ public sealed class DeviceClocksTests(SharedFederatedSilo shared)
                 devices.Add((client, await client.Federated.OpenDeviceAsync(options, Token)));
                 var idle = await devices[^1].Session.TakePartAsync(NoWork, Token);
                 // 0.5 to 1.5 times the idle retry delay.
-                Assert.InRange(idle.ComeBackIn.TotalSeconds, 30, 90);
+                Assert.InRange(idle.RetryAfter.TotalSeconds, 30, 90);
             }
             await silo.SubmitAsync(job, devices.Count);
             await silo.WaitAsync(job, now => now.RoundDeadline is not null);

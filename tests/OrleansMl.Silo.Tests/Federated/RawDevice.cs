@@ -44,7 +44,7 @@ internal sealed class RawDevice : IDisposable
             );
             while (true)
             {
-                var work = await PostAsync<CheckInAnswer>(
+                var work = await PostAsync<CheckInResponse>(
                     http,
                     "check-in",
                     new CheckInRequest { Job = job, WaitSeconds = 10 }

@@ -112,10 +112,10 @@ public sealed class SiloTlsTests : IDisposable
             )
         );
 
-        async Task<ClusterTokenAnswer> GiveUpAsync()
+        async Task<ClusterTokenResponse> GiveUpAsync()
         {
             await patience.CancelAsync();
-            return await new TaskCompletionSource<ClusterTokenAnswer>().Task;
+            return await new TaskCompletionSource<ClusterTokenResponse>().Task;
         }
     }
 

@@ -46,7 +46,12 @@ internal static class SimulationEnrolment
         }
 
         Task<string> InProjectAsync(string project) =>
-            session.Client.Federated.CreateEnrolmentTokenAsync(Lifetime, project, session.Stopping);
+            session.Client.Federated.CreateEnrolmentTokenAsync(
+                Lifetime,
+                project,
+                labels: null,
+                session.Stopping
+            );
     }
 
     /// <summary>Registers the first device without a token, which works if it is already known or registration is open.</summary>

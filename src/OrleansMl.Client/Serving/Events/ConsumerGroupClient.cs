@@ -142,10 +142,10 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
 
     /// <summary>Fetches events from the partitions assigned to the consumer. Events are redelivered until they are acknowledged.</summary>
     /// <exception cref="OrleansMlException">The consumer group does not exist, or the cluster did not respond.</exception>
-    public Task<FetchAnswer> FetchAsync(
+    public Task<FetchResponse> FetchAsync(
         FetchRequest request,
         CancellationToken cancellationToken = default
-    ) => PostAsync<FetchAnswer>("fetch", request, cancellationToken);
+    ) => PostAsync<FetchResponse>("fetch", request, cancellationToken);
 
     /// <summary>Acknowledges processed events.</summary>
     /// <exception cref="OrleansMlException">Another consumer owns the partition (<c>conflict</c>), or the cluster did not respond.</exception>
@@ -159,10 +159,10 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
     /// Another consumer owns the partition (<c>conflict</c>), or the cluster did not respond. If no response arrives, the client does not
     /// retry, because the change may already have been applied.
     /// </exception>
-    public Task<NackAnswer> NackAsync(
+    public Task<NackResponse> NackAsync(
         NackRequest request,
         CancellationToken cancellationToken = default
-    ) => OnceAsync<NackAnswer>(Path().Add("nack"), request, cancellationToken);
+    ) => OnceAsync<NackResponse>(Path().Add("nack"), request, cancellationToken);
 
     private Task<ConsumerGroupSnapshot> PutSubscriptionAsync(
         Func<HttpContent> content,

@@ -70,7 +70,7 @@ public interface IConsumerGroupClient
     );
 
     /// <inheritdoc cref="ConsumerGroupClient.FetchAsync"/>
-    Task<FetchAnswer> FetchAsync(
+    Task<FetchResponse> FetchAsync(
         FetchRequest request,
         CancellationToken cancellationToken = default
     );
@@ -82,5 +82,8 @@ public interface IConsumerGroupClient
     );
 
     /// <inheritdoc cref="ConsumerGroupClient.NackAsync"/>
-    Task<NackAnswer> NackAsync(NackRequest request, CancellationToken cancellationToken = default);
+    Task<NackResponse> NackAsync(
+        NackRequest request,
+        CancellationToken cancellationToken = default
+    );
 }

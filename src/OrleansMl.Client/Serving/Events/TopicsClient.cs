@@ -89,7 +89,7 @@ public sealed class TopicsClient : ITopicsClient
         };
         var response = await Path(topic)
             .Add("events")
-            .PostAsync<PublishAnswer>(GatewayContent.Json(request), cancellationToken);
+            .PostAsync<PublishResponse>(GatewayContent.Json(request), cancellationToken);
         return response.Receipts;
     }
 
@@ -134,7 +134,7 @@ public sealed class TopicsClient : ITopicsClient
             yield return e;
         var events = ServerSentEventReader.FollowAsync(
             _transport,
-            Path(topic).Add("events", "stream").With("from", start.Cursor ?? start.Next).Get(),
+            Path(topic).Add("events", "stream").With("from", start.Cursor).Get(),
             resumes: true,
             error => error.Code is OrleansMlErrorCodes.NotFound,
             cancellationToken

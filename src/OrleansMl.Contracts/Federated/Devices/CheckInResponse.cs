@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace OrleansMl.Contracts.Federated;
 
 /// <summary>The server's response when a device checks in. The response contains either a task or the time to wait before the next check-in.</summary>
@@ -57,44 +55,4 @@ public sealed record CheckInResponse
     /// <summary>The device's number, if a backend relays its requests. It replaces the number that the device got when it enrolled.</summary>
     [Id(10)]
     public long? Device { get; init; }
-
-    /// <summary>Converts a <see cref="CheckInAnswer"/>, the earlier name of this type, to a <see cref="CheckInResponse"/>.</summary>
-    [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator CheckInResponse?(CheckInAnswer? value) =>
-        value is null
-            ? null
-            : new()
-            {
-                Task = value.Task,
-                Job = value.Job,
-                Round = value.Round,
-                Plan = value.Plan,
-                Group = value.Group,
-                Base = value.Base,
-                Deadline = value.Deadline,
-                RemainingSeconds = value.RemainingSeconds,
-                RetryAfterSeconds = value.RetryAfterSeconds,
-                Reason = value.Reason,
-                Device = value.Device,
-            };
-
-    /// <summary>Converts a <see cref="CheckInResponse"/> to a <see cref="CheckInAnswer"/>, the earlier name of this type.</summary>
-    [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator CheckInAnswer?(CheckInResponse? value) =>
-        value is null
-            ? null
-            : new()
-            {
-                Task = value.Task,
-                Job = value.Job,
-                Round = value.Round,
-                Plan = value.Plan,
-                Group = value.Group,
-                Base = value.Base,
-                Deadline = value.Deadline,
-                RemainingSeconds = value.RemainingSeconds,
-                RetryAfterSeconds = value.RetryAfterSeconds,
-                Reason = value.Reason,
-                Device = value.Device,
-            };
 }

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace OrleansMl.Contracts.Serving.Limits;
 
 /// <summary>
@@ -37,40 +35,4 @@ public sealed record UsageResponse
     /// unlimited.
     /// </summary>
     public required RemainingQuota Remaining { get; init; }
-
-    /// <summary>Converts from the equivalent type that earlier releases used.</summary>
-    [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator UsageResponse?(UsageAnswer? value) =>
-        value is null
-            ? null
-            : new()
-            {
-                Subject = value.Subject,
-                Limits = value.Limits,
-                IsDefault = value.IsDefault,
-                Day = value.Day,
-                Today = value.Today,
-                Month = value.Month,
-                ReservedRequests = value.ReservedRequests,
-                ReservedRows = value.ReservedRows,
-                Remaining = value.Remaining,
-            };
-
-    /// <summary>Converts to the equivalent type that earlier releases used.</summary>
-    [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator UsageAnswer?(UsageResponse? value) =>
-        value is null
-            ? null
-            : new()
-            {
-                Subject = value.Subject,
-                Limits = value.Limits,
-                IsDefault = value.IsDefault,
-                Day = value.Day,
-                Today = value.Today,
-                Month = value.Month,
-                ReservedRequests = value.ReservedRequests,
-                ReservedRows = value.ReservedRows,
-                Remaining = value.Remaining,
-            };
 }

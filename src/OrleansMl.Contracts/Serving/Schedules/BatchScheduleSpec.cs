@@ -23,7 +23,7 @@ public sealed record BatchScheduleSpec
     /// to use.
     /// </summary>
     [Id(2)]
-    public required BatchAsk Batch { get; init; }
+    public required BatchScoringRequest Batch { get; init; }
 
     /// <summary>
     /// What happens when the schedule fires before its previous job has ended. By default, the new job is skipped.

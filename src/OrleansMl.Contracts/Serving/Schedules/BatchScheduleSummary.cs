@@ -17,7 +17,7 @@ public sealed record BatchScheduleSummary
     public required string TimeZone { get; init; }
 
     /// <summary>The scoring request.</summary>
-    public required BatchAsk Batch { get; init; }
+    public required BatchScoringRequest Batch { get; init; }
 
     /// <summary>Whether the schedule is paused.</summary>
     public bool Paused { get; init; }

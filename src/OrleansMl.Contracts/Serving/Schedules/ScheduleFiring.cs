@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Serving.Schedules;
@@ -47,17 +46,9 @@ public sealed record ScheduleFiring
     public string? Error { get; init; }
 
     /// <summary>Whether the schedule was fired manually instead of by its cron expression.</summary>
-    [JsonIgnore]
-    public bool IsManual
-    {
-        get => ByHand;
-        init => ByHand = value;
-    }
-
-    /// <summary>Whether the schedule was fired manually instead of by its cron expression.</summary>
     [Id(7)]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public bool ByHand { get; init; }
+    [JsonPropertyName("byHand")]
+    public bool IsManual { get; init; }
 
     /// <summary>The number of failed attempts to submit the job.</summary>
     [Id(8)]

@@ -35,5 +35,5 @@ public sealed record TrafficReport
     /// The comparisons between live and shadow predictions, with one entry for each pair of live version and shadow version.
     /// </summary>
     [Id(5)]
-    public IReadOnlyList<ShadowTally> Shadows { get; init; } = [];
+    public IReadOnlyList<ShadowStatistics> Shadows { get; init; } = [];
 }

@@ -35,7 +35,7 @@ public sealed record TrafficSnapshot
     /// The comparisons between live and shadow predictions, with one entry for each pair of live version and shadow version.
     /// </summary>
     [Id(5)]
-    public IReadOnlyList<ShadowTally> Shadows { get; init; } = [];
+    public IReadOnlyList<ShadowStatistics> Shadows { get; init; } = [];
 
     /// <summary>The canary, if there is one.</summary>
     [Id(6)]

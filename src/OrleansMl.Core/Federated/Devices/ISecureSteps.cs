@@ -7,7 +7,7 @@ public interface ISecureSteps
 {
     /// <summary>Submits a device's message for a step. An accepted message is durable. Idempotent.</summary>
     /// <exception cref="Contracts.UnavailableException">The database or the leaf's silo is unavailable. The device may retry.</exception>
-    Task<UpdateAnswer> SendAsync(
+    Task<UpdateResponse> SendAsync(
         TaskClaims task,
         string step,
         ReadOnlyMemory<byte> message,

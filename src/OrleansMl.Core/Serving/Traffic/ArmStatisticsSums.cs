@@ -36,9 +36,9 @@ public static class ArmStatisticsSums
         ];
 
     /// <summary>Merges shadow statistics by version pair.</summary>
-    public static IReadOnlyList<ShadowTally> Merge(
-        IReadOnlyList<ShadowTally> into,
-        IReadOnlyList<ShadowTally> tallies
+    public static IReadOnlyList<ShadowStatistics> Merge(
+        IReadOnlyList<ShadowStatistics> into,
+        IReadOnlyList<ShadowStatistics> tallies
     ) =>
         [
             .. into.Concat(tallies)
@@ -49,7 +49,7 @@ public static class ArmStatisticsSums
         ];
 
     /// <summary>Adds shadow statistics for the same version pair.</summary>
-    public static ShadowTally Add(ShadowTally a, ShadowTally b)
+    public static ShadowStatistics Add(ShadowStatistics a, ShadowStatistics b)
     {
         ArgumentNullException.ThrowIfNull(a);
         ArgumentNullException.ThrowIfNull(b);

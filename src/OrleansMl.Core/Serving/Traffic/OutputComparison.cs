@@ -116,7 +116,7 @@ public readonly record struct OutputComparison(
     }
 
     /// <summary>Adds this comparison and both latencies to the statistics.</summary>
-    public ShadowTally AddTo(ShadowTally statistics, double seconds, double shadowSeconds)
+    public ShadowStatistics AddTo(ShadowStatistics statistics, double seconds, double shadowSeconds)
     {
         ArgumentNullException.ThrowIfNull(statistics);
         return statistics with

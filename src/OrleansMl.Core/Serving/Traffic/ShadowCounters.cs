@@ -6,17 +6,17 @@ namespace OrleansMl.Core.Serving.Traffic;
 internal sealed class ShadowCounters(int version, int shadow)
 {
     private readonly Lock _gate = new();
-    private ShadowTally? _statistics;
+    private ShadowStatistics? _statistics;
 
-    public void Add(Func<ShadowTally, ShadowTally> change)
+    public void Add(Func<ShadowStatistics, ShadowStatistics> change)
     {
         lock (_gate)
             _statistics = change(
-                _statistics ?? new ShadowTally { Version = version, Shadow = shadow }
+                _statistics ?? new ShadowStatistics { Version = version, Shadow = shadow }
             );
     }
 
-    public ShadowTally? Take()
+    public ShadowStatistics? Take()
     {
         lock (_gate)
         {

@@ -8,5 +8,5 @@ namespace OrleansMl.Core.Serving.Traffic;
 public sealed record TrafficCounts(
     TrafficStage Stage,
     IReadOnlyList<ArmTally> Arms,
-    IReadOnlyList<ShadowTally> Shadows
+    IReadOnlyList<ShadowStatistics> Shadows
 );

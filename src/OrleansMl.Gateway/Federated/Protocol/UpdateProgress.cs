@@ -7,7 +7,7 @@ namespace OrleansMl.Gateway.Federated.Protocol;
 /// <param name="Received">The number of bytes received so far.</param>
 /// <param name="IsOutOfPlace">Whether the body started at the wrong offset and was ignored.</param>
 internal sealed record UpdateProgress(
-    UpdateAnswer? Answer,
+    UpdateResponse? Answer,
     long Received,
     bool IsOutOfPlace = false
 );

@@ -53,7 +53,7 @@ internal sealed class UpdateReceiver(
     {
         // The response to an earlier upload may have been lost; there is no need to read the body again.
         if (selector.FindAcceptedUpdate(task) is { } accepted && accepted.Content == content)
-            return new UpdateProgress(new UpdateAnswer { Round = accepted.Round }, total);
+            return new UpdateProgress(new UpdateResponse { Round = accepted.Round }, total);
         // For a small update, the ledger reports whether it was accepted before the round closed. A large one is not read just for that.
         if (total > MaxMemory)
             tasks.RequireOpen(task);
@@ -63,7 +63,7 @@ internal sealed class UpdateReceiver(
             : await TakePartAsync(task, content, total, from, body, call);
     }
 
-    private async Task<UpdateAnswer> TakeWholeAsync(
+    private async Task<UpdateResponse> TakeWholeAsync(
         TaskClaims task,
         ArtifactId announced,
         int length,
@@ -144,7 +144,7 @@ internal sealed class UpdateReceiver(
     }
 
     // Deletes the update afterwards, unless the cluster is unavailable; the device can then retry without resending it.
-    private async Task<UpdateAnswer> SubmitAsync(
+    private async Task<UpdateResponse> SubmitAsync(
         TaskClaims task,
         PartialUpdate update,
         UpdateWriteLock turn,
@@ -174,7 +174,7 @@ internal sealed class UpdateReceiver(
         }
     }
 
-    private async Task<UpdateAnswer> SubmitAsync(
+    private async Task<UpdateResponse> SubmitAsync(
         TaskClaims task,
         ArtifactId announced,
         UpdateBody body,

@@ -231,7 +231,7 @@ internal static class ScheduleEndpoints
 
     /// <summary>Validates the job when the schedule is saved, so that the user sees errors that would otherwise occur unattended.</summary>
     private static async Task RequireRunnableAsync(
-        BatchAsk request,
+        BatchScoringRequest request,
         ScoringPlanner planner,
         HttpContext context
     ) =>

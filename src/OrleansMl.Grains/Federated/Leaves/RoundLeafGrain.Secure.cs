@@ -20,7 +20,7 @@ internal sealed partial class RoundLeafGrain
     private int _reportedUpdates;
     private int _reportedSteps;
 
-    public async Task<UpdateAnswer> StepAsync(
+    public async Task<UpdateResponse> StepAsync(
         int step,
         long device,
         ReadOnlyMemory<byte> message,
@@ -143,14 +143,14 @@ internal sealed partial class RoundLeafGrain
         await Job.ThroughAsync(_round, _leaf);
     }
 
-    private async Task<UpdateAnswer> AcceptMaskedAsync(
+    private async Task<UpdateResponse> AcceptMaskedAsync(
         RoundForm form,
         UpdateEntry update,
         CancellationToken cancellationToken
     )
     {
         var steps = Steps(form);
-        UpdateAnswer? rejection = null;
+        UpdateResponse? rejection = null;
         await WriteAsync(async () => rejection = await steps.CheckUpdateAsync(update.Device));
         if (rejection is not null)
             return rejection;
@@ -220,7 +220,7 @@ internal sealed partial class RoundLeafGrain
             Steps = _steps?.Devices ?? new Dictionary<string, int>(),
         };
 
-    private UpdateAnswer RoundClosedResponse() =>
+    private UpdateResponse RoundClosedResponse() =>
         UpdateCheck.Reject(UpdateRefusals.RoundClosed, $"Round {_round} of '{_job}' has ended.");
 
     [LoggerMessage(

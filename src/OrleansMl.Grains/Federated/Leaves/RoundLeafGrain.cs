@@ -67,7 +67,7 @@ internal sealed partial class RoundLeafGrain(
         _steps?.Dispose();
     }
 
-    public async Task<UpdateAnswer> AcceptAsync(
+    public async Task<UpdateResponse> AcceptAsync(
         UpdateEntry update,
         CancellationToken cancellationToken
     )
@@ -95,20 +95,20 @@ internal sealed partial class RoundLeafGrain(
         return ToResponse(update, response);
     }
 
-    private UpdateAnswer ToResponse(UpdateEntry update, LedgerResult response) =>
+    private UpdateResponse ToResponse(UpdateEntry update, LedgerResult response) =>
         response switch
         {
-            LedgerResult.Added or LedgerResult.Repeated => new UpdateAnswer
+            LedgerResult.Added or LedgerResult.Repeated => new UpdateResponse
             {
                 Round = update.Round,
             },
-            LedgerResult.OtherContent => new UpdateAnswer
+            LedgerResult.OtherContent => new UpdateResponse
             {
                 Refusal = UpdateRefusals.Duplicate,
                 Error =
                     $"Device {update.Device} already sent a different update for round {update.BaseRound} of '{_job}'; only the first update is used.",
             },
-            _ => new UpdateAnswer
+            _ => new UpdateResponse
             {
                 Refusal = UpdateRefusals.RoundClosed,
                 Error = $"Round {_round} of '{_job}' has ended.",

@@ -34,7 +34,7 @@ internal sealed record ModelTrafficState
     public ArmTally? Baseline { get; init; }
 
     [Id(7)]
-    public IReadOnlyList<ShadowTally> Shadows { get; init; } = [];
+    public IReadOnlyList<ShadowStatistics> Shadows { get; init; } = [];
 
     [Id(8)]
     public CanaryStatus? Canary { get; init; }

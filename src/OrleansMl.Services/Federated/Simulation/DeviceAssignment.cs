@@ -12,7 +12,7 @@ namespace OrleansMl.Services.Federated.Simulation;
 internal sealed record DeviceAssignment(
     int Device,
     DeviceRegistered Identity,
-    CheckInAnswer Task,
+    CheckInResponse Task,
     ArtifactId? State,
     bool IsRepeated
 );

@@ -13,7 +13,7 @@ internal interface IRoundLeafGrain : IGrainWithStringKey
     /// <exception cref="Contracts.UnavailableException">The database is unavailable.</exception>
     [AlwaysInterleave]
     [Alias("Accept")]
-    Task<UpdateAnswer> AcceptAsync(UpdateEntry update, CancellationToken cancellationToken);
+    Task<UpdateResponse> AcceptAsync(UpdateEntry update, CancellationToken cancellationToken);
 
     /// <summary>
     /// Starts sealing the leaf and returns; the result is sent to <see cref="Rounds.IFederatedRounds.SealedAsync"/>. The caller retries until
@@ -30,7 +30,7 @@ internal interface IRoundLeafGrain : IGrainWithStringKey
     /// <exception cref="Contracts.UnavailableException">The database is unavailable.</exception>
     [AlwaysInterleave]
     [Alias("Step")]
-    Task<UpdateAnswer> StepAsync(
+    Task<UpdateResponse> StepAsync(
         int step,
         long device,
         ReadOnlyMemory<byte> message,

@@ -86,7 +86,7 @@ internal sealed partial class SecureLeaf : IDisposable
 
     /// <summary>Submits a device's message for a step.</summary>
     /// <returns>Whether the message was accepted, in which case it is durable.</returns>
-    public async Task<UpdateAnswer> TakeAsync(
+    public async Task<UpdateResponse> TakeAsync(
         SecureStep step,
         long device,
         ReadOnlyMemory<byte> content,
@@ -131,7 +131,7 @@ internal sealed partial class SecureLeaf : IDisposable
 
     /// <summary>Checks whether a device may send its masked update now. Only devices that the others masked with can be unmasked.</summary>
     /// <returns>Null if allowed; the ledger then detects duplicates.</returns>
-    public async Task<UpdateAnswer?> CheckUpdateAsync(long device)
+    public async Task<UpdateResponse?> CheckUpdateAsync(long device)
     {
         var outcome = (await LoadAsync()).Judge(SecureStep.Update, device, default);
         return outcome is StepOutcome.Accepted or StepOutcome.Repeated
@@ -242,10 +242,10 @@ internal sealed partial class SecureLeaf : IDisposable
         _form.Plan.Plan.Privacy is null
         || (!_form.Plan.IsRehearsal && server.Count(SecureStep.Update) >= _form.Plan.Quorum);
 
-    private UpdateAnswer CreateResponse(SecureStep step, long device, StepOutcome outcome) =>
+    private UpdateResponse CreateResponse(SecureStep step, long device, StepOutcome outcome) =>
         outcome switch
         {
-            StepOutcome.Accepted or StepOutcome.Repeated => new UpdateAnswer
+            StepOutcome.Accepted or StepOutcome.Repeated => new UpdateResponse
             {
                 Round = _form.Plan.Round,
             },

@@ -9,7 +9,7 @@ namespace OrleansMl.Services.Federated.Updates;
 /// <inheritdoc cref="ISecureSteps"/>
 internal sealed class SecureSteps(IGrainFactory grains, RoundForms forms) : ISecureSteps
 {
-    public Task<UpdateAnswer> SendAsync(
+    public Task<UpdateResponse> SendAsync(
         TaskClaims task,
         string step,
         ReadOnlyMemory<byte> message,

@@ -30,7 +30,7 @@ internal static class UpdateCheck
     /// <param name="last">The previous round's weight change if cosine screening is on; otherwise null.</param>
     /// <param name="lossRatio">The factor by which the update changes the central loss, or null if not evaluated.</param>
     /// <returns>The update's metadata, or the rejection.</returns>
-    public static (UpdateMetadata? Facts, UpdateAnswer? Refusal) Validate(
+    public static (UpdateMetadata? Facts, UpdateResponse? Refusal) Validate(
         RoundForm form,
         int baseRound,
         UpdateFile file,
@@ -79,7 +79,7 @@ internal static class UpdateCheck
         return Weigh(form, baseRound, file, info, statistics, verdict);
     }
 
-    public static UpdateAnswer Reject(string rejection, string error) =>
+    public static UpdateResponse Reject(string rejection, string error) =>
         new() { Refusal = rejection, Error = error };
 
     /// <summary>Adds the chosen model to the device's metrics. It is inferred from the update, so a device cannot claim a model that it did not train.</summary>
@@ -96,7 +96,7 @@ internal static class UpdateCheck
         return metrics;
     }
 
-    private static (UpdateMetadata? Facts, UpdateAnswer? Refusal) Weigh(
+    private static (UpdateMetadata? Facts, UpdateResponse? Refusal) Weigh(
         RoundForm form,
         int baseRound,
         UpdateFile file,
@@ -149,7 +149,7 @@ internal static class UpdateCheck
             RoundScale.Updates(form.Brief.Spec.Cohort)
         );
 
-    private static UpdateAnswer TooLarge(VectorStatistics statistics) =>
+    private static UpdateResponse TooLarge(VectorStatistics statistics) =>
         Reject(
             UpdateRefusals.OutOfRange,
             $"The update contains a value of magnitude {statistics.Largest:G4}, which is too large to aggregate. Check whether training diverged on the device."

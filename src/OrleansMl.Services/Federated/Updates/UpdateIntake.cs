@@ -30,7 +30,7 @@ internal sealed class UpdateIntake(
     /// <summary>The retry delay until the next buffered round opens.</summary>
     private static readonly TimeSpan BetweenBuffers = TimeSpan.FromSeconds(1);
 
-    public async Task<UpdateAnswer> SubmitAsync(
+    public async Task<UpdateResponse> SubmitAsync(
         TaskClaims task,
         UpdateBody body,
         CancellationToken cancellationToken
@@ -52,7 +52,7 @@ internal sealed class UpdateIntake(
         }
     }
 
-    private async Task<UpdateAnswer> TakeAsync(
+    private async Task<UpdateResponse> TakeAsync(
         TaskClaims task,
         UpdateBody body,
         CancellationToken cancellationToken
@@ -95,7 +95,7 @@ internal sealed class UpdateIntake(
     }
 
     /// <summary>Handles an update for a closed round: a retry of an accepted update gets the same response, and any other is late.</summary>
-    private Task<UpdateAnswer> HandleClosedRoundAsync(
+    private Task<UpdateResponse> HandleClosedRoundAsync(
         TaskClaims task,
         UpdateBody body,
         CancellationToken cancellationToken
@@ -116,7 +116,7 @@ internal sealed class UpdateIntake(
                 cancellationToken
             );
 
-    private async Task<(UpdateMetadata? Facts, UpdateAnswer? Refusal)> CheckAsync(
+    private async Task<(UpdateMetadata? Facts, UpdateResponse? Refusal)> CheckAsync(
         RoundForm form,
         TaskClaims task,
         UpdateBody body,
@@ -166,7 +166,7 @@ internal sealed class UpdateIntake(
     }
 
     /// <summary>Validates a masked update's format; its values cannot be inspected.</summary>
-    private static (UpdateMetadata? Facts, UpdateAnswer? Refusal) CheckMasked(
+    private static (UpdateMetadata? Facts, UpdateResponse? Refusal) CheckMasked(
         RoundForm form,
         UpdateBody body
     )
@@ -206,7 +206,7 @@ internal sealed class UpdateIntake(
         }
     }
 
-    private async Task<UpdateAnswer> CountAsync(
+    private async Task<UpdateResponse> CountAsync(
         RoundForm form,
         TaskClaims task,
         UpdateBody body,
@@ -255,7 +255,7 @@ internal sealed class UpdateIntake(
         }
     }
 
-    private async Task<UpdateAnswer?> StoreAsync(
+    private async Task<UpdateResponse?> StoreAsync(
         UpdateBody body,
         CancellationToken cancellationToken
     )

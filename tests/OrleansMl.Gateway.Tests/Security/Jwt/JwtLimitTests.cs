@@ -53,7 +53,7 @@ public sealed class JwtLimitTests(GatewayCluster cluster)
         Assert.Equal(HttpStatusCode.TooManyRequests, rejected.StatusCode);
         Assert.Equal(HttpStatusCode.OK, other.StatusCode);
         var text = await other.Content.ReadAsStringAsync(Token);
-        var usage = JsonSerializer.Deserialize<UsageAnswer>(text, ContractsJson.Options)!;
+        var usage = JsonSerializer.Deserialize<UsageResponse>(text, ContractsJson.Options)!;
         Assert.Equal($"corp/{subject}-other", usage.Subject);
         Assert.True(usage.IsDefault);
         Assert.Equal(2, usage.Limits!.RequestsPerDay);

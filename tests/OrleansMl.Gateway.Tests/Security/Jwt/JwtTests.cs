@@ -447,13 +447,13 @@ public sealed class JwtTests(GatewayCluster cluster)
             )
         );
 
-        var whole = await gateway.SendAsync<ClusterTokenAnswer>(
+        var whole = await gateway.SendAsync<ClusterTokenResponse>(
             HttpMethod.Post,
             "/api/v1/cluster-tokens",
             TestGateway.Json("{}"),
             201
         );
-        var part = await gateway.SendAsync<ClusterTokenAnswer>(
+        var part = await gateway.SendAsync<ClusterTokenResponse>(
             HttpMethod.Post,
             "/api/v1/cluster-tokens",
             TestGateway.Json("""{"roles":["predictor"],"models":["m-*"],"lifetimeSeconds":60}"""),

@@ -336,7 +336,7 @@ public sealed class GrpcSurfaceTests(GatewayCluster cluster)
         GrpcWorld.AddEcho(cluster, "gm-mine", "FP32");
         GrpcWorld.AddEcho(cluster, "gm-theirs", "FP32");
         world.Gateway.Http.DefaultRequestHeaders.Add("X-Api-Key", "root");
-        var made = await world.Gateway.SendAsync<ApiKeyAnswer>(
+        var made = await world.Gateway.SendAsync<ApiKeyResponse>(
             HttpMethod.Post,
             "/api/v1/keys",
             TestGateway.Json("""{"name":"gm-app","roles":["predictor"],"models":["gm-mine"]}"""),
@@ -386,7 +386,7 @@ public sealed class GrpcSurfaceTests(GatewayCluster cluster)
         }
         Assert.Equal("", await Send("gm-mine"));
         Assert.Contains("is not allowed to use model 'gm-theirs'", await Send("gm-theirs"));
-        await world.Gateway.SendAsync<ApiKeyAnswer>(
+        await world.Gateway.SendAsync<ApiKeyResponse>(
             HttpMethod.Delete,
             $"/api/v1/keys/{made.Key.Id}"
         );

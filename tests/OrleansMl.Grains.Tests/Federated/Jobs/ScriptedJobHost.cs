@@ -192,12 +192,12 @@ internal sealed class ScriptedJobHost
     public Task<OfferBook> WaitAsync(SelectorReport report, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
-    public Task<UpdateAnswer> AcceptAsync(
+    public Task<UpdateResponse> AcceptAsync(
         UpdateEntry update,
         CancellationToken cancellationToken
     ) => throw new NotSupportedException();
 
-    public Task<UpdateAnswer> StepAsync(
+    public Task<UpdateResponse> StepAsync(
         int step,
         long device,
         ReadOnlyMemory<byte> message,

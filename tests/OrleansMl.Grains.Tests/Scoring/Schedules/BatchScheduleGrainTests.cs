@@ -232,7 +232,7 @@ public sealed class BatchScheduleGrainTests
         var repeated = await cluster.Grain.RunAsync("a", GrainCluster.Cancel);
         var overlapped = await cluster.Grain.RunAsync("b", GrainCluster.Cancel);
 
-        Assert.Equal((FiringOutcome.Started, true), (first.Outcome, first.ByHand));
+        Assert.Equal((FiringOutcome.Started, true), (first.Outcome, first.IsManual));
         Assert.Equal(first, repeated);
         Assert.Equal(FiringOutcome.Overlapped, overlapped.Outcome);
         Assert.Equal([first.Job!], await cluster.JobsAsync());

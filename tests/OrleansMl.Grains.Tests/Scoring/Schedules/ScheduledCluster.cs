@@ -28,7 +28,7 @@ internal sealed class ScheduledCluster : IAsyncDisposable
         new()
         {
             Cron = "*/10 * * * *",
-            Batch = new BatchAsk
+            Batch = new BatchScoringRequest
             {
                 Model = "churn",
                 Reference = "latest",

@@ -12,7 +12,7 @@ namespace OrleansMl.Core.Training.Jobs.Simulation;
 public sealed record DeviceRequested(
     int Device,
     DeviceRegistered Identity,
-    CheckInAnswer Task,
+    CheckInResponse Task,
     string? StatePath,
     string? WeightsPath
 ) : JobMessage;

@@ -4,7 +4,7 @@ namespace OrleansMl.Gateway.Federated;
 /// <param name="Token">The bearer token that devices present when registering.</param>
 /// <param name="Labels">The labels assigned to those devices.</param>
 /// <param name="ExpiresAt">The token's expiry time.</param>
-internal sealed record EnrolmentAnswer(
+internal sealed record EnrolmentResponse(
     string Token,
     IReadOnlyDictionary<string, string> Labels,
     DateTimeOffset ExpiresAt

@@ -5,7 +5,7 @@ namespace OrleansMl.Gateway.Serving.OpenInference;
 
 /// <summary>An Open Inference Protocol inference response.</summary>
 // For OpenAPI only; InferenceResponseWriter writes the response.
-internal sealed record InferAnswer
+internal sealed record InferResponse
 {
     /// <summary>The model name.</summary>
     [JsonPropertyName("model_name")]

@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace OrleansMl.Gateway.Features;
 
 /// <summary>The response to a feature read, with values keyed by feature name.</summary>
-internal sealed record FeatureReadAnswer
+internal sealed record FeatureReadResponse
 {
     /// <summary>The snapshot that all values come from.</summary>
     public required long Snapshot { get; init; }
