@@ -22,18 +22,9 @@ internal static class InstalledExamples
         )
             return arg;
 
-        List<string> roots = [baseDirectory, Path.Combine(baseDirectory, "..")];
-        if (File.Exists("OrleansMl.sln"))
-            roots.Add(".");
-
-        // Releases up to 0.3.0 had no folder per task, and their paths keep working.
+        string[] roots = [baseDirectory, Path.Combine(baseDirectory, "..")];
         return roots
-                .Select(root => Path.GetFullPath(Path.Combine(root, Prefix)))
-                .Where(Directory.Exists)
-                .SelectMany(folder =>
-                    Directory.GetDirectories(folder).Order(StringComparer.Ordinal).Prepend(folder)
-                )
-                .Select(folder => Path.Combine(folder, arg[Prefix.Length..]))
+                .Select(root => Path.GetFullPath(Path.Combine(root, arg)))
                 .FirstOrDefault(File.Exists)
             ?? arg;
     }

@@ -28,12 +28,8 @@ internal sealed class OmlProgram(CliEnvironment environment)
         );
     }
 
-    /// <summary>Parses a command line in its current or an earlier spelling.</summary>
-    public static ParseResult Parse(IReadOnlyList<string> args)
-    {
-        var current = EarlierSpellings.Translate(args);
-        return (current is [var name, ..] ? BuildFor(name) : Build()).Parse(current);
-    }
+    private static ParseResult Parse(IReadOnlyList<string> args) =>
+        (args is [var name, ..] ? BuildFor(name) : Build()).Parse(args);
 
     public static RootCommand Build() => Build(CommandCatalog.All);
 

@@ -7,22 +7,16 @@ public sealed class InstalledExamplesTests : IDisposable
     public void Dispose() => _program.Delete(recursive: true);
 
     [Fact]
-    public void An_example_is_found_by_its_current_path_and_by_that_of_earlier_releases()
+    public void An_installed_example_is_found_unless_its_path_names_the_output()
     {
         var file = Path.Combine(_program.CreateSubdirectory("examples/images").FullName, "a.yaml");
         File.WriteAllText(file, "");
 
         var resolved = InstalledExamples.Resolve(
-            [
-                "examples/images/a.yaml",
-                "examples/a.yaml",
-                "examples/b.yaml",
-                "--output",
-                "examples/a.yaml",
-            ],
+            ["examples/images/a.yaml", "examples/b.yaml", "--output", "examples/images/a.yaml"],
             _program.FullName
         );
 
-        Assert.Equal([file, file, "examples/b.yaml", "--output", "examples/a.yaml"], resolved);
+        Assert.Equal([file, "examples/b.yaml", "--output", "examples/images/a.yaml"], resolved);
     }
 }

@@ -13,16 +13,14 @@ public sealed class OmlProgramTests
     [Theory]
     [InlineData("frobnicate")]
     [InlineData("train")]
-    [InlineData("runs compare only-one")]
-    [InlineData("dataset rm fashion")]
-    [InlineData("dataset rm fashion@1 --all-versions")]
+    [InlineData("run compare only-one")]
     [InlineData("dataset rows fashion --limit many")]
     [InlineData("model alias fashion champion")]
     [InlineData("model alias fashion champion 3 --remove")]
     [InlineData("predict fashion")]
     [InlineData("predict fashion --row a=1 --file x.json")]
-    [InlineData("evaluate fashion --images x")]
-    [InlineData("evaluate fashion --dataset d --batch-size 0")]
+    [InlineData("model evaluate fashion --images x")]
+    [InlineData("model evaluate fashion --dataset d --batch-size 0")]
     public async Task An_invalid_command_line_exits_2_without_calling_the_cluster(string line)
     {
         await using var gateway = await FakeGateway.StartAsync();
@@ -60,7 +58,7 @@ public sealed class OmlProgramTests
     [InlineData("dataset import fine missing.csv")]
     [InlineData("dataset import fine missing.csv --column zip=string")]
     [InlineData("train missing.yaml")]
-    [InlineData("runs show No!")]
+    [InlineData("run show No!")]
     [InlineData("model show fashion@")]
     [InlineData("predict churn --row age")]
     [InlineData("predict churn --row age=1 age=2")]
@@ -93,8 +91,8 @@ public sealed class OmlProgramTests
             (context, _) => FakeGateway.Error(context, status, code, "what went wrong")
         );
 
-        var text = await CliRun.Of(gateway, "runs", "show", "r1");
-        var json = await CliRun.Of(gateway, "runs", "show", "r1", "--json");
+        var text = await CliRun.Of(gateway, "run", "show", "r1");
+        var json = await CliRun.Of(gateway, "run", "show", "r1", "--json");
 
         Assert.Equal((exit, "", "error: what went wrong\n"), (text.Code, text.Out, text.Error));
         Assert.Equal(exit, json.Code);

@@ -8,10 +8,12 @@ public sealed class TimeOptionsTests
     [Theory]
     [InlineData("flow backfill nightly", "--from", "01.10.2026")]
     [InlineData("flow backfill nightly", "--until", "3.10.26")]
-    [InlineData("audit", "--from", "01.10.2026 12:00")]
-    [InlineData("audit", "--to", "12:00 01.10.2026")]
-    [InlineData("feature read spend customer=7", "--at", "01.10.2026")]
+    [InlineData("audit list", "--from", "01.10.2026 12:00")]
+    [InlineData("audit list", "--to", "12:00 01.10.2026")]
+    [InlineData("feature-view read spend customer=7", "--at", "01.10.2026")]
     [InlineData("topic read clicks", "--from", "01.10.2026")]
+    [InlineData("topic read clicks", "--from", "10/01/2026")]
+    [InlineData("audit list", "--from", "10/01/2026")]
     public async Task A_date_whose_day_and_month_could_be_swapped_is_rejected(
         string command,
         string option,
@@ -38,22 +40,6 @@ public sealed class TimeOptionsTests
     public void An_unambiguous_date_is_accepted(string value, int day) =>
         Assert.Equal(
             new DateTimeOffset(2026, 10, day, 0, 0, 0, TimeSpan.Zero),
-            TimeOptions.Parse("--at", value, DateTimeStyles.AssumeUniversal, Assert.Fail)
+            TimeOptions.Parse("--at", value, DateTimeStyles.AssumeUniversal)
         );
-
-    [Fact]
-    public void A_date_in_the_US_order_is_accepted_with_a_warning()
-    {
-        List<string> warnings = [];
-
-        var time = TimeOptions.Parse(
-            "--at",
-            "10/01/2026",
-            DateTimeStyles.AssumeUniversal,
-            warnings.Add
-        );
-
-        Assert.Equal(10, time.Month);
-        Assert.Contains("as 2026-10-01", Assert.Single(warnings), StringComparison.Ordinal);
-    }
 }

@@ -94,7 +94,7 @@ public sealed partial class OwnSiloTests(Packages packages) : IAsyncLifetime
             "dotnet",
             "src/OrleansMl.Cli/bin/Release/net10.0/oml.dll",
             "model",
-            "ls"
+            "list"
         );
         Assert.Contains("parcels-late", models);
     }

@@ -114,7 +114,7 @@ def admin_key(silo):
 
 @pytest.fixture(scope="session")
 def oml(silo):
-    """`oml("model", "ls", key=None, check=True, cwd=None)` returns a CompletedProcess."""
+    """`oml("model", "list", key=None, check=True, cwd=None)` returns a CompletedProcess."""
     return silo.oml
 
 

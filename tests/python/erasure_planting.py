@@ -82,7 +82,7 @@ def plant_models(silo, client):
     for output, keep in [("scored", "customer"), ("anonymous", "order")]:
         job = {"model": "churn", "dataset": "orders", "keep": [keep], "prefix": "p_", "output": output}
         Path("job.json").write_text(json.dumps(job))
-        silo.oml("batch", "job.json", "--follow")
+        silo.oml("job", "create", "job.json", "--follow")
 
     watch = {"payloads": {"sample": 1, "flushRows": 1}}
     call(silo, "PUT", "models/churn/serving", {"policy": {"watch": watch}})
@@ -143,8 +143,8 @@ def plant_notebook_in_flow(silo, client):
     nbformat.write(nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell("print(who)")]), "notebook/show.ipynb")
     step = {"do": "notebook", "with": {"code": "notebook/show.ipynb", "parameters": {"who": "${parameters.who}"}}}
     Path("flow.yaml").write_text(json.dumps({"parameters": {"who": "nobody"}, "steps": {"show": step}}))
-    silo.oml("flow", "set", "lookup", "flow.yaml")
-    silo.oml("flow", "run", "lookup", "--value", f"who={PLANTED}")
+    silo.oml("flow", "create", "lookup", "flow.yaml")
+    silo.oml("flow", "run", "lookup", "--parameter", f"who={PLANTED}")
 
 
 def plant_search(silo, client):

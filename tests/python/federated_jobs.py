@@ -62,5 +62,5 @@ def submit(silo, key, job, devices, rounds, **sections):
     with tempfile.NamedTemporaryFile("w", suffix=".yaml") as file:
         json.dump({"name": job, "cohort": cohort, "stop": {"rounds": rounds}} | sections, file)
         file.flush()
-        silo.oml("fl", "submit", file.name, key=key)
+        silo.oml("federated-job", "create", file.name, key=key)
     until(lambda: snapshot(silo, job).get("graph"), "the training graph")

@@ -100,7 +100,7 @@ def simulate_round(silo, task, folder, **sections):
 
     (folder / "job.yaml").write_text(json.dumps(job))
     (folder / "simulation.yaml").write_text(json.dumps(simulation))
-    silo.oml("fl", "simulate", folder / "simulation.yaml")
+    silo.oml("federated-job", "simulate", folder / "simulation.yaml")
     return f"{name}@1"
 
 

@@ -356,7 +356,7 @@ class Trainer:
         (self.folder / "simulation.yaml").write_text(json.dumps({"job": "job.yaml", "devices": 2, "data": data}))
         for version in (1, 2):
             (self.folder / "job.yaml").write_text(json.dumps(federated_job(name, f"{start}@{version}")))
-            self.silo.oml("fl", "simulate", self.folder / "simulation.yaml")
+            self.silo.oml("federated-job", "simulate", self.folder / "simulation.yaml")
 
     def _import_start(self, model):
         if self._exists(model, 1):

@@ -206,7 +206,7 @@ def test_outcomes_are_joined_with_the_rows_of_a_dataframe_and_of_a_file(client, 
             return [each["total"]["outcomes"] for each in silo.http("GET", f"{path}/watch")[1]["quality"]]
 
         eventually(lambda: 2 * (len(rows) - 1) + 3 in count_outcomes())
-        assert "Accuracy 1 (" in silo.oml("model", "watch", name).stdout
+        assert "Accuracy 1 (" in silo.oml("model", "monitoring", name).stdout
     finally:
         silo.http("PUT", f"{path}/serving", {"policy": {}})
 

@@ -25,7 +25,7 @@ for step in range(5):
 def start(oml, tmp_path, code, document, **options):
     (tmp_path / "train.py").write_text(code)
     (tmp_path / "search.yaml").write_text(document)
-    return oml("search", "start", tmp_path / "search.yaml", "--json", **options)
+    return oml("search", "create", tmp_path / "search.yaml", "--json", **options)
 
 
 def test_a_search_ranks_trials_by_the_logged_metric_and_prunes_hopeless_ones(oml, project_key, tmp_path):
@@ -48,7 +48,7 @@ def test_a_search_ranks_trials_by_the_logged_metric_and_prunes_hopeless_ones(oml
     assert [(trial["phase"], trial["step"]) for trial in trials] == [("completed", 4)] * 3 + [("pruned", 2)] * 2
     assert [trial["score"] for trial in trials[:3]] == [width + 4 for width in widths]
     assert json.loads(oml("search", "best", search["id"]).stdout) == {"width": max(widths), "fixed": "a b"}
-    assert json.loads(oml("work", "show", trials[3]["task"], "--json").stdout)["cancelRequested"]
+    assert json.loads(oml("task", "show", trials[3]["task"], "--json").stdout)["cancelRequested"]
     assert "pruned at step 2" in oml("search", "show", search["id"]).stdout
 
 

@@ -65,7 +65,7 @@ def test_a_comparison_shortens_long_parameters(silo, key, mlflow_api):
     run = mlflow_api("POST runs/create", experiment_id=experiment, run_name="long")["run"]["info"]["run_id"]
     mlflow_api("POST runs/log-parameter", run_id=run, key="estimator", value="Pipeline(\n    steps=" + "x" * 400)
 
-    compared = silo.oml("experiment", "compare", run, key=key)
+    compared = silo.oml("tracked-run", "compare", run, key=key)
     mlflow_api("POST experiments/delete", experiment_id=experiment)
 
     assert "Pipeline( steps=" + "x" * 23 + "…" in compared.stdout
@@ -87,7 +87,7 @@ def test_runs_are_filtered_sorted_and_compared(get, logged):
 
 
 def test_csv_keeps_numbers_and_guards_formulas(oml, key, logged, tmp_path):
-    oml("experiment", "runs", "<b>Sweep</b>", "--sort", "metrics.loss", "--csv", tmp_path / "runs.csv", key=key)
+    oml("tracked-run", "list", "<b>Sweep</b>", "--sort", "metrics.loss", "--csv", tmp_path / "runs.csv", key=key)
 
     rows = list(csv.DictReader(io.StringIO((tmp_path / "runs.csv").read_text())))
     assert [(row["run_name"], row["params.depth"], row["metrics.loss"]) for row in rows] == [
@@ -163,7 +163,7 @@ def test_a_training_run_is_copied_with_its_scores_curves_and_version(oml, key, g
 def test_trials_and_the_final_run_are_nested_under_their_search(oml, key, get, tmp_path):
     training = "".join(f"  {line}\n" for line in (CONFIGURATION + TREES).splitlines())
     (tmp_path / "search.yaml").write_text(f"trials: 2\nensemble: 1\nbudget: 10m\ntraining:\n{training}")
-    result = json.loads(oml("search", "start", tmp_path / "search.yaml", "--json", key=key).stdout)["result"]
+    result = json.loads(oml("search", "create", tmp_path / "search.yaml", "--json", key=key).stdout)["result"]
 
     def find(text):
         return get("/api/v1/experiments/runs", experiment="late", filter=text, orderBy="start_time")[1]["runs"]

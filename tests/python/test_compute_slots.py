@@ -39,7 +39,7 @@ def submit(silo, folder, document, *command):
 
 def score(silo, folder, model, dataset, accelerator):
     document = {"model": model, "dataset": dataset, "output": "scored", "chunk_rows": 100}
-    job = submit(silo, folder, document | compute(accelerator), "batch")
+    job = submit(silo, folder, document | compute(accelerator), "job", "create")
     silo.oml("dataset", "export", "scored", folder / f"{job['id']}.parquet")
     return pd.read_parquet(folder / f"{job['id']}.parquet"), " ".join((job.get("notes") or {}).get("compute", []))
 
@@ -138,7 +138,7 @@ def test_a_cluster_without_compute_slots_still_scores_and_evaluates(start_silo, 
 
     scored, notes = score(silo, tmp_path, "colors", "photos", "auto")
     document = {"model": "colors", "dataset": "photos", "split": "all"} | compute("cpu")
-    evaluation = submit(silo, tmp_path, document, "work", "submit", "evaluate")
+    evaluation = submit(silo, tmp_path, document, "task", "create", "evaluate")
 
     assert (len(scored), notes) == (150, "")
     assert evaluation["result"]["slices"][0]["metrics"]["accuracy"] == 1

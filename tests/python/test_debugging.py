@@ -39,7 +39,7 @@ def test_tensorboard_reads_the_export_of_a_run_that_has_findings(client, oml, ke
             trainer={"epochs": 8, "batch_size": 16, "optimizer": {"learning_rate": 1}},
         )
 
-    oml("runs", "export", run.id, "--tensorboard", str(tmp_path / "cli"), key=key)
+    oml("run", "export", run.id, "--tensorboard", str(tmp_path / "cli"), key=key)
     events = EventAccumulator(str(tmp_path / "cli" / run.id), size_guidance={"histograms": 0}).Reload()
 
     curve = run.history().query("series == 'validation'")

@@ -93,7 +93,7 @@ def score_everywhere(client, silo, folder, name, rows):
     dataset = client.import_dataset(unique(), rows)
     job = {"model": name, "dataset": dataset.id, "prefix": "p_", "output": f"{dataset.name}-scored"}
     (folder / "job.json").write_text(json.dumps(job))
-    silo.oml("batch", folder / "job.json", "--follow")
+    silo.oml("job", "create", folder / "job.json", "--follow")
     return {
         "DataFrame": client.predict(name, rows)["prediction"],
         "dict of columns": client.predict(name, dict(rows))["prediction"],

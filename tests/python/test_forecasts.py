@@ -194,7 +194,7 @@ def test_a_flow_appends_a_week_retrains_and_promotes_on_the_backtest(silo, clien
         },
     }
     (tmp_path / "flow.yaml").write_text(json.dumps({"steps": steps}))
-    silo.oml("flow", "set", "retrained", tmp_path / "flow.yaml")
+    silo.oml("flow", "create", "retrained", tmp_path / "flow.yaml")
 
     for week in (rows[321:342], rows[342:]):
         client.append_dataset("retrained", week)

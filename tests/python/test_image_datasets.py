@@ -132,15 +132,15 @@ def test_unlabeled_photos_are_shown_upright_and_become_a_labeled_dataset(silo_en
     client = orleansml.Client()
     client.import_dataset("loose", write(tmp_path / "loose", files))
     Path("labeling.yaml").write_text("{dataset: loose, classes: [a, b]}")
-    oml("label", "save", "loose", "labeling.yaml")
+    oml("labeling", "create", "loose", "labeling.yaml")
 
-    rows = json.loads(oml("label", "next", "loose", "--count", 12, "--json").stdout)["rows"]
+    rows = json.loads(oml("labeling", "next", "loose", "--count", 12, "--json").stdout)["rows"]
     (image,) = rows[0]["images"]
     assert (image["shape"], len(base64.b64decode(image["pixels"]))) == ([40, 24, 3], 40 * 24 * 3)
     client.set_labels("loose", {row["id"]: "ab"[i % 2] for i, row in enumerate(rows)})
     assert len(client.next_rows("loose", 5)) == 5
 
-    oml("label", "apply", "loose")
+    oml("labeling", "apply", "loose")
     assert set() < set(contents("loose-labeled")) <= set(files.values())
 
 

@@ -107,17 +107,17 @@ def test_every_entry_point_scores_photos_as_pillow_does(silo, key, post, photos,
     row = json.loads(silo.oml("predict", PHOTOS, "--row", f"image=@{photos[1]}", "--json", key=key).stdout)
     assert [pillow.probability_red[0], row["predictions"][0]["probabilities"]["red"]] == pytest.approx([served[1]] * 2)
 
-    silo.oml("evaluate", PHOTOS, folder, "--min-accuracy", "1")
+    silo.oml("model", "evaluate", PHOTOS, folder, "--min-accuracy", "1")
     (tmp_path / "compare.yaml").write_text(json.dumps({"model": PHOTOS, "dataset": PHOTOS, "split": "all"}))
     compared = json.loads(
-        silo.oml("work", "submit", "evaluate", tmp_path / "compare.yaml", "--follow", "--json").stdout
+        silo.oml("task", "create", "evaluate", tmp_path / "compare.yaml", "--follow", "--json").stdout
     )
     whole = compared["result"]["slices"][0]
     assert (whole["rows"], whole["metrics"]["accuracy"]) == (len(photos), 1)
 
     job = {"model": PHOTOS, "dataset": PHOTOS, "output": "media.scored", "keep": ["image"]}
     (tmp_path / "job.yaml").write_text(json.dumps(job))
-    silo.oml("batch", tmp_path / "job.yaml", "--follow")
+    silo.oml("job", "create", tmp_path / "job.yaml", "--follow")
     silo.oml("dataset", "export", "media.scored", tmp_path / "scored.parquet")
     scored = pd.read_parquet(tmp_path / "scored.parquet")
     by_content = {image["bytes"]: p[0] for image, p in zip(scored.image, scored.probabilities, strict=True)}

@@ -195,4 +195,4 @@ def test_a_model_with_a_subword_tokenizer_is_declined_with_that_reason(fleet, tm
         return "a subword tokenizer" in (snapshot(fleet.silo, "kt.remarks").get("declined") or {})
 
     until(is_counted, "the decline")
-    fleet.silo.oml("fl", "cancel", "kt.remarks")
+    fleet.silo.oml("federated-job", "cancel", "kt.remarks")

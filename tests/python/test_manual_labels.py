@@ -8,7 +8,7 @@ def test_a_data_frame_is_labeled_reviewed_and_exported(silo_environment, oml, tm
     client = orleansml.Client()
     client.import_dataset("py-manual", pd.DataFrame({"x": [i / 4 for i in range(60)], "word": ["NA", "=b", "c"] * 20}))
     (tmp_path / "labeling.yaml").write_text("{dataset: py-manual, classes: [low, high]}")
-    oml("label", "save", "py-manual", tmp_path / "labeling.yaml")
+    oml("labeling", "create", "py-manual", tmp_path / "labeling.yaml")
 
     rows = client.next_rows("py-manual", 30)
     labels = (rows["x"].astype(float) > 7).map({False: "low", True: "high"})

@@ -383,9 +383,9 @@ def test_a_version_in_use_cannot_be_deleted(client, silo, oml, fitted):
     def pipeline(model):
         return {"steps": [{"name": "a", "model": model}], "outputs": {"label": "a.output_label"}}
 
-    save("pipeline save", "chain", pipeline("used@1"))
-    save("feature save", "scores", {"model": "used@2"})
-    save("schedule set", "yearly", {"cron": "0 0 1 7 *", "batch": {"model": "used@nightly", "dataset": "used"}})
+    save("pipeline create", "chain", pipeline("used@1"))
+    save("feature-view create", "scores", {"model": "used@2"})
+    save("schedule create", "yearly", {"cron": "0 0 1 7 *", "batch": {"model": "used@nightly", "dataset": "used"}})
     shadow = {"policy": {"traffic": {"shadow": {"version": "4", "share": 1}}}}
     assert silo.http("PUT", "/api/v1/models/used/serving", shadow)[0] == 200
 
@@ -398,7 +398,7 @@ def test_a_version_in_use_cannot_be_deleted(client, silo, oml, fitted):
     with pytest.raises(MlflowException, match=r"chain@1.*scores@1.*yearly"):
         client.delete_registered_model("used")
 
-    save("pipeline save", "chain", pipeline("used@5"))
+    save("pipeline create", "chain", pipeline("used@5"))
     oml("retention", "pin", "model", "chain@1")
     with pytest.raises(MlflowException, match="chain@1"):
         client.delete_model_version("used", "1")

@@ -185,10 +185,10 @@ def test_a_backfill_runs_the_pinned_notebook_once_for_each_day(silo, oml, tmp_pa
     days = [f"2020-03-0{day}" for day in range(1, 6)]
 
     def executed(step):
-        tasks = [task["id"] for task in json.loads(oml("work", "ls", "--json", "--limit", 200).stdout)]
+        tasks = [task["id"] for task in json.loads(oml("task", "list", "--json", "--limit", 200).stdout)]
         return [task for task in tasks if task.startswith("notebooks-daily.") and task.endswith(f".{step}")]
 
-    oml("flow", "set", "notebooks-daily", tmp_path / "flow.yaml")
+    oml("flow", "create", "notebooks-daily", tmp_path / "flow.yaml")
     oml("flow", "pause", "notebooks-daily")
     (tmp_path / "daily.ipynb").rename(tmp_path / "moved")
     oml(*backfill, "2020-03-03T00:00+09:00")
@@ -201,14 +201,14 @@ def test_a_backfill_runs_the_pinned_notebook_once_for_each_day(silo, oml, tmp_pa
     # A new revision has new runs, but only its step without a cache executes again.
     (tmp_path / "moved").rename(tmp_path / "daily.ipynb")
     (tmp_path / "flow.yaml").write_text((tmp_path / "flow.yaml").read_text() + "parallel: 3")
-    oml("flow", "set", "notebooks-daily", tmp_path / "flow.yaml")
+    oml("flow", "create", "notebooks-daily", tmp_path / "flow.yaml")
     oml(*backfill, "2020-03-02T00:00+09:00")
     assert (len(executed("report")), len(executed("publish"))) == (5, 6)
 
     denied = silo.http("POST", "/api/v1/keys", {"name": "notebooks-operator", "roles": ["operator", "trainer"]})[1]
-    for command in (["set", "notebooks-other", tmp_path / "flow.yaml"], ["run", "notebooks-daily"]):
+    for command in (["create", "notebooks-other", tmp_path / "flow.yaml"], ["run", "notebooks-daily"]):
         assert "developer" in oml("flow", *command, key=denied["secret"], check=False).stderr
-    oml("flow", "rm", "notebooks-daily")
+    oml("flow", "delete", "notebooks-daily")
 
 
 def test_a_flow_searches_a_notebook_whose_trials_only_their_project_sees_in_the_console(silo, project_key, tmp_path):
@@ -239,7 +239,7 @@ def test_a_flow_searches_a_notebook_whose_trials_only_their_project_sees_in_the_
         """
     )
 
-    silo.oml("flow", "set", "tuner.search", tmp_path / "flow.yaml", key=key)
+    silo.oml("flow", "create", "tuner.search", tmp_path / "flow.yaml", key=key)
     run = json.loads(silo.oml("flow", "run", "tuner.search", "--json", key=key).stdout)
 
     tasks = {step["name"]: step["by"].removeprefix("work/") for step in run["result"]["steps"]}

@@ -265,7 +265,7 @@ def test_a_trained_version_continues_and_is_searched_stopped_and_promoted_by_its
     space = {"epochs": 5, "optimizer": {"learning_rate": {"choices": [1e-6, 0.05]}}}
     training = keys | {"model": "loss-searched", "start_from": scalar.start, "cross_validation": 2, "trainer": space}
     (tmp_path / "search.yaml").write_text(json.dumps({"training": training, "trials": 4}))
-    silo.oml("search", "start", tmp_path / "search.yaml")
+    silo.oml("search", "create", tmp_path / "search.yaml")
     assert "0.05" in client.get_model("loss-searched@1").raw["lineage"]["config"]
 
 

@@ -162,7 +162,7 @@ def test_padding_detach_no_grad_and_batch_normalization_train_as_in_pytorch(silo
 
     # The job's preparation compares the devices' gradients with those of the training engine.
     submit(silo, silo.project_key("py", "operator"), name, 2, 1, model={"start": run.model})
-    silo.oml("fl", "cancel", name)
+    silo.oml("federated-job", "cancel", name)
 
 
 def test_a_model_under_no_grad_still_has_gradients_for_its_inputs(client, name):
@@ -317,4 +317,4 @@ def test_devices_can_train_position_embeddings_that_are_resized_bicubically(silo
     submit(silo, silo.project_key("py", "operator"), name, 2, 1, model={"start": name, "output_features": TARGET})
 
     assert snapshot(silo, name)["phase"] == "running"
-    silo.oml("fl", "cancel", name)
+    silo.oml("federated-job", "cancel", name)

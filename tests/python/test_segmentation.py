@@ -272,7 +272,7 @@ def test_a_cropping_encoder_learns_binary_masks_and_continues_on_devices(silo, c
     data = {"type": "dataset", "name": "masks-binary", "inputs": ["image"], "target": "mask"}
     (tmp_path / "job.yaml").write_text(json.dumps(job))
     (tmp_path / "simulation.yaml").write_text(json.dumps({"job": "job.yaml", "devices": 2, "data": data}))
-    silo.oml("fl", "simulate", tmp_path / "simulation.yaml")
+    silo.oml("federated-job", "simulate", tmp_path / "simulation.yaml")
     assert scores(client.get_model("masks-fl@1"), "test")["metrics"]["mean_iou"] > 0.85
 
 

@@ -40,7 +40,7 @@ def test_the_positive_class_is_the_rarer_or_the_named_one(silo, client, rows, mo
     recall = pytest.approx(recall_score(rows.y, model.predict(rows[["x"]]), pos_label=positive))
     rows.to_csv(tmp_path / "rows.csv", index=False)
 
-    served = json.loads(silo.oml("evaluate", version, tmp_path / "rows.csv", "--json").stdout)
+    served = json.loads(silo.oml("model", "evaluate", version, tmp_path / "rows.csv", "--json").stdout)
     evaluation = client.evaluate(version, "silent-rows", split="all")
     report = client.model_report(version, data="silent-rows")
 
@@ -68,7 +68,7 @@ def test_blocked_rows_cause_a_warning_even_if_they_were_evaluated_before(silo, c
     with pytest.warns(orleansml.DataWarning, match=blocked):
         client.evaluate("silent-m@1", "silent-broken@1")
     assert blocked in json.dumps(client.model_report("silent-m@1", data="silent-broken@1").raw)
-    assert blocked in silo.oml("evaluate", "silent-m@1", "--dataset", "silent-broken@1").stderr
+    assert blocked in silo.oml("model", "evaluate", "silent-m@1", "--dataset", "silent-broken@1").stderr
 
 
 def test_an_ended_test_of_large_outcomes_can_be_compared(silo, model):

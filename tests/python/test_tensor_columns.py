@@ -116,7 +116,7 @@ def simulate(silo, folder, name, data, model, **sections):
     job = {"name": name, "cohort": {"size": 1, "quorum": 1, "overprovision": 1}, "stop": {"rounds": 1}}
     (folder / "job.yaml").write_text(json.dumps(job | sections | {"model": model | {"register_as": name}}))
     (folder / "simulation.yaml").write_text(json.dumps({"job": "job.yaml", "devices": 1, "data": data}))
-    silo.oml("fl", "simulate", folder / "simulation.yaml")
+    silo.oml("federated-job", "simulate", folder / "simulation.yaml")
     return f"{name}@1"
 
 
@@ -196,7 +196,7 @@ def test_ragged_rows_train_like_padded_batches_and_are_scored_unpadded(client, s
 
     job = {"model": run.model, "dataset": "hashed", "keep": ["row", "ids"], "prefix": "p_", "output": "hashed-scored"}
     (tmp_path / "job.json").write_text(json.dumps(job))
-    silo.oml("batch", tmp_path / "job.json", "--follow")
+    silo.oml("job", "create", tmp_path / "job.json", "--follow")
     scored = client.export_dataset("hashed-scored").sort_values("row")
     assert (scored.p_y.tolist(), as_lists(scored.ids)) == (predicted, as_lists(rows.ids))
 
@@ -252,7 +252,7 @@ def test_a_forecaster_keeps_its_last_layer_and_is_scored_against_the_mean_of_eac
     assert client.evaluate(run.model, "series", split="all").metrics.loc["mae"].tolist() == pytest.approx(
         [error, baseline], rel=1e-3
     )
-    silo.oml("evaluate", run.model, "--dataset", "series", "--split", "train", "--check")
+    silo.oml("model", "evaluate", run.model, "--dataset", "series", "--split", "train", "--check")
 
 
 def test_devices_train_a_vector_target_from_ragged_examples(client, silo, forecast, tmp_path):

@@ -139,7 +139,7 @@ def predictors(client, silo, folder):
         name = f"spellings-{len(list(folder.iterdir()))}"
         job = {"model": "spellings", "dataset": client.import_dataset(name, source).id, "prefix": "p_"}
         (folder / name).write_text(json.dumps(job | {"output": f"{name}-scored"}))
-        if "no prediction" in (report := silo.oml("batch", folder / name, "--follow").stdout):
+        if "no prediction" in (report := silo.oml("job", "create", folder / name, "--follow").stdout):
             raise orleansml.InvalidInputError(report)
         return client.export_dataset(f"{name}-scored")["p_price"]
 
@@ -340,7 +340,7 @@ def test_spelled_ground_truth_names_its_class(client, silo):
 
     client.report_outcomes("spelled-classes", scored, label=[respell(rng, city) for city in scored["prediction"]])
 
-    report = until(lambda: (out := silo.oml("model", "watch", "spelled-classes").stdout).count("Accuracy") and out, "")
+    report = until(lambda: (out := silo.oml("model", "monitoring", "spelled-classes").stdout).count("Accuracy") and out, "")
     assert "Accuracy 1 (" in report
 
 

@@ -119,7 +119,7 @@ def test_a_schedule_replaces_the_object_under_its_prefix(silo, store, tmp_path):
     store.put("scores/predictions.parquet", b"older results")
     batch = definition(keep=["name"], connection=store.connection, prefix="scores")
     (tmp_path / "schedule.json").write_text(json.dumps({"cron": "0 3 29 2 *", "batch": batch}))
-    silo.oml("schedule", "set", f"to-{store.connection}", tmp_path / "schedule.json")
+    silo.oml("schedule", "create", f"to-{store.connection}", tmp_path / "schedule.json")
 
     job = json.loads(silo.oml("schedule", "run", f"to-{store.connection}", "--json").stdout)["job"]
 
@@ -145,7 +145,7 @@ def test_an_erasure_receipt_names_the_table_that_it_cannot_reach(silo, postgres,
     silo.oml("dataset", "import", "scored-people", tmp_path / "people.csv")
     assert score(silo, dataset="scored-people", connection="postgres", table="people_scores", key=["email"]) is None
 
-    receipt = silo.oml("erasure", "run", "--column", "email", "written.back@example.com", "--dry-run", "--json")
+    receipt = silo.oml("erasure", "create", "--column", "email", "written.back@example.com", "--dry-run", "--json")
 
     expected = "The scoring results in table 'people_scores' of connection 'postgres'."
     assert expected in json.loads(receipt.stdout)["outOfReach"]

@@ -95,40 +95,8 @@ internal static class DatasetCommand
             "NAME",
             "NAME@VERSION for one version, or NAME for all."
         );
-        var all = command.Option<bool>("--all-versions", "Required by the earlier spelling.");
-        all.Hidden = true;
         command.Examples("oml dataset delete fashion@1", "oml dataset delete fashion --dry-run");
-        command.Validates(result =>
-        {
-            var reference = result.GetValue(dataset);
-            var whole = result.GetValue(all);
-            if (reference is null || reference.Contains('@', StringComparison.Ordinal) == !whole)
-                return;
-            if (!whole && !result.GetValue<bool>(EarlierSpellings.AsRm))
-                return;
-            result.AddError(
-                whole
-                    ? "--all-versions requires a dataset name without a version."
-                    : $"'{reference}' does not specify a version. Use {reference}@VERSION, or --all-versions to delete all versions."
-            );
-        });
-        return command.Deletes(
-            DeletionKinds.Dataset,
-            dataset,
-            async session =>
-            {
-                var reference = DatasetReference.Parse(session.Get(dataset));
-                await session.Client.Datasets.DeleteAsync(
-                    reference.Name,
-                    reference.Version,
-                    session.Stopping
-                );
-                session.Result(
-                    new { deleted = session.Get(dataset) },
-                    $"deleted {session.Get(dataset)}"
-                );
-            }
-        );
+        return command.Deletes(DeletionKinds.Dataset, dataset);
     }
 
     internal static Argument<string> Dataset(Command command) =>

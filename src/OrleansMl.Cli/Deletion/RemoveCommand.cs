@@ -16,7 +16,7 @@ internal static class RemoveCommand
                 ? "NAME@VERSION for one version, or NAME for all."
                 : "The name or ID."
         );
-        return command.Examples(example).Deletes(kind, name, asRm: null);
+        return command.Examples(example).Deletes(kind, name);
     }
 
     /// <summary>Adds the arguments <c>KIND</c> and <c>NAME</c>.</summary>
@@ -41,16 +41,8 @@ internal static class RemoveCommand
     /// <summary>Adds the options of a deletion to a command, and makes it delete.</summary>
     /// <param name="kind">The kind of resource.</param>
     /// <param name="name">The argument that names the resource.</param>
-    /// <param name="asRm">Calls the kind's own route, as the released verb <c>rm</c> does when it has no options.</param>
-    public static Command Deletes(
-        this Command command,
-        string kind,
-        Argument<string> name,
-        Func<CliSession, Task>? asRm
-    )
+    public static Command Deletes(this Command command, string kind, Argument<string> name)
     {
-        var isRm = command.Option<bool>(EarlierSpellings.AsRm, "Set by the earlier spelling.");
-        isRm.Hidden = true;
         var dryRun = command.Option<bool>(
             "--dry-run",
             "Only show what would be deleted, what depends on it and the bytes freed."
@@ -71,16 +63,6 @@ internal static class RemoveCommand
                 Force = session.Get(force),
                 Purge = session.Get(purge),
             };
-            if (asRm is not null && session.Get(isRm) && options == new DeleteOptions())
-            {
-                await asRm(session);
-                return;
-            }
-
-            // Without options, the verb 'rm' purges a project, and its dry run must show that.
-            if (session.Get(isRm) && kind == DeletionKinds.Project && !options.Force)
-                options = options with { Purge = true };
-
             var result = await session.Client.Deletion.DeleteAsync(
                 new ResourceRef(kind, session.Get(name)),
                 options,

@@ -99,7 +99,7 @@ internal static class SubscriptionCommand
             session =>
                 client(session)
                     .SeekAsync(
-                        session.CheckPosition(position.Name, session.Get(position)),
+                        TimeOptions.CheckPosition(position.Name, session.Get(position)),
                         session.Get(recompute),
                         session.Stopping
                     ),

@@ -103,18 +103,7 @@ internal static class TopicCommand
         var command = new Command("delete", "Move a topic and its events to the trash.");
         var topic = Topic(command);
         command.Examples("oml topic delete clicks");
-        return command.Deletes(
-            DeletionKinds.Topic,
-            topic,
-            async session =>
-            {
-                var name = session.Get(topic);
-                // The cluster's delete is idempotent, so check first in order to report a mistyped name.
-                _ = await session.Client.Topics.GetAsync(name, session.Stopping);
-                await session.Client.Topics.DeleteAsync(name, session.Stopping);
-                session.Result(new { topic = name }, $"deleted topic {name}");
-            }
-        );
+        return command.Deletes(DeletionKinds.Topic, topic);
     }
 
     private static Command Publish()
@@ -219,7 +208,7 @@ internal static class TopicCommand
         command.Examples("oml topic read clicks --from earliest --follow");
         return command.Runs(async session =>
         {
-            var start = session.CheckPosition(from.Name, session.Get(from));
+            var start = TimeOptions.CheckPosition(from.Name, session.Get(from));
             if (session.Get(follow))
             {
                 await foreach (
@@ -240,7 +229,7 @@ internal static class TopicCommand
             );
             foreach (var e in page.Events)
                 Write(session, e);
-            session.Note($"next: --from {page.Cursor ?? page.Next}");
+            session.Note($"next: --from {page.Cursor}");
             return ExitCodes.Done;
         });
     }

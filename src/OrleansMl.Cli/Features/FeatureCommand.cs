@@ -175,20 +175,7 @@ internal static class FeatureCommand
         var command = new Command("delete", "Move an unused feature view to the trash.");
         var name = Name(command);
         command.Examples($"oml feature-view delete {Example}");
-        return command.Deletes(
-            DeletionKinds.FeatureView,
-            name,
-            async session =>
-            {
-                var view = session.Get(name);
-                _ = await session.Client.Features.GetAsync(
-                    view,
-                    cancellationToken: session.Stopping
-                );
-                await session.Client.Features.DeleteAsync(view, session.Stopping);
-                session.Result(new { deleted = true }, $"deleted feature view {view}");
-            }
-        );
+        return command.Deletes(DeletionKinds.FeatureView, name);
     }
 
     private static KeyValuePair<string, string> Pair(string text)

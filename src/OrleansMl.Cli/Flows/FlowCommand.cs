@@ -363,17 +363,7 @@ internal static class FlowCommand
         var command = new Command("delete", "Move a flow to the trash; its active runs continue.");
         var name = Name(command);
         command.Examples($"oml flow delete {Example}");
-        return command.Deletes(
-            DeletionKinds.Flow,
-            name,
-            async session =>
-            {
-                var flow = session.Get(name);
-                _ = await session.Client.Flows.GetAsync(flow, session.Stopping);
-                await session.Client.Flows.DeleteAsync(flow, session.Stopping);
-                session.Result(new { deleted = true }, $"deleted flow {flow}");
-            }
-        );
+        return command.Deletes(DeletionKinds.Flow, name);
     }
 
     private static async Task<FlowSnapshot?> FindAsync(CliSession session, string name)

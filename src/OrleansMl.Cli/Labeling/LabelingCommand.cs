@@ -169,20 +169,7 @@ internal static class LabelingCommand
         );
         var name = Name(command);
         command.Examples($"oml labeling delete {Example}");
-        return command.Deletes(
-            DeletionKinds.Labeling,
-            name,
-            async session =>
-            {
-                var labeling = session.Get(name);
-                _ = await session.Client.Labelings.GetAsync(
-                    labeling,
-                    cancellationToken: session.Stopping
-                );
-                await session.Client.Labelings.DeleteAsync(labeling, session.Stopping);
-                session.Result(new { deleted = true }, $"deleted labeling {labeling}");
-            }
-        );
+        return command.Deletes(DeletionKinds.Labeling, name);
     }
 
     private static Option<string?> Dataset(Command command) =>

@@ -149,21 +149,7 @@ internal static class ProjectCommand
         );
         var name = Name(command);
         command.Examples("oml project delete shop");
-        return command.Deletes(
-            DeletionKinds.Project,
-            name,
-            async session =>
-            {
-                var result = await session.Client.Projects.DeleteAsync(
-                    session.Get(name),
-                    session.Stopping
-                );
-                session.Result(
-                    result,
-                    () => Report(session, result, $"project {session.Get(name)} deleted")
-                );
-            }
-        );
+        return command.Deletes(DeletionKinds.Project, name);
     }
 
     private static Argument<string> Name(Command command) =>

@@ -145,17 +145,7 @@ internal static class ScheduleCommand
         );
         var name = Name(command);
         command.Examples($"oml schedule delete {Example}");
-        return command.Deletes(
-            DeletionKinds.Schedule,
-            name,
-            async session =>
-            {
-                var schedule = session.Get(name);
-                _ = await session.Client.Schedules.GetAsync(schedule, session.Stopping);
-                await session.Client.Schedules.DeleteAsync(schedule, session.Stopping);
-                session.Result(new { deleted = true }, $"deleted schedule {schedule}");
-            }
-        );
+        return command.Deletes(DeletionKinds.Schedule, name);
     }
 
     private static Argument<string> Name(Command command) =>

@@ -14,8 +14,6 @@ internal static class Manual
                     SearchOption.AllDirectories
                 )
             )
-            // Symbolic links keep the released paths of pages that tools parse.
-            .Where(file => new FileInfo(file).LinkTarget is null)
             .Select(file => (Path.GetRelativePath(SourceTree.Root, file), File.ReadAllText(file))),
     ];
 }

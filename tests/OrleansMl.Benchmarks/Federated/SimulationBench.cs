@@ -111,7 +111,9 @@ internal static class SimulationBench
             stop
         );
         Console.Error.WriteLine(
-            (await silo.OmlAsync(["fl", "simulate", simulation], stop)).TrimEnd().Split('\n')[^1]
+            (await silo.OmlAsync(["federated-job", "simulate", simulation], stop))
+                .TrimEnd()
+                .Split('\n')[^1]
         );
 
         using var client = new OrleansMlClient(

@@ -19,7 +19,7 @@ internal static class LifecycleConsumers
     {
         var copy = $"{kind.Model}-copied";
         await session.RunAsync("model", "copy", $"{kind.Model}@1", copy);
-        await session.RunAsync("model", "rm", copy, "--force");
+        await session.RunAsync("model", "delete", copy, "--force");
         await session.RunAsync("trash", "restore", "model", copy);
 
         return await PredictAndPurgeAsync(session, kind, copy);
@@ -77,7 +77,7 @@ internal static class LifecycleConsumers
             );
             scored = [.. page.GetProperty("events").EnumerateArray()];
         }
-        await session.RunAsync("model", "rm", name, "--force", "--purge");
+        await session.RunAsync("model", "delete", name, "--force", "--purge");
 
         var predictions = scored.Select(each =>
             Read<Prediction>(each.GetProperty("data").GetProperty("prediction")).Outputs
@@ -95,7 +95,14 @@ internal static class LifecycleConsumers
         var before = await ExportAsync();
 
         // The erasure is incomplete, because the affected models are not deleted.
-        var run = await session.TryAsync("erasure", "run", "--column", "email", email, "--retrain");
+        var run = await session.TryAsync(
+            "erasure",
+            "create",
+            "--column",
+            "email",
+            email,
+            "--retrain"
+        );
         Assert.Equal(1, run.Code);
 
         Assert.Equal(
@@ -141,7 +148,7 @@ internal static class LifecycleConsumers
     )
     {
         var copied = await ScoringConsumers.PredictRowsAsync(session, kind, $"{copy}@1");
-        await session.RunAsync("model", "rm", copy, "--force", "--purge");
+        await session.RunAsync("model", "delete", copy, "--force", "--purge");
         return new Outcome($"{kind.Model}@1") { Predictions = copied.Predictions };
     }
 }

@@ -98,12 +98,12 @@ internal sealed class MixTables
         )
         {
             await session.RunAsync(
-                "feature",
-                "save",
+                "feature-view",
+                "create",
                 view,
                 await session.WriteAsync(document, "yaml")
             );
-            await session.RunAsync("feature", "publish", view);
+            await session.RunAsync("feature-view", "publish", view);
         }
     }
 

@@ -116,7 +116,8 @@ internal static class ScoringConsumers
         var job =
             $"{{ model: {VersionOf(kind)}, dataset: mix@1, split: test, output: {kind.Model}-scored }}";
         var run = await session.RunAsync(
-            "batch",
+            "job",
+            "create",
             await session.WriteAsync(job, "yaml"),
             "--follow"
         );
@@ -214,7 +215,7 @@ internal static class ScoringConsumers
         for (var attempt = 0; attempt < 600; attempt++)
         {
             var watch = Read<WatchSnapshot>(
-                (await session.RunAsync("model", "watch", kind.Model)).Json
+                (await session.RunAsync("model", "monitoring", kind.Model)).Json
             );
             if (
                 watch.Versions.FirstOrDefault(version => version.Version == 1)?.Total is { } total
@@ -251,6 +252,7 @@ internal static class ScoringConsumers
             reports.Add(
                 (
                     await session.RunAsync([
+                        "model",
                         "evaluate",
                         VersionOf(kind),
                         .. source,
@@ -281,8 +283,8 @@ internal static class ScoringConsumers
     ) =>
         (
             await session.RunAsync(
-                "work",
-                "submit",
+                "task",
+                "create",
                 task,
                 await session.WriteAsync(document, "yaml"),
                 "--follow"

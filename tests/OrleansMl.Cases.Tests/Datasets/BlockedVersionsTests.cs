@@ -22,7 +22,7 @@ public sealed class BlockedVersionsTests(CasesSilo silo) : IDisposable
         await DoAsync("block", "c10@2", "--reason", "doubt");
         await DoAsync("append", "c10", Case("c.csv"));
 
-        var first = await DoAsync("bless", "c10@2", "--reason", "fine");
+        var first = await DoAsync("unblock", "c10@2", "--reason", "fine");
         var again = await DoAsync("unblock", "c10@2", "--reason", "fine");
 
         Assert.Contains("Its 2 rows were added. The newest version is c10@4, with 6 rows.", first);
@@ -139,7 +139,7 @@ public sealed class BlockedVersionsTests(CasesSilo silo) : IDisposable
         var job = Write("doubted-job.yaml", "{ model: doubted, dataset: doubted@3 }");
 
         var trained = (await silo.Oml("train", config, "--follow")).Done().Out;
-        var scored = (await silo.Oml("batch", job, "--follow")).Done().Out;
+        var scored = (await silo.Oml("job", "create", job, "--follow")).Done().Out;
 
         Assert.Contains("WARNING (blocked_data): Dataset version doubted@2 is blocked", trained);
         Assert.Contains("doubted@3 contains rows of the blocked version doubted@2", scored);

@@ -83,7 +83,7 @@ public sealed class InboxTests(CasesSilo silo)
             flow.Replace("inbox/", $"{name}/").Replace("dataset: day", $"dataset: {name}"),
             TestContext.Current.CancellationToken
         );
-        (await silo.Oml("flow", "set", name, silo.Scratch($"{name}.yaml"))).Done();
+        (await silo.Oml("flow", "create", name, silo.Scratch($"{name}.yaml"))).Done();
         return name;
     }
 

@@ -215,6 +215,6 @@ public sealed class SimulationTests(CasesSilo silo) : DeviceCases(silo)
             $"{job}-simulation.yaml",
             $"job: {definition}\ndata: {{ type: dataset, name: {start}, inputs: [{inputs}], target: label }}\ndevices: 3\npacing: {pacing}\n{keys}"
         );
-        return (await Silo.Oml("fl", "simulate", simulation)).Done();
+        return (await Silo.Oml("federated-job", "simulate", simulation)).Done();
     }
 }

@@ -204,8 +204,8 @@ public sealed partial class DocumentedWorld : IAsyncLifetime
             );
         await OmlAsync("topic", "create", "carrier-figures");
         await OmlAsync(
-            "feature",
-            "save",
+            "feature-view",
+            "create",
             "carriers",
             Path.Combine(examples, "features/carriers.yaml")
         );
@@ -214,7 +214,7 @@ public sealed partial class DocumentedWorld : IAsyncLifetime
         await OmlAsync("topic", "create", "churn-scores");
         await OmlAsync(
             "subscription",
-            "set",
+            "create",
             "purchases",
             "churn-scores",
             Path.Combine(examples, "serving/events-subscription.yaml")

@@ -7,12 +7,12 @@ public sealed class MisspelledDocumentsTests(CasesSilo silo)
 {
     [Theory]
     [InlineData("tables/iris-linear.yaml", "trainer", "train")]
-    [InlineData("serving/batch-scoring.yaml", "prefix", "batch")]
-    [InlineData("serving/batch-schedule.yaml", "overlap", "schedule set misspelt")]
-    [InlineData("serving/pipeline-ensemble.yaml", "outputs", "pipeline save misspelt")]
-    [InlineData("serving/events-subscription.yaml", "maxTries", "subscription set from to")]
-    [InlineData("federated/federated-fashion.yaml", "cohort", "fl submit")]
-    [InlineData("federated/simulate-fashion.yaml", "data", "fl simulate")]
+    [InlineData("serving/batch-scoring.yaml", "prefix", "job create")]
+    [InlineData("serving/batch-schedule.yaml", "overlap", "schedule create misspelt")]
+    [InlineData("serving/pipeline-ensemble.yaml", "outputs", "pipeline create misspelt")]
+    [InlineData("serving/events-subscription.yaml", "maxTries", "subscription create from to")]
+    [InlineData("federated/federated-fashion.yaml", "cohort", "federated-job create")]
+    [InlineData("federated/simulate-fashion.yaml", "data", "federated-job simulate")]
     public async Task A_files_unknown_key_is_named(string example, string key, string command)
     {
         var text = await File.ReadAllTextAsync(

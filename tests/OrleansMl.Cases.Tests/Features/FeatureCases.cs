@@ -12,9 +12,14 @@ public abstract class FeatureCases(CasesSilo silo)
     protected async Task SaveAsync(string view, string document)
     {
         (
-            await silo.Oml("feature", "save", view, await WriteAsync($"{view}-view.yaml", document))
+            await silo.Oml(
+                "feature-view",
+                "create",
+                view,
+                await WriteAsync($"{view}-view.yaml", document)
+            )
         ).Done();
-        (await silo.Oml("feature", "publish", view)).Done();
+        (await silo.Oml("feature-view", "publish", view)).Done();
     }
 
     protected async Task ImportAsync(string name, params string[] lines) =>
@@ -48,7 +53,9 @@ public abstract class FeatureCases(CasesSilo silo)
     /// <summary>Reads a key's features as JSON values with spaces between them.</summary>
     protected async Task<string> ReadAsync(string view, params string[] arguments)
     {
-        var read = (await silo.Oml(["feature", "read", view, .. arguments, "--json"])).Done().Json;
+        var read = (await silo.Oml(["feature-view", "read", view, .. arguments, "--json"]))
+            .Done()
+            .Json;
         var features = read.GetProperty("rows")[0].EnumerateObject();
         return string.Join(' ', features.Select(feature => feature.Value.GetRawText()));
     }

@@ -19,7 +19,7 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
         const string Joined =
             "Features: 100 rows joined point-in-time on 'at'; 0 rows with missing features.";
 
-        var evaluated = (await Silo.Oml("evaluate", "pit1", later)).Done().Out;
+        var evaluated = (await Silo.Oml("model", "evaluate", "pit1", later)).Done().Out;
         Assert.Contains("accuracy 1.0000 (100 of 100)", evaluated);
         Assert.Contains(Joined, evaluated);
 
@@ -31,7 +31,7 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
         );
 
         var job = (
-            await Silo.Oml("batch", await DocumentAsync("pit1", "batch.yaml"), "--follow")
+            await Silo.Oml("job", "create", await DocumentAsync("pit1", "batch.yaml"), "--follow")
         ).Done();
         Assert.Contains("200 rows joined point-in-time on 'at'", job.Out);
         var scored = Read<DatasetPreview>(
@@ -48,8 +48,8 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
 
         var task = (
             await Silo.Oml(
-                "work",
-                "submit",
+                "task",
+                "create",
                 "evaluate",
                 await DocumentAsync("pit1", "ev.yaml"),
                 "--follow",
@@ -67,7 +67,9 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
 
         Assert.Contains(
             "accuracy 1.0000",
-            (await Silo.Oml("evaluate", "pit1", "--dataset", "pit1-trips", "--check")).Done().Out
+            (await Silo.Oml("model", "evaluate", "pit1", "--dataset", "pit1-trips", "--check"))
+                .Done()
+                .Out
         );
 
         await AssertUnusualRowsAreReportedAsync("pit1");
@@ -129,7 +131,7 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
         );
         Assert.Contains(
             "100 rows with missing features",
-            (await Silo.Oml("work", "submit", "evaluate", task, "--follow")).Done().Out
+            (await Silo.Oml("task", "create", "evaluate", task, "--follow")).Done().Out
         );
 
         // Neither the published snapshot nor the earlier result of the same task may hide the appended rows.
@@ -137,11 +139,11 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
         (await Silo.Oml("dataset", "append", "pit3-rain", more)).Done();
         Assert.Contains(
             "accuracy 1.0000 (100 of 100)",
-            (await Silo.Oml("evaluate", "pit3", CaseFile("later.csv"))).Done().Out
+            (await Silo.Oml("model", "evaluate", "pit3", CaseFile("later.csv"))).Done().Out
         );
         Assert.Contains(
             "; 0 rows with missing features",
-            (await Silo.Oml("work", "submit", "evaluate", task, "--follow")).Done().Out
+            (await Silo.Oml("task", "create", "evaluate", task, "--follow")).Done().Out
         );
 
         // Now the source grows too, and its flow trains on the new rows of both.
@@ -174,7 +176,7 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
             $"{model}-again.yaml",
             $"steps: {{ again: {{ do: score, cache: false, with: {job.Trim()} }} }}"
         );
-        (await Silo.Oml("flow", "set", $"{model}-again", flow)).Done();
+        (await Silo.Oml("flow", "create", $"{model}-again", flow)).Done();
 
         var ended = (await Silo.Oml("flow", "run", $"{model}-again", "--json")).Done().Json;
 
@@ -254,13 +256,13 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
         (await Silo.Oml("dataset", "import", $"{name}-trips", CaseFile("trips.csv"))).Done();
         (
             await Silo.Oml(
-                "feature",
-                "save",
+                "feature-view",
+                "create",
                 $"{name}-rain",
                 await DocumentAsync(name, "view.yaml")
             )
         ).Done();
-        (await Silo.Oml("feature", "publish", $"{name}-rain")).Done();
+        (await Silo.Oml("feature-view", "publish", $"{name}-rain")).Done();
         (
             await Silo.Oml(
                 "train",

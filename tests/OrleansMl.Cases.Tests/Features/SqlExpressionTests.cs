@@ -40,7 +40,7 @@ public sealed class SqlExpressionTests(CasesSilo silo) : FeatureCases(silo)
             await ViewAsync("orders-misspelt.yaml", "sql-misspelt")
         );
 
-        var saved = await Silo.Oml("feature", "save", "sql-misspelt", view);
+        var saved = await Silo.Oml("feature-view", "create", "sql-misspelt", view);
         var expected = await Silo.Oml(
             "dataset",
             "expect",
@@ -115,8 +115,8 @@ public sealed class SqlExpressionTests(CasesSilo silo) : FeatureCases(silo)
             var document =
                 $"{{ model: sql-slices, split: all, slices: {{ afternoon: \"{slice}\" }} }}";
             return await Silo.Oml([
-                "work",
-                "submit",
+                "task",
+                "create",
                 "evaluate",
                 await WriteAsync("sql-evaluate.yaml", document),
                 .. options,

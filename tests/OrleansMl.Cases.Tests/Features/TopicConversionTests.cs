@@ -13,7 +13,7 @@ public sealed class TopicConversionTests(CasesSilo silo) : FeatureCases(silo)
         var events = CasesSilo.File("edges/stock.jsonl");
 
         (await Silo.Oml("topic", "publish", "w-stock-news", "--file", events)).Done();
-        var published = (await Silo.Oml("feature", "publish", "w-stock")).Done();
+        var published = (await Silo.Oml("feature-view", "publish", "w-stock")).Done();
 
         Assert.DoesNotContain("note:", published.Out);
         List<string> prices = [];
@@ -80,15 +80,15 @@ public sealed class TopicConversionTests(CasesSilo silo) : FeatureCases(silo)
         await PublishAsync("w-meters", """{"day":"2025-03-02","litres":2}""");
         await PublishAsync("w-meters", """{"meter":1,"day":20250302,"litres":3}""");
         await PublishAsync("w-meters", """{"meter":2,"day":"2025-03-02","litres":"<b>"}""");
-        (await Silo.Oml("feature", "publish", "w-meters")).Done();
+        (await Silo.Oml("feature-view", "publish", "w-meters")).Done();
         await PublishAsync("w-meters", """{"meter":3,"day":"2025-03-02","litres":"n/a"}""");
         await PublishAsync("w-meters", """{"meter":1,"day":"2025-03-03","code":"abc"}""");
         await PublishAsync("w-meters", """{"meter":1,"day":"2025-03-04","code":"a4","litres":4}""");
 
         string[] outputs =
         [
-            (await Silo.Oml("feature", "publish", "w-meters")).Done().Out,
-            (await Silo.Oml("feature", "show", "w-meters")).Done().Out,
+            (await Silo.Oml("feature-view", "publish", "w-meters")).Done().Out,
+            (await Silo.Oml("feature-view", "show", "w-meters")).Done().Out,
         ];
         Assert.All(
             outputs,

@@ -78,16 +78,16 @@ public sealed class ExampleFlowTests : IAsyncDisposable
         using var http = new HttpClient { BaseAddress = new Uri(_url!) };
         for (var i = 0; i < 2; i++)
         {
-            var id = (await Oml("work", "submit", "promote", ask, "--json"))
+            var id = (await Oml("task", "create", "promote", ask, "--json"))
                 .Done()
                 .Json.GetProperty("id")
                 .GetString()!;
             var shown = "";
             while (!shown.Contains("no requests; if none arrive by", StringComparison.Ordinal))
-                Assert.DoesNotMatch("succeeded|failed", shown = await DoAsync("work", "show", id));
+                Assert.DoesNotMatch("succeeded|failed", shown = await DoAsync("task", "show", id));
             Assert.Equal("running", await PhaseAsync());
-            await DoAsync("work", "cancel", id);
-            await Oml("work", "watch", id);
+            await DoAsync("task", "cancel", id);
+            await Oml("task", "watch", id);
             Assert.Equal("rolledBack", await PhaseAsync());
         }
 
@@ -112,7 +112,7 @@ public sealed class ExampleFlowTests : IAsyncDisposable
 
         Assert.Contains(
             "The rows of parcels@4 remain excluded",
-            await DoAsync("dataset", "bless", "parcels@5", "--reason", "they are correct")
+            await DoAsync("dataset", "unblock", "parcels@5", "--reason", "they are correct")
         );
         Assert.Contains("check: succeeded", await DoAsync("flow", "run", "flow"));
     }
@@ -121,7 +121,7 @@ public sealed class ExampleFlowTests : IAsyncDisposable
     {
         await DoAsync(
             "flow",
-            "set",
+            "create",
             "late",
             Write(
                 "late.yaml",
@@ -135,8 +135,8 @@ public sealed class ExampleFlowTests : IAsyncDisposable
             .GetString()!;
 
         Parcels("late.csv", rows: 50);
-        await DoAsync("work", "resume", run);
-        await DoAsync("work", "watch", run);
+        await DoAsync("task", "resume", run);
+        await DoAsync("task", "watch", run);
     }
 
     private async Task The_flow_of_a_run_lets_no_worse_version_answer()
@@ -151,7 +151,7 @@ public sealed class ExampleFlowTests : IAsyncDisposable
 
         Assert.Contains(
             "proved@2 does not beat proved@1",
-            await DoAsync("flow", "run", "proved", "--value", "num_iterations=1")
+            await DoAsync("flow", "run", "proved", "--parameter", "num_iterations=1")
         );
         var model = (await Oml("model", "show", "proved", "--json")).Done().Json;
         Assert.Equal(1, model.GetProperty("aliases").GetProperty("champion").GetInt32());

@@ -150,7 +150,7 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
         var labeled = await _client.Datasets.GetVersionAsync("out-labeled", null, Token);
         Assert.Equal("-999", Assert.Single(labeled.Form!.Missing!));
 
-        var lineage = (await Silo.Oml("lineage", "data", "out-labeled")).Done().Out;
+        var lineage = (await Silo.Oml("lineage", "show", "data", "out-labeled")).Done().Out;
         Assert.Contains("function/out-shared:win@1", lineage);
         Assert.Contains("function/out:elsewhere@1", lineage);
     }
@@ -192,7 +192,7 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
             "flowing.yaml",
             """{ triggers: [{ dataset: flowing-rows }], steps: { label: { do: label, with: { labeling: flowing, dataset: "${dataset}" } } } }"""
         );
-        (await Silo.Oml("flow", "set", "flowing", flow)).Done();
+        (await Silo.Oml("flow", "create", "flowing", flow)).Done();
 
         await AppendAsync("flowing-rows", "zoe,a prize for you,1,");
 
@@ -243,11 +243,11 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
             );
             Assert.Contains(
                 cause,
-                (await Silo.Oml("label", "save", "bad", file)).Ended(ExitCodes.BadInput).Error
+                (await Silo.Oml("labeling", "create", "bad", file)).Ended(ExitCodes.BadInput).Error
             );
         }
 
-        (await Silo.Oml("label", "analyze", "bad")).Ended(ExitCodes.NotFound);
+        (await Silo.Oml("labeling", "analyze", "bad")).Ended(ExitCodes.NotFound);
         await _client.Labelings.SaveAsync(
             "bad",
             "{ dataset: bad-rows, classes: [ham, spam], functions: [{ columns: [sender] }] }",
@@ -255,7 +255,7 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
         );
         Assert.Contains(
             "'sender' has the value 'ann', which is not a class",
-            (await Silo.Oml("label", "apply", "bad")).Ended(ExitCodes.Failed).Error
+            (await Silo.Oml("labeling", "apply", "bad")).Ended(ExitCodes.Failed).Error
         );
     }
 

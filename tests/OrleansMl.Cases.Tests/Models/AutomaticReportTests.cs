@@ -49,7 +49,7 @@ public sealed class AutomaticReportTests : IAsyncLifetime
 
         Assert.Contains("held-out test rows of rows@1", report.GetProperty("basis").GetString());
         Assert.DoesNotContain(
-            (await OmlAsync("work", "ls")).EnumerateArray(),
+            (await OmlAsync("task", "list")).EnumerateArray(),
             task => task.GetProperty("kind").GetString() == "report"
         );
 
@@ -71,7 +71,7 @@ public sealed class AutomaticReportTests : IAsyncLifetime
         );
         Assert.Contains(
             "version 3 (task ",
-            (await OmlAsync("audit", "--actor", "rule promotion")).GetRawText()
+            (await OmlAsync("audit", "list", "--actor", "rule promotion")).GetRawText()
         );
 
         await The_submitter_of_a_promotion_is_audited_and_cannot_approve_it();
@@ -85,7 +85,7 @@ public sealed class AutomaticReportTests : IAsyncLifetime
 
             var task = promotion.GetProperty("reason").GetString()!.Split("oml task watch ")[1];
             await WaitForAsync(http, $"/api/v1/work/{task}");
-            return (await OmlAsync("work", "watch", task)).GetProperty("result");
+            return (await OmlAsync("task", "watch", task)).GetProperty("result");
         }
     }
 
@@ -105,7 +105,7 @@ public sealed class AutomaticReportTests : IAsyncLifetime
         var repeated = await CasesSilo.OmlAt(_url, "model", "approve", "m@2");
         Assert.Contains("m@2 is approved but is not the champion", repeated.Done().Error);
 
-        var log = (await CasesSilo.OmlAt(_url, "audit", "--subject", "model/m")).Done().Out;
+        var log = (await CasesSilo.OmlAt(_url, "audit", "list", "--subject", "model/m")).Done().Out;
         Assert.Matches("model.propose .* done +version 2 .*submitted by omar", log);
         Assert.Matches("local +model.alias.move .* done .*version 2 .proposed by omar", log);
         Assert.Matches("model.alias.move .* done .*version 3 .*submitted by omar", log);
@@ -113,7 +113,7 @@ public sealed class AutomaticReportTests : IAsyncLifetime
         Assert.Contains("submitted by omar", (await OmlAsync("model", "show", "m")).GetRawText());
         Assert.Contains(
             "try --subject model/churn",
-            (await CasesSilo.OmlAt(_url, "audit", "--subject", "churn")).Error
+            (await CasesSilo.OmlAt(_url, "audit", "list", "--subject", "churn")).Error
         );
 
         // Callers without a key cannot be distinguished, so they may approve their own proposals.
@@ -124,7 +124,7 @@ public sealed class AutomaticReportTests : IAsyncLifetime
         async Task<string> PromoteAsync(int version, string[] caller)
         {
             var file = await WriteAsync("p.yaml", $"{{ model: m@{version}, if: any }}");
-            string[] args = ["work", "submit", "promote", file, "--follow", .. caller];
+            string[] args = ["task", "create", "promote", file, "--follow", .. caller];
             return (await CasesSilo.OmlAt(_url, args)).Done().Out;
         }
     }

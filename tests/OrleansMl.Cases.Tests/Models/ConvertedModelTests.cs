@@ -45,6 +45,7 @@ public sealed class ConvertedModelTests(CasesSilo silo)
         var extra = (await PredictFileAsync("late-unnamed", "km,kg,late\n95,2,1\n")).Ended(2);
         var withId = (await PredictFileAsync("late-unnamed", "id,km\n1,95\n")).Ended(2);
         var evaluated = await silo.Oml(
+            "model",
             "evaluate",
             "late-unnamed",
             await WriteAsync("km,late,kg\n95,True,2\n5,False,2\n"),

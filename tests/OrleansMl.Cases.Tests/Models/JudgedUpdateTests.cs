@@ -182,7 +182,7 @@ public sealed class JudgedUpdateTests(CasesSilo silo)
         }
 
         public async Task<JsonElement> SubmitAsync(string kind, string keys) =>
-            (await silo.Oml("task", "submit", kind, await WriteAsync(keys), "--follow", "--json"))
+            (await silo.Oml("task", "create", kind, await WriteAsync(keys), "--follow", "--json"))
                 .Done()
                 .Json.GetProperty("result");
 

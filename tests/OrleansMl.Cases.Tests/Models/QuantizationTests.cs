@@ -29,7 +29,7 @@ public sealed class QuantizationTests(CasesSilo silo)
         );
         var document = silo.Scratch("int8-evaluate.yaml");
         await File.WriteAllTextAsync(document, "model: int8@2", Token);
-        var served = (await silo.Oml("work", "submit", "evaluate", document, "--follow", "--json"))
+        var served = (await silo.Oml("task", "create", "evaluate", document, "--follow", "--json"))
             .Done()
             .Json.GetProperty("result");
         var reported = result.GetProperty("comparison");

@@ -86,5 +86,5 @@ public sealed class PackagedAppsTests(CasesSilo silo)
     }
 
     private async Task BeginJobAsync() =>
-        (await silo.Oml("fl", "submit", CasesSilo.File("docs/spots-job.yaml"))).Done();
+        (await silo.Oml("federated-job", "create", CasesSilo.File("docs/spots-job.yaml"))).Done();
 }

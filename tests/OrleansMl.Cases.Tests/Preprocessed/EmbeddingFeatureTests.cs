@@ -43,7 +43,7 @@ public sealed class EmbeddingFeatureTests(CasesSilo silo) : ColorCases(silo)
             "stocked-job.yaml",
             "{ model: stocked, dataset: stocked, keep: [item], output: stocked-vectors }"
         );
-        (await Silo.Oml("batch", job, "--follow")).Done();
+        (await Silo.Oml("job", "create", job, "--follow")).Done();
         await SaveAsync(
             "stocked",
             "{ dataset: stocked-vectors, keys: [item], features: [embedding] }"

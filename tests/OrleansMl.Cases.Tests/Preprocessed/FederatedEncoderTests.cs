@@ -42,9 +42,9 @@ public sealed class FederatedEncoderTests(CasesSilo silo) : ColorCases(silo)
             $"{{ job: {name}.yaml, devices: 3, data: {{ type: dataset, name: {name}, inputs: [{input}], target: label }} }}"
         );
 
-        (await Silo.Oml("fl", "simulate", simulation)).Done();
+        (await Silo.Oml("federated-job", "simulate", simulation)).Done();
 
-        var job = (await Silo.Oml("fl", "show", name, "--json"))
+        var job = (await Silo.Oml("federated-job", "show", name, "--json"))
             .Done()
             .Json.Deserialize<FederatedJobSnapshot>(ContractsJson.Options)!;
         Assert.True(job.Graph!.Required);
@@ -72,7 +72,7 @@ public sealed class FederatedEncoderTests(CasesSilo silo) : ColorCases(silo)
             $"{{ name: {name}, model: {{ start: {name}, {keys} }}, stop: {{ rounds: 1 }} }}"
         );
 
-        Assert.Contains(expected, (await Silo.Oml("fl", "submit", job)).Error);
-        Assert.Contains("not found", (await Silo.Oml("fl", "show", name)).Error);
+        Assert.Contains(expected, (await Silo.Oml("federated-job", "create", job)).Error);
+        Assert.Contains("not found", (await Silo.Oml("federated-job", "show", name)).Error);
     }
 }

@@ -48,7 +48,7 @@ public sealed partial class ProjectIsolationTests(ProjectsSilo silo)
             """
         );
 
-        (await shop.OmlAsync($"search start {search} --search-id tune")).Done();
+        (await shop.OmlAsync($"search create {search} --search-id tune")).Done();
         var flow = await RunFlowAsync(shop, "shop.nightly");
         var predicted = (await shop.OmlAsync("predict shop.late --row carrier=A km=90")).Done();
 

@@ -300,7 +300,7 @@ public sealed class EntranceTests(CasesSilo silo)
             "job.yaml",
             $"{{ model: {Model}, dataset: {dataset}, prefix: p_, output: {dataset}-scored }}"
         );
-        (await silo.Oml("batch", job, "--follow")).Done();
+        (await silo.Oml("job", "create", job, "--follow")).Done();
 
         var output = silo.Scratch($"{dataset}.csv");
         (await silo.Oml("dataset", "export", $"{dataset}-scored", output)).Done();

@@ -44,9 +44,10 @@ public sealed class ImputationTests(CasesSilo silo)
 
         var file = (await silo.Oml("predict", "imputed", "--file", missing)).Done();
         var expected = Predictions(await silo.Oml("predict", "imputed", "--file", filled), 8);
-        var evaluation = await silo.Oml("evaluate", "imputed", missing);
+        var evaluation = await silo.Oml("model", "evaluate", "imputed", missing);
         var batch = await silo.Oml(
-            "batch",
+            "job",
+            "create",
             await WriteAsync(
                 "batch.yaml",
                 "{ model: imputed, dataset: imputed-new, prefix: p_, output: imputed-scored }"
@@ -54,8 +55,8 @@ public sealed class ImputationTests(CasesSilo silo)
             "--follow"
         );
         var comparison = await silo.Oml(
-            "work",
-            "submit",
+            "task",
+            "create",
             "evaluate",
             await WriteAsync(
                 "evaluate.yaml",
@@ -164,7 +165,7 @@ public sealed class ImputationTests(CasesSilo silo)
             "view.yaml",
             "{ dataset: imputed-shops, keys: [shop], features: [floors, brand] }"
         );
-        (await silo.Oml("feature", "save", "imputed-shops", view)).Done();
+        (await silo.Oml("feature-view", "create", "imputed-shops", view)).Done();
         var config = await WriteAsync(
             "train.yaml",
             "model: imputed",

@@ -32,7 +32,7 @@ public sealed class MissingValuesTests(CasesSilo silo)
         await TrainAsync("markers", "input_features: all");
 
         Assert.InRange(await ErrorAsync("markers", file), 0, 5);
-        var scored = (await silo.Oml("evaluate", "markers", file)).Done();
+        var scored = (await silo.Oml("model", "evaluate", "markers", file)).Done();
         Assert.Contains("'-999' means a missing value", scored.Error);
     }
 
@@ -47,7 +47,7 @@ public sealed class MissingValuesTests(CasesSilo silo)
         var shops = await WriteAsync("marker-shops.csv", "shop,size\n0,1.5\n1,7.5\n2,3.5\n");
         (await silo.Oml("dataset", "import", "marker-shops", shops)).Done();
         var view = await WriteAsync("marker-shops.yaml", "{ dataset: marker-shops, keys: [shop] }");
-        (await silo.Oml("feature", "save", "marker-shops", view)).Done();
+        (await silo.Oml("feature-view", "create", "marker-shops", view)).Done();
         await TrainAsync("joined-markers", "features: [marker-shops], input_features: all");
 
         Assert.InRange(await ErrorAsync("joined-markers", file), 0, 5);
@@ -63,7 +63,7 @@ public sealed class MissingValuesTests(CasesSilo silo)
         );
         await TrainAsync("shares", "input_features: all, model_type: trees", output: "category");
 
-        var evaluated = (await silo.Oml("evaluate", "shares", file, "--json")).Done();
+        var evaluated = (await silo.Oml("model", "evaluate", "shares", file, "--json")).Done();
 
         Assert.InRange(evaluated.Json.GetProperty("accuracy").GetDouble(), 0.95, 1);
         var scored = (await silo.Oml("predict", "shares", "--file", file)).Done();
@@ -150,7 +150,7 @@ public sealed class MissingValuesTests(CasesSilo silo)
     }
 
     private async Task<double> ErrorAsync(string model, string file) =>
-        (await silo.Oml("evaluate", model, file, "--json"))
+        (await silo.Oml("model", "evaluate", model, file, "--json"))
             .Done()
             .Json.GetProperty("metrics")
             .GetProperty("mae")

@@ -15,6 +15,7 @@ public sealed class RowPredictionTests(CasesSilo silo)
         await TrainAsync("inputs-0-1");
 
         var evaluated = await silo.Oml(
+            "model",
             "evaluate",
             "inputs-0-1",
             "--dataset",
@@ -41,6 +42,7 @@ public sealed class RowPredictionTests(CasesSilo silo)
         await TrainAsync("spaces-in-names");
 
         var evaluated = await silo.Oml(
+            "model",
             "evaluate",
             "spaces-in-names",
             "--dataset",
@@ -49,6 +51,7 @@ public sealed class RowPredictionTests(CasesSilo silo)
         );
         Assert.Contains("1.0000", evaluated.Done().Out);
         var file = await silo.Oml(
+            "model",
             "evaluate",
             "spaces-in-names",
             CasesSilo.File("data/spaces-in-names.csv"),
@@ -238,7 +241,7 @@ public sealed class RowPredictionTests(CasesSilo silo)
         (await silo.Oml("dataset", "import", name, CasesSilo.File($"data/{name}.csv"))).Done();
 
     private Task<OmlRun> BatchAsync(string name) =>
-        silo.Oml("batch", CasesSilo.File($"data/{name}-batch.yaml"), "--follow");
+        silo.Oml("job", "create", CasesSilo.File($"data/{name}-batch.yaml"), "--follow");
 
     private async Task<string?> LabelAsync(string model, params string[] row) =>
         (await silo.Oml(["predict", model, "--json", "--row", .. row]))

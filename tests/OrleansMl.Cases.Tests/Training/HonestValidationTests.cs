@@ -135,8 +135,8 @@ public sealed class HonestValidationTests(CasesSilo silo)
         await OmlAsync("dataset", "import", $"{name}-rain", CasesSilo.File($"{Data}/rain.csv"));
         await OmlAsync("dataset", "import", $"{name}-trips", CasesSilo.File($"{Data}/trips.csv"));
         await OmlAsync(
-            "feature",
-            "save",
+            "feature-view",
+            "create",
             $"{name}-rain",
             Write($"{name}-view.yaml", Read("view.yaml"))
         );
@@ -217,16 +217,16 @@ public sealed class HonestValidationTests(CasesSilo silo)
             config + $"start_from: {name}@1\nrows: new\nreplay: 0\nrefit: false"
         );
         var rollback = await OmlAsync(
-            "work",
-            "submit",
+            "task",
+            "create",
             "evaluate",
             Write($"{name}-back.yaml", $"{{ model: {name}@1, against: {name}@2 }}"),
             "--follow",
             "--json"
         );
         var seen = await silo.Oml(
-            "work",
-            "submit",
+            "task",
+            "create",
             "evaluate",
             Write($"{name}-seen.yaml", $"{{ model: {name}@2, dataset: {name}@1 }}"),
             "--follow"
@@ -254,7 +254,7 @@ public sealed class HonestValidationTests(CasesSilo silo)
     private async Task<TrainingRunSnapshot> TrainAsync(string id, string config)
     {
         await OmlAsync("train", Write($"{id}.yaml", config), "--follow", "--run-id", id);
-        return Parse<TrainingRunSnapshot>(await OmlAsync("runs", "show", id, "--json"));
+        return Parse<TrainingRunSnapshot>(await OmlAsync("run", "show", id, "--json"));
     }
 
     private async Task<SearchState> SearchAsync(string id, string document, string? import = null)
@@ -264,7 +264,7 @@ public sealed class HonestValidationTests(CasesSilo silo)
         var work = Parse<WorkSnapshot>(
             await OmlAsync(
                 "search",
-                "start",
+                "create",
                 Write($"{id}.yaml", document),
                 "--search-id",
                 id,

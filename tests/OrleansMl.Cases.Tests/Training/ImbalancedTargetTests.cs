@@ -20,6 +20,7 @@ public sealed class ImbalancedTargetTests(CasesSilo silo)
             await silo.Oml("train", CasesSilo.File(Case + "train.yaml"), "--follow")
         ).Done();
         var evaluated = await silo.Oml(
+            "model",
             "evaluate",
             "c7",
             CasesSilo.File("projects/08-baseline-of-other-rows/new.csv"),
@@ -81,12 +82,14 @@ public sealed class ImbalancedTargetTests(CasesSilo silo)
             .GetProperty("signature")
             .GetProperty("outputs")[0]
             .GetProperty("threshold");
-        var evaluated = (await silo.Oml("evaluate", name, "--dataset", name, "--check", "--json"))
+        var evaluated = (
+            await silo.Oml("model", "evaluate", name, "--dataset", name, "--check", "--json")
+        )
             .Done()
             .Json;
         var comparison = await WriteAsync($"{name}-compare.yaml", $"model: {name}@1");
         var compared = (
-            await silo.Oml("work", "submit", "evaluate", comparison, "--follow", "--json")
+            await silo.Oml("task", "create", "evaluate", comparison, "--follow", "--json")
         )
             .Done()
             .Json.GetProperty("result")
@@ -159,7 +162,7 @@ public sealed class ImbalancedTargetTests(CasesSilo silo)
             "{ dataset: threshold-auto, targets: [risk], threshold: { precision: 0.9 }, optimize: [pr_auc], trials: 1 }"
         );
 
-        var search = (await silo.Oml("search", "start", file)).Done();
+        var search = (await silo.Oml("search", "create", file)).Done();
         var misspelled = await silo.Oml(
             "auto",
             "threshold-auto",

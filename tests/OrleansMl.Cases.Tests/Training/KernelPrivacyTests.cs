@@ -29,7 +29,7 @@ public sealed class KernelPrivacyTests(CasesSilo silo)
             $"{{ name: {name}, model: {{ start: {name} }}, cohort: {{ size: 2 }}, stop: {{ rounds: 1 }} }}"
         );
 
-        var submitted = await silo.Oml("fl", "submit", job);
+        var submitted = await silo.Oml("federated-job", "create", job);
 
         Assert.NotEqual(0, submitted.Code);
         Assert.Contains("contain training rows", submitted.Error);

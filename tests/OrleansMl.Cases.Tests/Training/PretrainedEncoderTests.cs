@@ -130,7 +130,7 @@ public sealed class PretrainedEncoderTests(CasesSilo silo) : IClassFixture<Cases
             $"{{ trials: 2, training: {{ model: notes, dataset: notes, cross_validation: 2, input_features: [{input}], output_features: [{{ name: color, type: category }}] }} }}",
             Token
         );
-        var search = (await silo.Oml("search", "start", document, "--json")).Done().Json;
+        var search = (await silo.Oml("search", "create", document, "--json")).Done().Json;
         return search.GetProperty("result").GetProperty("configuration").GetString();
     }
 }

@@ -12,6 +12,7 @@ public sealed class ScoredAsTrainedTests(CasesSilo silo)
         (await silo.Oml("train", CasesSilo.File("data/target-0-1.yaml"), "--follow")).Done();
 
         var evaluated = await silo.Oml(
+            "model",
             "evaluate",
             "target-0-1",
             "--dataset",

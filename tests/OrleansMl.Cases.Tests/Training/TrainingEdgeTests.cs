@@ -141,7 +141,15 @@ public sealed partial class TrainingEdgeTests(CasesSilo silo)
         var lines = (await silo.Oml("predict", "edge-q", "--file", Edge("q-new.csv")))
             .Done()
             .Out.Split("\r\n")[..^1];
-        var high = await silo.Oml("evaluate", "edge-q", Edge("q.csv"), "--target", "hi", "--json");
+        var high = await silo.Oml(
+            "model",
+            "evaluate",
+            "edge-q",
+            Edge("q.csv"),
+            "--target",
+            "hi",
+            "--json"
+        );
 
         Assert.Equal("x,z,predicted_lo,predicted_hi,note", lines[0]);
         Assert.Equal(301, lines.Length);
@@ -159,7 +167,13 @@ public sealed partial class TrainingEdgeTests(CasesSilo silo)
         (await TrainAsync("meter.yaml")).Done();
 
         var file = await silo.Oml("predict", "edge-meter", "--file", Edge("meter.csv"));
-        var evaluation = await silo.Oml("evaluate", "edge-meter", Edge("meter.csv"), "--json");
+        var evaluation = await silo.Oml(
+            "model",
+            "evaluate",
+            "edge-meter",
+            Edge("meter.csv"),
+            "--json"
+        );
 
         foreach (var hours in new[] { 10, 50 })
             Assert.Equal(

@@ -121,7 +121,7 @@ public sealed class TypedJudgeTests(CasesSilo silo) : TypedTest(silo)
             $"job: {job}\ndata: {{ type: dataset, name: judge-devices, inputs: [Level, Hours, Platform], target: Churned }}\ndevices: 3\npacing: skip"
         );
         (await _silo.Oml("dataset", "import", "judge-devices", devices)).Done();
-        (await _silo.Oml("fl", "simulate", simulation)).Done();
+        (await _silo.Oml("federated-job", "simulate", simulation)).Done();
         await Api.Models.MoveAliasAsync(Name, "champion", 2, cancellationToken: Cancel);
 
         var retrained = await TrainAsync(Name, Players(61), Linear);

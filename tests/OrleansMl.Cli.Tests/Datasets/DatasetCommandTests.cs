@@ -83,30 +83,19 @@ public sealed class DatasetCommandTests : IDisposable
         Assert.Contains("splits: train 750, test 250 (hash, seed 42)", run.Out);
     }
 
-    [Fact]
-    public async Task Deleting_names_the_version()
+    [Theory]
+    [InlineData("churn@2")]
+    [InlineData("churn")]
+    public async Task Deleting_names_the_version_or_the_whole_dataset(string name)
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway
-            .On("DELETE", "/api/v1/datasets/churn/versions/2", NoContent)
-            .On("DELETE", "/api/v1/datasets/churn", NoContent);
 
-        Assert.Equal(0, (await CliRun.Of(gateway, "dataset", "rm", "churn@2")).Code);
-        Assert.Equal(
-            0,
-            (await CliRun.Of(gateway, "dataset", "rm", "churn", "--all-versions")).Code
-        );
+        await CliRun.Of(gateway, "dataset", "delete", name);
 
         Assert.Equal(
-            ["/api/v1/datasets/churn/versions/2", "/api/v1/datasets/churn"],
-            gateway.Requests.Select(r => r.Path)
+            $"/api/v1/resources/dataset/{name}",
+            Uri.UnescapeDataString(Assert.Single(gateway.Requests).Path)
         );
-    }
-
-    private static Task NoContent(Microsoft.AspNetCore.Http.HttpContext context, int count)
-    {
-        context.Response.StatusCode = 204;
-        return Task.CompletedTask;
     }
 
     private static DatasetManifest Manifest() =>

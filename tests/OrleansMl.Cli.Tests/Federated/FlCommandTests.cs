@@ -44,7 +44,16 @@ public sealed class FlCommandTests
             )
             .OnJson("GET", $"{Root}/phones/rounds", new[] { Failed(2), Round(3, 0.75) });
 
-        var run = await CliRun.Of(gateway, "name: phones", false, Token, "fl", "submit", "-", "-f");
+        var run = await CliRun.Of(
+            gateway,
+            "name: phones",
+            false,
+            Token,
+            "federated-job",
+            "create",
+            "-",
+            "-f"
+        );
 
         Assert.Equal("", run.Error);
         Assert.Equal(0, run.Code);
@@ -81,7 +90,7 @@ public sealed class FlCommandTests
             }
         );
 
-        var run = await CliRun.Of(gateway, "fl", "watch", "phones");
+        var run = await CliRun.Of(gateway, "federated-job", "watch", "phones");
 
         Assert.Equal(1, run.Code);
         Assert.Equal("job phones failed: 10 rounds failed in a row\n", run.Error);
@@ -101,7 +110,7 @@ public sealed class FlCommandTests
                 )
         );
 
-        var run = await CliRun.Of(gateway, "fl", "watch", "phones", "--json");
+        var run = await CliRun.Of(gateway, "federated-job", "watch", "phones", "--json");
 
         Assert.Equal(
             ["running", "succeeded"],
@@ -132,7 +141,7 @@ public sealed class FlCommandTests
             }
         );
 
-        var run = await CliRun.Of(gateway, "fl", verb, "phones");
+        var run = await CliRun.Of(gateway, "federated-job", verb, "phones");
 
         Assert.Equal((0, told), (run.Code, run.Out));
     }
@@ -145,7 +154,7 @@ public sealed class FlCommandTests
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson("POST", $"{Root}/phones/cancel", Job(phase, 3));
 
-        var run = await CliRun.Of(gateway, "fl", "cancel", "phones");
+        var run = await CliRun.Of(gateway, "federated-job", "cancel", "phones");
 
         Assert.Equal(4, run.Code);
         Assert.Equal(
@@ -174,7 +183,7 @@ public sealed class FlCommandTests
             }
         );
 
-        var run = await CliRun.Of(gateway, "fl", "show", "phones");
+        var run = await CliRun.Of(gateway, "federated-job", "show", "phones");
 
         Assert.Contains("job phones: running\n", run.Out);
         Assert.Contains(
@@ -226,7 +235,7 @@ public sealed class FlCommandTests
             }
         );
 
-        var run = await CliRun.Of(gateway, "fl", "show", "phones");
+        var run = await CliRun.Of(gateway, "federated-job", "show", "phones");
 
         Assert.Contains("champion not moved: it is worse\n", run.Out);
         Assert.Matches(@"no +7 +3\s+yes +2 +5", run.Out);
@@ -252,7 +261,7 @@ public sealed class FlCommandTests
             }
         );
 
-        var run = await CliRun.Of(gateway, "fl", "show", "phones");
+        var run = await CliRun.Of(gateway, "federated-job", "show", "phones");
 
         Assert.Contains("fedavg with Poisson sampling at rate 0.3\n", run.Out);
         Assert.Contains("round 5 done (4/20 succeeded): 34 updates (quorum 8)\n", run.Out);
@@ -277,7 +286,7 @@ public sealed class FlCommandTests
             }
         );
 
-        var run = await CliRun.Of(gateway, "fl", verb, "phones");
+        var run = await CliRun.Of(gateway, "federated-job", verb, "phones");
 
         Assert.StartsWith("note: 6 cohorts were below the quorum", run.Error);
     }
@@ -314,8 +323,8 @@ public sealed class FlCommandTests
             )
             .OnJson("GET", $"{Root}/phones/rounds", new[] { Round(1, 0.5), Failed(2) });
 
-        var jobs = await CliRun.Of(gateway, "fl", "ls");
-        var rounds = await CliRun.Of(gateway, "fl", "rounds", "phones", "--limit", "7");
+        var jobs = await CliRun.Of(gateway, "federated-job", "list");
+        var rounds = await CliRun.Of(gateway, "federated-job", "rounds", "phones", "--limit", "7");
 
         Assert.Matches("phones +running +5/20 +fashion", jobs.Out);
         Assert.Matches(

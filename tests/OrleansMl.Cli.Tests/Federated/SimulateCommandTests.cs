@@ -368,7 +368,7 @@ public sealed class SimulateCommandTests : IDisposable
             "",
             false,
             _interrupt.Token,
-            ["fl", "simulate", config, .. options ?? []]
+            ["federated-job", "simulate", config, .. options ?? []]
         );
     }
 }

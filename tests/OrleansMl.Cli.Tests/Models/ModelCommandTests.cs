@@ -102,7 +102,7 @@ public sealed class ModelCommandTests : IDisposable
             }
         );
 
-        var watch = await CliRun.Of(gateway, "model", "watch", "churn");
+        var watch = await CliRun.Of(gateway, "model", "monitoring", "churn");
         var alerts = await CliRun.Of(gateway, "model", "alerts", "churn");
 
         Assert.Equal(0, watch.Code);

@@ -326,6 +326,7 @@ public sealed class TrafficCommandTests : IDisposable
             outcomes,
             false,
             TestContext.Current.CancellationToken,
+            "model",
             "feedback",
             "fashion",
             "--file",

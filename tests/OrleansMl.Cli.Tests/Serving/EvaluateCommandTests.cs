@@ -132,7 +132,16 @@ public sealed class EvaluateCommandTests : IDisposable
             }
         );
 
-        var run = await CliRun.Of(gateway, "evaluate", "m", "--dataset", "d", "--check", "--json");
+        var run = await CliRun.Of(
+            gateway,
+            "model",
+            "evaluate",
+            "m",
+            "--dataset",
+            "d",
+            "--check",
+            "--json"
+        );
 
         Assert.Equal((0, ""), (run.Code, run.Error));
         Assert.Equal(0.5, run.Json.GetProperty("accuracy").GetDouble());
@@ -149,6 +158,7 @@ public sealed class EvaluateCommandTests : IDisposable
         CliRun.Of(
             gateway,
             [
+                "model",
                 "evaluate",
                 "m",
                 "--images",

@@ -37,7 +37,7 @@ public sealed class JobCommandTests : IDisposable
             TestContext.Current.CancellationToken
         );
 
-        var run = await CliRun.Of(gateway, "batch", file, "--follow");
+        var run = await CliRun.Of(gateway, "job", "create", file, "--follow");
 
         Assert.Equal(0, run.Code);
         Assert.Contains("job j is running, 40 of 100 rows", run.Out);
@@ -63,7 +63,7 @@ public sealed class JobCommandTests : IDisposable
         );
 
         var watch = await CliRun.Of(gateway, "job", "watch", "j");
-        var result = await CliRun.Of(gateway, "job", "result", "j", _folder);
+        var result = await CliRun.Of(gateway, "job", "download", "j", _folder);
 
         Assert.Equal(1, watch.Code);
         Assert.Contains("no such column", watch.Out);

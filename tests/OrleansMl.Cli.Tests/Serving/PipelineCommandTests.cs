@@ -20,7 +20,7 @@ public sealed class PipelineCommandTests : IDisposable
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson("PUT", "/api/v1/pipelines/pipe", Version(), 201);
 
-        var run = await CliRun.Of(gateway, "pipeline", "save", "pipe", _file, "--expected", "1");
+        var run = await CliRun.Of(gateway, "pipeline", "create", "pipe", _file, "--expected", "1");
 
         Assert.Equal(0, run.Code);
         Assert.Contains("saved pipe@2", run.Out);

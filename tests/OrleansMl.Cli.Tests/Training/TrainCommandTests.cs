@@ -196,7 +196,7 @@ public sealed class TrainCommandTests
                 )
         );
 
-        var run = await CliRun.Of(gateway, "runs", "watch", "r1");
+        var run = await CliRun.Of(gateway, "run", "watch", "r1");
 
         Assert.Equal(1, run.Code);
         Assert.Equal("run r1 failed: 3 of 3 attempts failed\n  out of memory\n", run.Error);
@@ -222,7 +222,7 @@ public sealed class TrainCommandTests
             }
         );
 
-        var run = await CliRun.Of(gateway, "", false, interrupt.Token, "runs", "watch", "r1");
+        var run = await CliRun.Of(gateway, "", false, interrupt.Token, "run", "watch", "r1");
 
         Assert.Equal(130, run.Code);
         Assert.Contains("oml run cancel r1", run.Error);
@@ -276,7 +276,7 @@ public sealed class TrainCommandTests
             }
         );
 
-        var run = await CliRun.Of(gateway, "runs", "compare", "r1", "r2");
+        var run = await CliRun.Of(gateway, "run", "compare", "r1", "r2");
 
         Assert.Equal("?ids=r1%2Cr2&split=test", Assert.Single(gateway.Requests).Query);
         Assert.Matches("r1 +cnn +fashion +3.0 +0.91", run.Out);

@@ -14,7 +14,7 @@ public sealed class UnknownTaskTests
             (context, _) => FakeGateway.Error(context, 404, "not_found", "Task 'b' was not found.")
         );
 
-        var run = await CliRun.Of(gateway, "work", "cancel", "b");
+        var run = await CliRun.Of(gateway, "task", "cancel", "b");
 
         Assert.Equal(ExitCodes.NotFound, run.Code);
         Assert.Contains("use 'oml run cancel b'", run.Error);

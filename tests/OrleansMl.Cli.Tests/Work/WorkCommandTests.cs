@@ -16,8 +16,8 @@ public sealed class WorkCommandTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
-    [InlineData(false, WorkPhase.Succeeded, 0, "is running, 1.0 MiB of 4.0 MiB (25%), 1,234 rows")]
-    [InlineData(true, WorkPhase.Failed, 1, "has failed, 4.0 MiB of 4.0 MiB (100%), 1,234 rows")]
+    [InlineData(false, WorkPhase.Succeeded, 0, "is running, 1 MiB of 4 MiB (25%), 1,234 rows")]
+    [InlineData(true, WorkPhase.Failed, 1, "has failed, 4 MiB of 4 MiB (100%), 1,234 rows")]
     public async Task A_submitted_task_is_followed_to_its_end_with_sizes_counts_and_percent(
         bool terminal,
         WorkPhase end,

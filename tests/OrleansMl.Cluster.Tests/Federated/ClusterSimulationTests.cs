@@ -42,7 +42,7 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output) : IAsyncLif
     {
         await File.WriteAllTextAsync(InFolder("simulation.yaml"), Simulation, Token);
         await File.WriteAllTextAsync(InFolder("job.yaml"), Job("local"), Token);
-        await OmlAsync("fl", "simulate", InFolder("simulation.yaml"));
+        await OmlAsync("federated-job", "simulate", InFolder("simulation.yaml"));
         var local = await WeightsAsync("local");
         Assert.True(Difference(local, await WeightsAsync("start")) > 1e-2);
 
