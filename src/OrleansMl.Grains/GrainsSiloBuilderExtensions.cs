@@ -1,4 +1,3 @@
-using System.Reflection;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -373,23 +372,9 @@ public static class GrainsSiloBuilderExtensions
                     var root =
                         provider.GetKeyedService<IConfiguration>(ConfigurationKey)
                         ?? provider.GetRequiredService<IConfiguration>();
-                    BindEarlierNames(options, root.GetSection(section));
                     root.GetSection(section).Bind(options);
                 }
             )
             .ValidateOnStart();
-    }
-
-    // The framework's binder knows only the properties' own names.
-    private static void BindEarlierNames<T>(T options, IConfigurationSection section)
-    {
-        foreach (var property in typeof(T).GetProperties())
-        {
-            if (
-                property.GetCustomAttribute<EarlierNameAttribute>() is { } earlier
-                && section.GetValue(property.PropertyType, earlier.Name) is { } value
-            )
-                property.SetValue(options, value);
-        }
     }
 }

@@ -1,21 +1,10 @@
 using OrleansMl.Contracts.Documents;
-using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
-/// <summary>The device, threads and memory settings with which ONNX Runtime runs models on this silo.</summary>
-public sealed class OnnxEngineOptions : ICheckedOptions
+/// <summary>The thread and memory settings with which ONNX Runtime runs models on this silo.</summary>
+public sealed class OnnxEngineOptions
 {
-    /// <summary>
-    /// Where this silo serves models whose serving policy has no <c>device</c>: <c>cpu</c> or <c>cuda</c>. Prefer <c>Silo:ServingDevices</c>.
-    /// Default <c>cpu</c>.
-    /// </summary>
-    public string ExecutionProvider { get; set; } = "cpu";
-
-    /// <summary>The index of the GPU to use when <c>Onnx:ExecutionProvider</c> is <c>cuda</c>. Default 0.</summary>
-    [Range(0, 255)]
-    public int DeviceId { get; set; }
-
     /// <summary>
     /// Whether the vectorized evaluator serves the trees and linear models that the cluster trained. If false, ONNX Runtime serves every
     /// model. Default true.
@@ -28,12 +17,6 @@ public sealed class OnnxEngineOptions : ICheckedOptions
     /// </summary>
     [Range(1, 256)]
     public int IntraOpThreads { get; set; } = 1;
-
-    /// <summary>
-    /// This option is ignored, and is accepted only for compatibility with earlier releases. A model's operations always run in sequence.
-    /// To use several threads per prediction, set <c>Onnx:IntraOpThreads</c>.
-    /// </summary>
-    public int InterOpThreads { get; set; } = 1;
 
     /// <summary>
     /// Whether the threads of <c>Onnx:IntraOpThreads</c> spin (busy-wait) when idle. Spinning saves microseconds of latency but triples CPU
@@ -92,10 +75,4 @@ public sealed class OnnxEngineOptions : ICheckedOptions
     /// <summary>Maximum size in bytes of an output tensor that a model call may return. Default 256 MiB.</summary>
     [Range(1, int.MaxValue)]
     public long MaxOutputBytes { get; set; } = 256L * 1024 * 1024;
-
-    IEnumerable<string> ICheckedOptions.Problems()
-    {
-        if (ExecutionProvider is not ("cpu" or "cuda"))
-            yield return $"{nameof(ExecutionProvider)}: expected cpu or cuda, got {ExecutionProvider}.";
-    }
 }

@@ -10,7 +10,6 @@ using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Models;
-using OrleansMl.Engines.Onnx.Serving.Acceleration;
 using OrleansMl.Engines.Onnx.Serving.Sharing;
 using OrleansMl.Platform;
 
@@ -38,10 +37,6 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         _memory = _options.MaxMemoryBytes is { } bytes
             ? new(() => NativeMemoryLimit.Of(bytes))
             : null;
-        if (_options.ExecutionProvider == "cuda" && !CudaAccelerator.IsProviderInstalled)
-            throw new InvalidOperationException(
-                $"{nameof(OnnxEngineOptions)}.{nameof(OnnxEngineOptions.ExecutionProvider)} is cuda, but this build's ONNX Runtime has no CUDA support. Install the package orleansml-serving-cuda, or set ExecutionProvider to cpu."
-            );
     }
 
     public ModelSignature ReadSignature(string path) =>

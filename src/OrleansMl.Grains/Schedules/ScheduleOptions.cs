@@ -1,5 +1,4 @@
 using OrleansMl.Contracts.Documents;
-using OrleansMl.Core.Operations;
 using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Schedules;
@@ -37,6 +36,5 @@ public sealed class ScheduleOptions
     /// minute. If all attempts fail, that scheduled run fails. Default 10.
     /// </summary>
     [Range(1, 10_000)]
-    [EarlierName("SubmitTries")]
     public int MaxSubmitAttempts { get; set; } = 10;
 }

@@ -44,35 +44,16 @@ internal sealed class ConfigurationReader(IConfiguration configuration)
             .GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .Where(property => property.SetMethod is { IsPublic: true } || IsNested(property))
             .ToDictionary(property => property.Name, StringComparer.OrdinalIgnoreCase);
-        var read = new Dictionary<PropertyInfo, IConfigurationSection>();
         foreach (var child in section.GetChildren())
         {
-            var property =
-                properties.GetValueOrDefault(child.Key)
-                ?? FindRenamed(properties.Values, child.Key);
-            if (property is null)
+            if (!properties.TryGetValue(child.Key, out var property))
                 _errors.Add(Unknown(child.Path, child.Key, properties.Keys));
             else if (
                 TryRead(child, property.PropertyType, property.GetValue(options), out var value)
             )
-            {
-                // Only an option with an earlier name can be read twice.
-                if (!read.TryAdd(property, child) && !Equals(value, property.GetValue(options)))
-                    _errors.Add(
-                        $"{child.Path} ('{child.Value}') and {read[property].Path} ('{read[property].Value}') are two names of the same option; set only {property.Name}."
-                    );
                 property.SetMethod?.Invoke(options, [value]);
-            }
         }
     }
-
-    private static PropertyInfo? FindRenamed(IEnumerable<PropertyInfo> properties, string key) =>
-        properties.FirstOrDefault(property =>
-            key.Equals(
-                property.GetCustomAttribute<EarlierNameAttribute>()?.Name,
-                StringComparison.OrdinalIgnoreCase
-            )
-        );
 
     private bool TryRead(
         IConfigurationSection section,

@@ -30,7 +30,7 @@ internal static class PublishedMetadata
                 .Of(options)
                 .Total.ToString(CultureInfo.InvariantCulture),
         };
-        if (configuration.ReadServingDevices().Devices is { Count: > 0 } gpus)
+        if (configuration.Silo.ServingBudgets() is { Count: > 0 } gpus)
             metadata[SiloMetadataKeys.ServingDevices] = string.Join(
                 ',',
                 gpus.Select(gpu => gpu.KindName).Distinct(StringComparer.Ordinal)

@@ -1,16 +1,12 @@
 using System.Net;
 using OrleansMl.Console;
-using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
-using OrleansMl.Engines.Onnx.Serving;
 using OrleansMl.Gateway;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Platform;
 using OrleansMl.Services.Code;
-using OrleansMl.Services.Serving;
-using OrleansMl.Services.Serving.Acceleration;
 using OrleansMl.Storage;
 using OrleansMl.Storage.Operations;
 
@@ -124,25 +120,6 @@ internal sealed class SiloConfiguration
     /// <summary>Binds options created by a project's own registration.</summary>
     public T Fill<T>(string section, T options)
         where T : class => new ConfigurationReader(Root).Fill(section, options);
-
-    /// <summary>Returns the GPUs that serve models. <c>Onnx:ExecutionProvider</c> adds one, and makes CUDA the default for all models.</summary>
-    public ServingAcceleratorSettings ReadServingDevices()
-    {
-        var budgets = Silo.ServingBudgets();
-        var onnx = Fill(ConfigurationSections.Onnx, new OnnxEngineOptions());
-        if (
-            onnx.ExecutionProvider != "cuda"
-            || !Silo.Roles.Contains(SiloRoles.Serve, StringComparer.Ordinal)
-        )
-            return new(budgets);
-
-        var limit = Fill(PredictorOptions.Section, new PredictorOptions()).MaxSessionBytes;
-        var added = new GpuBudget($"cuda:{onnx.DeviceId}", limit);
-        return new(
-            [.. budgets.Append(added).DistinctBy(budget => budget.Device, StringComparer.Ordinal)],
-            ServingDevice.Cuda
-        );
-    }
 
     /// <summary>Where uploads are spooled when nothing else is configured.</summary>
     public static string DefaultSpool(SiloOptions silo) =>

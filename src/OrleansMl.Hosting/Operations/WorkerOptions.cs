@@ -1,6 +1,5 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Operations;
 using OrleansMl.Platform;
 
 namespace OrleansMl.Hosting.Operations;
@@ -106,7 +105,6 @@ internal sealed class WorkerOptions : ICheckedOptions
     /// artifact store or the silo that manages the run. Training continues during the retries. If the report is still undelivered when the
     /// timeout expires, the training attempt fails. Default 900.
     /// </summary>
-    [EarlierName("ReportPatienceSeconds")]
     public double ReportRetryTimeoutSeconds { get; set; } = 900;
 
     /// <summary>

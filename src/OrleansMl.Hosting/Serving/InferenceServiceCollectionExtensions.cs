@@ -1,6 +1,7 @@
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Hosting.History;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Services.Serving.Acceleration;
 
 namespace OrleansMl.Hosting.Serving;
 
@@ -17,12 +18,12 @@ internal static class InferenceServiceCollectionExtensions
             configuration.Fill(ConfigurationSections.Onnx, options);
             options.MaxMemoryBytes ??= MemoryShares.Of(configuration.Silo).Runtime;
         });
-        var settings = configuration.ReadServingDevices();
-        services.AddSingleton(settings);
+        var budgets = configuration.Silo.ServingBudgets();
+        services.AddSingleton(new ServingAcceleratorSettings(budgets));
 
         var slots = configuration.Silo.TrainingDevices();
-        var shared = settings
-            .Devices.Where(budget => slots.Contains(budget.Device, StringComparer.Ordinal))
+        var shared = budgets
+            .Where(budget => slots.Contains(budget.Device, StringComparer.Ordinal))
             .ToList();
         if (shared.Count == 0)
             return;

@@ -1,7 +1,6 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated.Devices;
-using OrleansMl.Core.Operations;
 using OrleansMl.Services.Federated.Updates;
 
 namespace OrleansMl.Services.Federated;
@@ -46,7 +45,6 @@ public sealed class FederatedOptions : ICheckedOptions
     /// asks the device to send the update again. Default 20 s.
     /// </summary>
     [Range(0.1, 600)]
-    [EarlierName("CommitPatience")]
     public TimeSpan CommitTimeout { get; set; } = TimeSpan.FromSeconds(20);
 
     /// <summary>
@@ -86,7 +84,6 @@ public sealed class FederatedOptions : ICheckedOptions
     /// outage, the step is retried in 5 s. If all attempts fail, the round fails. Default 60.
     /// </summary>
     [Range(1, 10_000)]
-    [EarlierName("WorkTries")]
     public int MaxWorkAttempts { get; set; } = 60;
 
     /// <summary>

@@ -29,23 +29,6 @@ public sealed class ScoringOptions
     public int QueueLimit { get; set; } = 10_000;
 
     /// <summary>
-    /// This option is ignored, and is accepted only for compatibility with release 0.1.0. Use <c>Workers:SlotReportSeconds</c> instead.
-    /// </summary>
-    public TimeSpan HeartbeatPeriod { get; set; } = TimeSpan.FromSeconds(1);
-
-    /// <summary>
-    /// This option is ignored, and is accepted only for compatibility with release 0.1.0. Use <c>OrleansMl:TrainingPool:LeaseExpiry</c>
-    /// instead.
-    /// </summary>
-    public TimeSpan LeaseExpiry { get; set; } = TimeSpan.FromSeconds(10);
-
-    /// <summary>
-    /// This option is ignored, and is accepted only for compatibility with release 0.1.0. Use <c>OrleansMl:TrainingPool:ReconcilePeriod</c>
-    /// instead.
-    /// </summary>
-    public TimeSpan ReconcilePeriod { get; set; } = TimeSpan.FromSeconds(20);
-
-    /// <summary>
     /// Maximum number of times that a job is attempted when its model or storage is unavailable. Attempts that are interrupted by a silo
     /// failure do not count towards the limit. Default 5.
     /// </summary>

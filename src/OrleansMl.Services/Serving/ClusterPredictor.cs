@@ -162,7 +162,7 @@ internal sealed class ClusterPredictor(
         CancellationToken cancellationToken
     ) =>
         silos.HaveGpus
-            ? gpus.RequestOf(
+            ? ServingGpus.RequestOf(
                 (await routes.GetAsync(version.Name, cancellationToken)).Serving.Policy
             )
             : ServingDevice.Cpu;

@@ -67,7 +67,8 @@ internal sealed partial class ModelLoader(
             ? null
             : await store.FindAsync(record.Onnx, CancellationToken.None);
         var memory = MemoryOf(info?.Bytes ?? 0);
-        var triesGpu = gpus.FindCandidates(version, gpus.RequestOf(serving.Policy)).Count > 0;
+        var triesGpu =
+            gpus.FindCandidates(version, ServingGpus.RequestOf(serving.Policy)).Count > 0;
         if (!triesGpu)
             check(memory);
 
@@ -188,7 +189,7 @@ internal sealed partial class ModelLoader(
         return new LoadedModel(version, session, file, batcher, unbatched)
         {
             PolicyAt = time.GetTimestamp(),
-            Requested = gpus.RequestOf(serving.Policy),
+            Requested = ServingGpus.RequestOf(serving.Policy),
             PolicyRevision = serving.Revision,
         };
     }
@@ -284,7 +285,10 @@ internal sealed partial class ModelLoader(
                 : 0,
             Sample = sample,
         };
-        return (gpuLoader.Load(record, path, gpus.RequestOf(policy), template, reserve), unbatched);
+        return (
+            gpuLoader.Load(record, path, ServingGpus.RequestOf(policy), template, reserve),
+            unbatched
+        );
     }
 
     private (IInferenceSession Session, string? Unbatched) Open(

@@ -101,7 +101,7 @@ internal sealed partial class PredictorSessions
             // A cached policy may be older than the one that the version was loaded with.
             var requested =
                 serving.Revision > model.PolicyRevision
-                    ? _gpus.RequestOf(serving.Policy)
+                    ? ServingGpus.RequestOf(serving.Policy)
                     : model.Requested;
             var isMisplaced = model.Gpu is { } gpu
                 ? requested != model.Requested && requested != gpu.Kind

@@ -34,10 +34,7 @@ internal sealed class GpuDoctor(
         await AddAsync("machine", DescribeMachineAsync, cancellationToken);
 
         string[] slots = [.. configuration.Silo.TrainingDevices().Where(AcceleratorMonitor.IsGpu)];
-        string[] serving =
-        [
-            .. configuration.ReadServingDevices().Devices.Select(gpu => gpu.Device),
-        ];
+        string[] serving = [.. configuration.Silo.ServingBudgets().Select(gpu => gpu.Device)];
         if (slots.Length + serving.Length == 0)
             (slots, serving) = Detect();
 

@@ -3,7 +3,6 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Engines.Onnx;
-using OrleansMl.Engines.Onnx.Serving;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Platform;
 using OrleansMl.Services.Code;
@@ -64,7 +63,7 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
             Check("database", storage.CheckDatabaseAsync),
             Check("artifact store", token => storage.CheckArtifactsAsync(staging, token))
         );
-        var runtime = await Check("ONNX Runtime", _ => Task.FromResult(CheckOnnxRuntime()));
+        var runtime = await Check("ONNX Runtime", _ => Task.FromResult(OnnxDiagnostics.Check()));
 
         await using var trainings = new TestTrainings(configuration, scratch);
         var training = configuration.Silo.Roles.Contains(SiloRoles.Train)
@@ -72,8 +71,8 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
             : [];
         var serving = await Task.WhenAll(
             configuration
-                .ReadServingDevices()
-                .Devices.Select(gpu =>
+                .Silo.ServingBudgets()
+                .Select(gpu =>
                     Check(
                         $"serving {gpu.Device}",
                         _ => Task.FromResult(OnnxDiagnostics.CheckDevice(gpu.Device))
@@ -145,11 +144,6 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
                 $"{found}, but the silo needs at least {minimum / 1e9:F1} GB free to accept runs (Silo:MinFreeBytes). Free some space."
             );
     }
-
-    private string CheckOnnxRuntime() =>
-        OnnxDiagnostics.Check(
-            configuration.Fill(ConfigurationSections.Onnx, new OnnxEngineOptions())
-        );
 
     private async Task<IReadOnlyList<DoctorCheck>> CheckTrainingAsync(
         TestTrainings trainings,

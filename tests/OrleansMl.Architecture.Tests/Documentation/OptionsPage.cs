@@ -107,20 +107,12 @@ internal static partial class OptionsPage
                 continue;
             }
             var meaning = docs.Summary(property).Replace("|", "\\|", StringComparison.Ordinal);
-            var option = new OptionKey(
+            yield return new OptionKey(
                 path,
                 Kind(property.PropertyType),
                 Derived.GetValueOrDefault(path) ?? Text(value),
                 meaning
             );
-            yield return option;
-
-            if (property.GetCustomAttribute<EarlierNameAttribute>() is { } earlier)
-                yield return option with
-                {
-                    Path = $"{section}:{earlier.Name}",
-                    Meaning = $"Earlier name of `{path}`.",
-                };
         }
     }
 

@@ -101,9 +101,9 @@ public sealed class OptionsPageTests
                 "4",
                 "--Telemetry:TraceRatio",
                 "0.5",
-                "--Workers:ReportPatienceSeconds",
+                "--Workers:ReportRetryTimeoutSeconds",
                 "82",
-                "--OrleansMl:Schedules:SubmitTries",
+                "--OrleansMl:Schedules:MaxSubmitAttempts",
                 "83",
                 "--Workers:Threads",
                 "2",
@@ -165,28 +165,6 @@ public sealed class OptionsPageTests
             )
         );
         Assert.Contains(expected, error.Errors);
-    }
-
-    [Fact]
-    public void Both_names_of_an_option_must_agree()
-    {
-        Assert.Equal(5, Load("5.0").Workers.ReportRetryTimeoutSeconds);
-        Assert.EndsWith(
-            "are two names of the same option; set only ReportRetryTimeoutSeconds.",
-            Assert.Single(Assert.Throws<ConfigurationException>(() => Load("6")).Errors),
-            StringComparison.Ordinal
-        );
-
-        static SiloConfiguration Load(string earlier) =>
-            SiloConfiguration.Load(
-                SiloCommandLine.Parse([
-                    "--Workers:ReportRetryTimeoutSeconds",
-                    "5",
-                    "--Workers:ReportPatienceSeconds",
-                    earlier,
-                ]),
-                new Dictionary<string, string?>()
-            );
     }
 
     private static IEnumerable<Type> WithNested(Type type) =>

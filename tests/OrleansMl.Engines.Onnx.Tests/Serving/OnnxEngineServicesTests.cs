@@ -33,7 +33,6 @@ public sealed class OnnxEngineServicesTests
     {
         using var services = Services(o =>
         {
-            o.ExecutionProvider = "tpu";
             o.IntraOpThreads = 0;
             o.LoadTimeout = TimeSpan.Zero;
         });
@@ -43,14 +42,10 @@ public sealed class OnnxEngineServicesTests
         );
 
         Assert.Contains(
-            "OnnxEngineOptions.ExecutionProvider: expected cpu or cuda, got tpu.",
-            error.Failures
-        );
-        Assert.Contains(
             "OnnxEngineOptions.IntraOpThreads: expected 1 to 256, got 0.",
             error.Failures
         );
-        Assert.Equal(3, error.Failures.Count());
+        Assert.Equal(2, error.Failures.Count());
     }
 
     [Fact]
@@ -59,19 +54,4 @@ public sealed class OnnxEngineServicesTests
             new Dictionary<string, string> { ["device_id"] = "2", ["use_tf32"] = "0" },
             CudaAccelerator.CreateOptions(2, memoryLimit: 0)
         );
-
-    [Fact]
-    public void CUDA_without_the_GPU_build_is_rejected_when_the_engine_is_created()
-    {
-        using var services = Services(o => o.ExecutionProvider = "cuda");
-
-        var error = Assert.Throws<InvalidOperationException>(() =>
-            services.GetRequiredService<IInferenceEngine>()
-        );
-
-        Assert.Contains(
-            "Install the package orleansml-serving-cuda, or set ExecutionProvider to cpu",
-            error.Message
-        );
-    }
 }

@@ -1,4 +1,3 @@
-using OrleansMl.Contracts.Serving;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Hosting.Serving;
 using OrleansMl.Services.Serving.Acceleration;
@@ -16,19 +15,8 @@ public sealed class ServingDeviceConfigurationTests
                 new("cuda:1", 4L << 30),
                 new GpuBudget("webgpu:0", 512 << 20),
             ],
-            Read("--Silo:ServingDevices=cuda:0=8GiB,cuda:1,webgpu:0=512MiB").Devices
+            Read("--Silo:ServingDevices=cuda:0=8GiB,cuda:1,webgpu:0=512MiB")
         );
-
-    [Fact]
-    public void The_released_provider_option_still_serves_every_model_on_its_gpu()
-    {
-        var settings = Read("--Onnx:ExecutionProvider=cuda", "--Onnx:DeviceId=1");
-
-        Assert.Equal(
-            ("cuda:1", ServingDevice.Cuda),
-            (Assert.Single(settings.Devices).Device, settings.Default)
-        );
-    }
 
     [Theory]
     [InlineData("cuda:0=8GB", "as in cuda:0=8GiB or webgpu:0=512MiB, got 'cuda:0=8GB'")]
@@ -58,8 +46,8 @@ public sealed class ServingDeviceConfigurationTests
             )
         );
 
-    private static ServingAcceleratorSettings Read(params string[] arguments) =>
+    private static IReadOnlyList<GpuBudget> Read(params string[] arguments) =>
         SiloConfiguration
             .Load(SiloCommandLine.Parse(arguments), new Dictionary<string, string?>())
-            .ReadServingDevices();
+            .Silo.ServingBudgets();
 }

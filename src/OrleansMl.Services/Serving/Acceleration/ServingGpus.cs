@@ -31,8 +31,8 @@ internal sealed partial class ServingGpus(
     public IReadOnlyList<ServingGpu> All { get; } =
     [.. (settings?.Devices ?? []).Select(budget => new ServingGpu(budget, time))];
 
-    public ServingDevice RequestOf(ServingPolicy policy) =>
-        policy.Device ?? settings?.Default ?? ServingDevice.Cpu;
+    public static ServingDevice RequestOf(ServingPolicy policy) =>
+        policy.Device ?? ServingDevice.Cpu;
 
     /// <summary>Returns the GPUs that a version may try now, those with the most free memory first.</summary>
     public List<ServingGpu> FindCandidates(ModelVersionId version, ServingDevice requested)
