@@ -48,8 +48,7 @@ public interface IOrleansMlClient
     IModelsClient Models { get; }
 
     /// <inheritdoc cref="OrleansMlClient.Bundles"/>
-    IBundlesClient Bundles =>
-        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(Bundles)}.");
+    IBundlesClient Bundles { get; }
 
     /// <inheritdoc cref="OrleansMlClient.Pipelines"/>
     IPipelinesClient Pipelines { get; }
@@ -70,8 +69,7 @@ public interface IOrleansMlClient
     ITokensClient Tokens { get; }
 
     /// <inheritdoc cref="OrleansMlClient.Storage"/>
-    IStorageClient Storage =>
-        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(Storage)}.");
+    IStorageClient Storage { get; }
 
     /// <inheritdoc cref="OrleansMlClient.Jobs"/>
     IJobsClient Jobs { get; }
@@ -80,8 +78,7 @@ public interface IOrleansMlClient
     IFlowsClient Flows { get; }
 
     /// <inheritdoc cref="OrleansMlClient.Deletion"/>
-    IDeletionClient Deletion =>
-        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(Deletion)}.");
+    IDeletionClient Deletion { get; }
 
     /// <inheritdoc cref="OrleansMlClient.Schedules"/>
     ISchedulesClient Schedules { get; }
@@ -93,8 +90,7 @@ public interface IOrleansMlClient
     IWorkClient Work { get; }
 
     /// <summary>The client that erases the data of people.</summary>
-    IErasuresClient Erasures =>
-        throw new NotSupportedException($"{GetType().Name} does not support erasures.");
+    IErasuresClient Erasures { get; }
 
     /// <inheritdoc cref="OrleansMlClient.Code"/>
     ICodeClient Code { get; }

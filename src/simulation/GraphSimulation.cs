@@ -103,7 +103,6 @@ internal sealed class GraphSimulation(SimulationHost host, SimulationSource sour
         }
         catch (OrleansMlException error) when (error.Status is HttpStatusCode.NotFound)
         {
-            // Clusters before release 0.4.0 lack the route.
             host.Note(
                 $"warning: the devices cannot download the job's training graph, so they can train only dense layers. Check that 'labels' and the enrolment token's project match the job. {error.Message}"
             );

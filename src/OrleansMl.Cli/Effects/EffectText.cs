@@ -59,9 +59,7 @@ internal static class EffectText
         }
         catch (OrleansMlException error)
         {
-            // A cluster of an earlier release lacks the route.
-            if (error.Status is not HttpStatusCode.NotFound)
-                session.Note($"note: The dependents were not checked: {error.Message}");
+            session.Note($"note: The dependents were not checked: {error.Message}");
         }
     }
 

@@ -144,7 +144,7 @@ internal static class ModelCommand
         }
         catch (OrleansMlException error)
         {
-            // An earlier release lacks the route, and the version's record is useful without its file.
+            // The version's record is useful without its file.
             session.Note($"Could not find out whether {version.Id} is trainable: {error.Message}");
         }
 

@@ -13,7 +13,7 @@ namespace OrleansMl.Cli.Serving;
 
 /// <summary>Scores predictions with the same metrics as training.</summary>
 /// <param name="output">The output that is scored.</param>
-/// <param name="trained">What training stored about it; null for an imported model or one from an earlier release.</param>
+/// <param name="trained">What training stored about it; null if it stored nothing, as for an imported model.</param>
 /// <param name="keys">Collects the groups and times of the scored rows.</param>
 internal sealed class EvaluationAccumulator(
     ScoredOutput output,

@@ -7,7 +7,7 @@ namespace OrleansMl.Cli.Serving;
 /// <summary>Counts the rows of a streamed CSV response, and summarizes the notes in their last cell.</summary>
 internal sealed class PredictionCsvCounter
 {
-    // Released clients and users' scripts find such rows by this prefix, so it cannot be reworded.
+    // The documented prefix of the note of a row without a prediction.
     private const string Unanswered = "no answer";
 
     private readonly StringBuilder _cell = new();

@@ -49,10 +49,7 @@ public interface IDatasetsClient
         int? version,
         string sha256,
         CancellationToken cancellationToken = default
-    ) =>
-        throw new NotSupportedException(
-            $"{GetType().Name} does not implement {nameof(GetImageAsync)}."
-        );
+    );
 
     /// <inheritdoc cref="DatasetsClient.ExportAsync"/>
     Task<long> ExportAsync(
@@ -126,7 +123,7 @@ public interface IDatasetsClient
         DatasetImportOptions? options = null,
         IProgress<DatasetImportProgress>? progress = null,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support connections.");
+    );
 
     /// <inheritdoc cref="DatasetsClient.SyncAsync"/>
     Task<DatasetSyncResult> SyncAsync(
@@ -134,18 +131,18 @@ public interface IDatasetsClient
         DatasetSyncRequest? request = null,
         IProgress<DatasetImportProgress>? progress = null,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support connections.");
+    );
 
     /// <inheritdoc cref="DatasetsClient.ListConnectionsAsync"/>
     Task<IReadOnlyList<ConnectionSummary>> ListConnectionsAsync(
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support connections.");
+    );
 
     /// <inheritdoc cref="DatasetsClient.TestConnectionAsync"/>
     Task<ConnectionSummary> TestConnectionAsync(
         string connection,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support connections.");
+    );
 
     /// <inheritdoc cref="DatasetsClient.CheckImportAsync"/>
     Task<ChangePreview> CheckImportAsync(
@@ -153,5 +150,5 @@ public interface IDatasetsClient
         IReadOnlyList<string> paths,
         DatasetImportOptions? options = null,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support dry runs.");
+    );
 }

@@ -43,5 +43,5 @@ public interface IFeaturesClient
         string view,
         string document,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support dry runs.");
+    );
 }

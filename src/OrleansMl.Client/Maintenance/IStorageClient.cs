@@ -26,5 +26,5 @@ public interface IStorageClient
         bool repair = false,
         string? after = null,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support verification.");
+    );
 }

@@ -6,10 +6,7 @@ namespace OrleansMl.Client.Models;
 public interface IBundlesClient
 {
     /// <inheritdoc cref="BundlesClient.WithHistory"/>
-    IBundlesClient WithHistory(string dataset) =>
-        throw new NotSupportedException(
-            $"{GetType().Name} does not implement {nameof(WithHistory)}."
-        );
+    IBundlesClient WithHistory(string dataset);
 
     /// <inheritdoc cref="BundlesClient.ExportAsync"/>
     Task<long> ExportAsync(

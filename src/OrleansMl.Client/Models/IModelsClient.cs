@@ -35,15 +35,11 @@ public interface IModelsClient
     );
 
     /// <inheritdoc cref="ModelsClient.GetTrainabilityAsync"/>
-    /// <remarks>The default body keeps implementations that were written for an earlier release compiling.</remarks>
     Task<Trainability> GetTrainabilityAsync(
         string model,
         string reference = "latest",
         CancellationToken cancellationToken = default
-    ) =>
-        throw new NotSupportedException(
-            $"{GetType().Name} does not implement {nameof(GetTrainabilityAsync)}."
-        );
+    );
 
     /// <inheritdoc cref="ModelsClient.GetHistoryAsync"/>
     Task<ModelHistory> GetHistoryAsync(
@@ -129,7 +125,7 @@ public interface IModelsClient
         string folder,
         ModelVersionId? baseVersion = null,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support adapters.");
+    );
 
     /// <inheritdoc cref="ModelsClient.GetServingAsync"/>
     Task<ServingPolicySnapshot> GetServingAsync(
@@ -201,20 +197,20 @@ public interface IModelsClient
         string reference,
         string? alias = null,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support dry runs.");
+    );
 
     /// <inheritdoc cref="ModelsClient.CheckAliasRemovalAsync"/>
     Task<ChangePreview> CheckAliasRemovalAsync(
         string model,
         string alias,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support dry runs.");
+    );
 
     /// <inheritdoc cref="ModelsClient.ListPublicationsAsync"/>
     Task<IReadOnlyList<DevicePublication>> ListPublicationsAsync(
         string model,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support devices.");
+    );
 
     /// <inheritdoc cref="ModelsClient.PublishToDevicesAsync"/>
     Task<DevicePublication> PublishToDevicesAsync(
@@ -222,14 +218,14 @@ public interface IModelsClient
         string alias,
         PublicationRequest? request = null,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support devices.");
+    );
 
     /// <inheritdoc cref="ModelsClient.UnpublishFromDevicesAsync"/>
     Task<DevicePublication> UnpublishFromDevicesAsync(
         string model,
         string alias,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support devices.");
+    );
 
     /// <inheritdoc cref="ModelsClient.ExportForDevicesAsync"/>
     Task<long> ExportForDevicesAsync(
@@ -237,31 +233,31 @@ public interface IModelsClient
         string alias,
         string path,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support devices.");
+    );
 
     /// <inheritdoc cref="ModelsClient.GetRetrainingAsync"/>
     Task<RetrainingStatus> GetRetrainingAsync(
         string model,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support continuous training.");
+    );
 
     /// <inheritdoc cref="ModelsClient.StartRetrainingAsync"/>
     Task<RetrainingStatus> StartRetrainingAsync(
         string model,
         RetrainingPolicy? policy = null,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support continuous training.");
+    );
 
     /// <inheritdoc cref="ModelsClient.StopRetrainingAsync"/>
     Task<RetrainingStatus> StopRetrainingAsync(
         string model,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support continuous training.");
+    );
 
     /// <inheritdoc cref="ModelsClient.RetrainAsync"/>
     Task<RetrainingStatus> RetrainAsync(
         string model,
         bool accept = false,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support continuous training.");
+    );
 }

@@ -78,7 +78,6 @@ internal sealed class ModelUploadContent
         if (_options.SamplePath is { } sample)
             body.Add(new ByteArrayContent(File.ReadAllBytes(sample)), "sample");
 
-        // Without a filename, an older silo rejects these parts instead of ignoring them.
         foreach (var (part, path) in _configuration)
             body.Add(new ByteArrayContent(File.ReadAllBytes(path)), part);
         foreach (var file in _files)

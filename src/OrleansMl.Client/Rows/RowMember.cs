@@ -47,7 +47,7 @@ internal sealed record RowMember(
         Member is PropertyInfo { CanWrite: false, GetMethod: { } getter }
         && !getter.IsDefined(typeof(CompilerGeneratedAttribute));
 
-    /// <summary>Whether the member is a column only after a conversion. Earlier releases skipped such members, so they must not fail a call.</summary>
+    /// <summary>Whether the member is a column only after a conversion. A model may not need such a member, so it must not fail a call.</summary>
     public bool IsConverted => Parent is not null || IsTime(Type) || KindOf(Type) != Kind;
 
     /// <summary>The attribute that keeps the member or its owned object out of training, or null.</summary>

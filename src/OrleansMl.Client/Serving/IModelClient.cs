@@ -55,13 +55,13 @@ public interface IModelClient
     Task<SeriesForecast> ForecastAsync(
         ForecastRequest request,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support forecasts.");
+    );
 
     /// <inheritdoc cref="ModelClient.RecommendAsync"/>
     Task<RecommendationResponse> RecommendAsync(
         RecommendationRequest request,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support recommendations.");
+    );
 
     /// <inheritdoc cref="ModelClient.RankAsync"/>
     Task<RankResponse> RankAsync(
@@ -69,7 +69,7 @@ public interface IModelClient
         IReadOnlyList<IReadOnlyDictionary<string, object?>> candidates,
         int? top = null,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support rankings.");
+    );
 
     /// <inheritdoc cref="ModelClient.WithTarget"/>
     IModelClient WithTarget(string column);

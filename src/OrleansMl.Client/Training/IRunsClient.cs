@@ -110,8 +110,5 @@ public interface IRunsClient
         bool checkOnly = false,
         bool always = false,
         CancellationToken cancellationToken = default
-    ) =>
-        throw new NotSupportedException(
-            $"{GetType().Name} does not implement {nameof(PromoteAsync)}."
-        );
+    );
 }

@@ -42,7 +42,7 @@ public interface IPredictor<in TRow, TLabel>
         TRow row,
         ExplanationRequest? options = null,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not explain its predictions.");
+    );
 
     /// <summary>Reports the ground truth of a prediction to quality monitoring, canaries and A/B tests. A repeated report counts once.</summary>
     /// <returns>False, with a logged warning, if the report came too late or the prediction was not stored.</returns>
@@ -71,7 +71,7 @@ public interface IPredictor<in TRow, TLabel>
         string? predictionId,
         OutcomeReport outcome,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} reports only labels.");
+    );
 
     /// <summary>Reports the ground truth of the latest prediction for a key, as <c>ReportOutcomeAsync</c> does for an ID.</summary>
     /// <param name="key">The value of the property that continuous training has as its key, such as an order number.</param>
@@ -84,7 +84,7 @@ public interface IPredictor<in TRow, TLabel>
         object key,
         TLabel actual,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support continuous training.");
+    );
 
     /// <summary>Reports that a prediction's outcome cannot be observed, as for a declined loan. The row then never gets a label, not even the default outcome.</summary>
     /// <returns>False, with a logged warning, if the prediction was not stored.</returns>
@@ -93,7 +93,7 @@ public interface IPredictor<in TRow, TLabel>
     Task<bool> ReportUnobservableAsync(
         string? predictionId,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support continuous training.");
+    );
 
     /// <summary>Reports that the outcome of the latest prediction for a key cannot be observed.</summary>
     /// <returns>False, with a logged warning, if no stored prediction has the key.</returns>
@@ -102,13 +102,12 @@ public interface IPredictor<in TRow, TLabel>
     Task<bool> ReportUnobservableByKeyAsync(
         object key,
         CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException($"{GetType().Name} does not support continuous training.");
+    );
 
     /// <summary>Runs a cycle of continuous training on all acknowledged outcomes, and returns the state after it. Cycles also run without this call.</summary>
     /// <param name="cancellationToken">Cancels the wait, but not the cycle.</param>
     /// <exception cref="OrleansMlException">Continuous training is off, the cycle failed, or the cluster did not respond.</exception>
-    Task<RetrainingStatus> RetrainAsync(CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType().Name} does not support continuous training.");
+    Task<RetrainingStatus> RetrainAsync(CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Waits until <c>AddModel</c> has a version for the class and has turned continuous training on. That begins after the host's start, so

@@ -37,7 +37,7 @@ internal sealed class LabelReader<TLabel>
         _signature =
             model.Signature
             ?? throw new InvalidInputException(
-                $"The model {_model} was described without its classes. Upgrade the silos to 0.6.0 or later."
+                $"The model {_model} was described without its signature."
             );
 
         var output = FindOutput(label);

@@ -220,7 +220,7 @@ internal sealed class TrainingColumns<TRow>
             );
     }
 
-    // The cluster would name the keys of an import, and releases up to 0.7.0 threw its type of exception.
+    // The cluster's error would name the keys of an import instead of the properties.
     private void CheckSplits()
     {
         (string Option, string? Column)[] named =
@@ -245,11 +245,7 @@ internal sealed class TrainingColumns<TRow>
                 _ => null,
             };
             if (problem is not null)
-                throw new OrleansMlException(
-                    System.Net.HttpStatusCode.BadRequest,
-                    OrleansMlErrorCodes.InvalidInput,
-                    $"Splits.{option}: {problem}."
-                );
+                throw new InvalidInputException($"Splits.{option}: {problem}.");
         }
     }
 

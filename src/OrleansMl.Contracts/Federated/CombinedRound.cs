@@ -67,7 +67,7 @@ public sealed record CombinedRound
     [Id(11)]
     public Evaluation? Compared { get; init; }
 
-    /// <summary>What the evaluation compared with. Null if the round was not evaluated, or if release 0.7.0 or earlier evaluated it.</summary>
+    /// <summary>What the evaluation compared with. Null if the round was not evaluated, or if no comparison was recorded.</summary>
     [Id(70)]
     public RoundComparison? Comparison { get; init; }
 

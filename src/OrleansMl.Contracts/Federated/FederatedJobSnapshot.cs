@@ -92,7 +92,7 @@ public sealed record FederatedJobSnapshot
     [Id(19)]
     public int ResampledCohorts { get; init; }
 
-    /// <summary>The number of successful rounds, or null if the silo runs an older release. Only successful rounds count towards <c>stop.rounds</c>.</summary>
+    /// <summary>The number of successful rounds. Only successful rounds count towards <c>stop.rounds</c>.</summary>
     [Id(20)]
     public int? SucceededRounds { get; init; }
 
@@ -128,7 +128,7 @@ public sealed record FederatedJobSnapshot
     [Id(37)]
     public int UnchargedRounds { get; init; }
 
-    /// <summary>Whether <see cref="Version"/> was promoted, and why. Null without promotion rules, or if an earlier release registered it.</summary>
+    /// <summary>Whether <see cref="Version"/> was promoted, and why. Null without promotion rules, or if no decision was recorded.</summary>
     [Id(38)]
     public PromotionDecision? Promotion { get; init; }
 }

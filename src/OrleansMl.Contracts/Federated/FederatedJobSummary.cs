@@ -20,7 +20,7 @@ public sealed record FederatedJobSummary
     /// <summary>The number of the latest round, or 0 if no round has started yet.</summary>
     public int Round { get; init; }
 
-    /// <summary>The number of successful rounds; null if an older release wrote the summary.</summary>
+    /// <summary>The number of successful rounds; null if it was not recorded.</summary>
     public int? SucceededRounds { get; init; }
 
     /// <summary>The requested number of rounds.</summary>

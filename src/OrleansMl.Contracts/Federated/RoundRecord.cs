@@ -53,7 +53,7 @@ public sealed record RoundRecord
 
     /// <summary>
     /// The number of devices that reached each of the <see cref="RoundSteps"/>, as reported by gateways. A device that reached a step is
-    /// also counted in all earlier steps. The counts are empty if the round ran on an older release of OrleansMl.
+    /// also counted in all earlier steps. Empty if no counts were recorded.
     /// </summary>
     [Id(11)]
     public IReadOnlyDictionary<string, int> Steps { get; init; } = new Dictionary<string, int>();

@@ -20,7 +20,7 @@ public sealed record InputSource
     [Id(2)]
     public FeatureOrigin? Feature { get; init; }
 
-    /// <summary>Null unless the input is a number. Versions with a privacy guarantee, and those of release 0.7.0 or earlier, have none.</summary>
+    /// <summary>Null unless the input is a number whose range training recorded. Versions with a privacy guarantee have none.</summary>
     [Id(3)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PlausibleRange? Plausible { get; init; }

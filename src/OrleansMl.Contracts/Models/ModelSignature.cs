@@ -66,7 +66,7 @@ public sealed record ModelSignature
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Horizon { get; init; }
 
-    /// <summary>The length of a forecast's step, such as <c>1 day</c>. Null for other models, and for forecasts of earlier releases.</summary>
+    /// <summary>The length of a forecast's step, such as <c>1 day</c>. Null for other models, and if it was not recorded.</summary>
     [Id(23)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TimeStep { get; init; }

@@ -48,8 +48,7 @@ public sealed record TensorSignature
     /// <summary>
     /// The names of the dimensions in <see cref="Shape"/>, for an imported model. An unnamed dimension has an empty string.
     /// Dimensions with the same name must have the same length in a request. Null for a model trained in OrleansMl, where the first
-    /// dimension is always the batch dimension. The property is also null if the model was imported by an older release that did not read
-    /// dimension names.
+    /// dimension is always the batch dimension. Also null if the import recorded no names.
     /// </summary>
     [Id(7)]
     public IReadOnlyList<string>? Dimensions { get; init; }

@@ -24,7 +24,7 @@ public sealed record ModelDescription
     [Id(3)]
     public required IReadOnlyList<TensorSignature> Outputs { get; init; }
 
-    /// <summary>The whole signature, with the task and the classes. Null over gRPC, and from a silo older than 0.6.0.</summary>
+    /// <summary>The whole signature, with the task and the classes. Null over gRPC.</summary>
     [Id(4)]
     public ModelSignature? Signature { get; init; }
 

@@ -90,7 +90,7 @@ public sealed record WatchPolicy
     public bool? DefaultAlerts { get; init; }
 
     /// <summary>
-    /// Whether the built-in alerts are those of release 0.7.0 instead: any large drift of an input, and any large increase in its missing
+    /// Whether the built-in alerts are only two simple rules: any large drift of an input, and any large increase in its missing
     /// values. Null means false.
     /// </summary>
     [Id(13)]

@@ -96,7 +96,7 @@ public sealed record Evaluation
 
     /// <summary>
     /// A summary of each output, keyed by its name. The summary describes the baseline and how the model's predictions are distributed.
-    /// Model versions that were trained by release 0.2.0 or earlier have no output summaries.
+    /// Empty if training recorded no summaries.
     /// </summary>
     [Id(13)]
     public IReadOnlyDictionary<string, OutputSummary> Outputs

@@ -25,7 +25,7 @@ public sealed record PromotionDecision
 
     /// <summary>
     /// How the promotion of a version that an application trained has ended, as one of the <see cref="Models.RunPromotionStates"/>. Null
-    /// while it is undecided, for other versions, and if release 0.7.0 or earlier decided.
+    /// while it is undecided, for other versions, and if the end was not recorded.
     /// </summary>
     [Id(4)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

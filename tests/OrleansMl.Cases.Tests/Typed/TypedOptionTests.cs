@@ -110,7 +110,7 @@ public sealed class TypedOptionTests(CasesSilo silo) : TypedTest(silo)
         var empty = await Assert.ThrowsAsync<OrleansMlException>(() =>
             Grains.TrainAsync(Loans.Take(0), loan => loan.Lost, "option-words", null, Cancel)
         );
-        var time = await Assert.ThrowsAsync<OrleansMlException>(() =>
+        var time = await Assert.ThrowsAsync<InvalidInputException>(() =>
             Http.TrainAsync(
                 Loans,
                 loan => loan.Lost,

@@ -40,11 +40,5 @@ public interface ILearnerClient
     Task ResetAsync(string key, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="LearnerClient.CheckAsync"/>
-    Task<ChangePreview> CheckAsync(
-        LearnerSpec spec,
-        CancellationToken cancellationToken = default
-    ) =>
-        throw new NotSupportedException(
-            $"{GetType().Name} does not implement {nameof(CheckAsync)}."
-        );
+    Task<ChangePreview> CheckAsync(LearnerSpec spec, CancellationToken cancellationToken = default);
 }

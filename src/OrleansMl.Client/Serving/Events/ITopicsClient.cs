@@ -12,8 +12,7 @@ public interface ITopicsClient
     IConsumerGroupClient Subscription(string topic, string name);
 
     /// <inheritdoc cref="TopicsClient.Learner"/>
-    ILearnerClient Learner(string topic, string name) =>
-        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(Learner)}.");
+    ILearnerClient Learner(string topic, string name);
 
     /// <inheritdoc cref="TopicsClient.ListAsync"/>
     Task<IReadOnlyList<TopicSnapshot>> ListAsync(CancellationToken cancellationToken = default);

@@ -71,7 +71,7 @@ internal sealed class InputMapping<TRow>
                 .OfType<InputColumn<TRow>>(),
         ];
 
-        // Earlier releases trained on such properties, and their models keep serving.
+        // A version that was trained on such a property keeps serving, with a warning.
         var output = model.Signature?.Outputs is [var first, ..]
             ? first.Column ?? first.Name
             : null;

@@ -23,8 +23,6 @@ internal sealed class RowSpool : IAsyncDisposable
 
     public bool IsEmpty => _content.Length == 0;
 
-    public bool HasKeys { get; private set; }
-
     public async Task AddAsync(
         IAsyncEnumerable<ReadOnlyMemory<byte>> rows,
         CancellationToken cancellationToken
@@ -38,7 +36,6 @@ internal sealed class RowSpool : IAsyncDisposable
             await AddAsync(row, cancellationToken);
         }
 
-        HasKeys = keys.Count > 0;
         if (keys.Distinct(StringComparer.Ordinal).Count() < MinDistinctKeys * keys.Count)
             await RemoveKeysAsync(cancellationToken);
     }
@@ -51,11 +48,10 @@ internal sealed class RowSpool : IAsyncDisposable
         return WriteAsync(row, cancellationToken);
     }
 
-    public async Task RemoveKeysAsync(CancellationToken cancellationToken)
+    private async Task RemoveKeysAsync(CancellationToken cancellationToken)
     {
         using var keyed = new StreamReader(Rewind());
         _content = new MemoryStream();
-        HasKeys = false;
         while (await keyed.ReadLineAsync(cancellationToken) is { } line)
             await WriteAsync(RowKeys.Remove(Encoding.UTF8.GetBytes(line)), cancellationToken);
     }

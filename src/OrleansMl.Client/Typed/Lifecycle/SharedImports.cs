@@ -27,7 +27,7 @@ internal static class SharedImports
             var id = Fingerprints.Of(hash, unusable.ToString(CultureInfo.InvariantCulture));
             try
             {
-                var data = await cluster.ImportAsync(
+                return await cluster.ImportAsync(
                     dataset,
                     spool.Rewind(),
                     options with
@@ -36,14 +36,6 @@ internal static class SharedImports
                     },
                     cancellationToken
                 );
-                if (
-                    !spool.HasKeys
-                    || data.Schema.All(column => column.Name != SplitPolicy.TransientKey)
-                )
-                    return data;
-
-                // A silo of 0.7.0 or earlier stores the keys, which could then become an input.
-                await spool.RemoveKeysAsync(cancellationToken);
             }
             catch (OrleansMlException error) when (IsUnusable(error) && unusable < MaxUnusableIds)
             {

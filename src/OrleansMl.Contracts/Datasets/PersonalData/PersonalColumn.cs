@@ -36,7 +36,7 @@ public sealed record PersonalColumn
 
     /// <summary>
     /// Whether the spellings of an integer, such as <c>68213</c> and <c>68213.0</c>, and both Unicode forms of an accent share a pseudonym.
-    /// It is false in datasets that release 0.4.0 or an earlier one pseudonymized, whose values are hashed as they are written.
+    /// If false, values are hashed as they are written. It never changes for a column, because stored pseudonyms cannot be recomputed.
     /// </summary>
     [Id(5)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -32,7 +32,7 @@ public sealed record CheckInRequest
     [Id(5)]
     public IReadOnlyList<string>? Operators { get; init; }
 
-    /// <summary>Why the device cannot train, or null if it can. Also send the capability <c>measure_only</c>, because earlier releases ignore this field.</summary>
+    /// <summary>Why the device cannot train, or null if it can. Send it together with the capability <c>measure_only</c>.</summary>
     [Id(10)]
     public DeviceDecline? Declined { get; init; }
 }

@@ -14,7 +14,7 @@ public sealed record EventPage
 
     /// <summary>
     /// The opaque value to pass as <c>from</c> to read the next page. Unlike a position, it skips no event if a rollback of the
-    /// database issues positions again. Null from a cluster of release 0.7.0 or earlier.
+    /// database issues positions again.
     /// </summary>
-    public string? Cursor { get; init; }
+    public required string Cursor { get; init; }
 }

@@ -28,7 +28,7 @@ public sealed record TrafficDecision
     [Id(4)]
     public string By { get; init; } = "";
 
-    /// <summary>The canary's new version; null without a canary, and in decisions of release 0.7.0 or earlier.</summary>
+    /// <summary>The canary's new version; null without a canary, or if it was not recorded.</summary>
     [Id(5)]
     public int? Candidate { get; init; }
 }

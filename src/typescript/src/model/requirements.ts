@@ -6,9 +6,7 @@ import { DATATYPES } from "./tensors.js";
 
 export function graphOf(model: PlanModel): GraphInfo {
     if (!model.graph) {
-        throw new DeclinedError(
-            "The job has no training graph, which this SDK needs. If an earlier release started the job, submit it again.",
-        );
+        throw new DeclinedError("The job has no training graph, which this SDK needs.");
     }
     return model.graph;
 }
