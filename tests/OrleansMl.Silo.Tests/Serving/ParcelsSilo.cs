@@ -4,13 +4,12 @@ using OrleansMl.Client;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Silo.Tests.Serving;
 
-namespace OrleansMl.Silo.Tests.Compatibility;
+namespace OrleansMl.Silo.Tests.Serving;
 
-/// <summary>One silo for the tests of released behavior, which use only the HTTP API, the client and public grain interfaces.</summary>
-[CollectionDefinition(nameof(CompatibilitySilo))]
-public sealed class CompatibilitySilo : ICollectionFixture<CompatibilitySilo>, IAsyncLifetime
+/// <summary>One silo with a dataset of parcels, for tests that use only the HTTP API, the client and public grain interfaces.</summary>
+[CollectionDefinition(nameof(ParcelsSilo))]
+public sealed class ParcelsSilo : ICollectionFixture<ParcelsSilo>, IAsyncLifetime
 {
     /// <summary>The dataset and features of a linear model. The dense trainer needs inputs without missing values.</summary>
     internal const string ParcelTask =
@@ -18,7 +17,7 @@ public sealed class CompatibilitySilo : ICollectionFixture<CompatibilitySilo>, I
         + "{ name: km, type: number, preprocessing: { missing: refuse } }, "
         + "{ name: grams, type: number, preprocessing: { missing: refuse } }]";
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("oml-released-");
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("oml-parcels-");
     private InProcessSilo _silo = null!;
     private Task? _training;
 

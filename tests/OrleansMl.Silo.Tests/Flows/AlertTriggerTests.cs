@@ -2,12 +2,13 @@ using System.Net;
 using System.Net.Http.Json;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Silo.Tests.Serving;
 
-namespace OrleansMl.Silo.Tests.Compatibility;
+namespace OrleansMl.Silo.Tests.Flows;
 
-/// <summary>Holds behavior of release 0.7.0 that programs rely on: what starts a flow with the trigger <c>alert: MODEL</c>.</summary>
-[Collection(nameof(CompatibilitySilo))]
-public sealed class AlertTriggerTests(CompatibilitySilo silo)
+/// <summary>What starts a flow with the trigger <c>alert: MODEL</c>.</summary>
+[Collection(nameof(ParcelsSilo))]
+public sealed class AlertTriggerTests(ParcelsSilo silo)
 {
     // The default windows of monitoring, of which 12 are kept. Together they fill one default window of quality.
     private const int WindowMinutes = 5;
@@ -71,7 +72,7 @@ public sealed class AlertTriggerTests(CompatibilitySilo silo)
             ]);
         var driftEnd = EnterWindow(KeptWindows + 1);
 
-        var flow = await CompatibilitySilo.UntilAsync(
+        var flow = await ParcelsSilo.UntilAsync(
             () => silo.Client.Flows.GetAsync("on-alert", Token),
             flow => flow.Firings.Any(firing => firing.Succeeded is not null)
         );
@@ -95,7 +96,7 @@ public sealed class AlertTriggerTests(CompatibilitySilo silo)
             .ToList();
 
         // A response has no ID, and is not monitored, until the gateway has read the policy.
-        var response = await CompatibilitySilo.UntilAsync(
+        var response = await ParcelsSilo.UntilAsync(
             () => silo.Client.Model("late").PredictAsync(instances, Token),
             response => response.PredictionId is not null
         );
@@ -140,5 +141,5 @@ public sealed class AlertTriggerTests(CompatibilitySilo silo)
     }
 
     private Task<WatchSnapshot> UntilAsync(Func<WatchSnapshot, bool> holds) =>
-        CompatibilitySilo.UntilAsync(() => silo.Client.Models.GetWatchAsync("late", Token), holds);
+        ParcelsSilo.UntilAsync(() => silo.Client.Models.GetWatchAsync("late", Token), holds);
 }

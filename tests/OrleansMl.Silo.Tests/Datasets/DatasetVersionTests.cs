@@ -3,12 +3,13 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Silo.Tests.Serving;
 
-namespace OrleansMl.Silo.Tests.Compatibility;
+namespace OrleansMl.Silo.Tests.Datasets;
 
-/// <summary>Holds behavior of release 0.7.0 that programs rely on: a dataset version lists its shards and its value counts.</summary>
-[Collection(nameof(CompatibilitySilo))]
-public sealed class DatasetVersionTests(CompatibilitySilo silo)
+/// <summary>A dataset version lists its shards and its value counts.</summary>
+[Collection(nameof(ParcelsSilo))]
+public sealed class DatasetVersionTests(ParcelsSilo silo)
 {
     private const int FirstRows = 200;
     private const int AllRows = 300;

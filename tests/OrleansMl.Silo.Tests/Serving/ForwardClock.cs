@@ -1,4 +1,4 @@
-namespace OrleansMl.Silo.Tests.Compatibility;
+namespace OrleansMl.Silo.Tests.Serving;
 
 /// <summary>A running clock that a test can set forward. Timers keep their real periods.</summary>
 internal sealed class ForwardClock : TimeProvider

@@ -2,12 +2,13 @@ using OrleansMl.Client.Federated;
 using OrleansMl.Client.Federated.Training;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Silo.Tests.Serving;
 
-namespace OrleansMl.Silo.Tests.Compatibility;
+namespace OrleansMl.Silo.Tests.Federated;
 
-/// <summary>Holds behavior of release 0.7.0 that programs rely on: what a federated job does when it names no strategy.</summary>
-[Collection(nameof(CompatibilitySilo))]
-public sealed class FederatedDefaultsTests(CompatibilitySilo silo)
+/// <summary>What a federated job does when it names no strategy.</summary>
+[Collection(nameof(ParcelsSilo))]
+public sealed class FederatedDefaultsTests(ParcelsSilo silo)
 {
     // The default size of a cohort.
     private const int Devices = 10;
@@ -81,7 +82,7 @@ public sealed class FederatedDefaultsTests(CompatibilitySilo silo)
     [InlineData("from-version", "start: late@1")]
     [InlineData(
         "from-config",
-        $"config: '{{ model: from-config, {CompatibilitySilo.ParcelTask}, trainer: {{ max_steps: 1 }} }}'"
+        $"config: '{{ model: from-config, {ParcelsSilo.ParcelTask}, trainer: {{ max_steps: 1 }} }}'"
     )]
     public async Task Devices_with_their_own_training_code_or_the_dense_trainer_take_part_in_a_job_that_names_no_strategy(
         string job,
@@ -137,7 +138,7 @@ public sealed class FederatedDefaultsTests(CompatibilitySilo silo)
         await UntilAsync(job, now => now.Round == round && now.RoundDeadline is not null);
 
         // The round is open, but the gateway may not have heard of it yet.
-        var outcome = await CompatibilitySilo.UntilAsync(
+        var outcome = await ParcelsSilo.UntilAsync(
             () => device.TakePartAsync(training, Token),
             outcome => outcome.Job is not null
         );
@@ -152,7 +153,7 @@ public sealed class FederatedDefaultsTests(CompatibilitySilo silo)
 
     private async Task UntilAsync(string job, Func<FederatedJobSnapshot, bool> holds)
     {
-        var found = await CompatibilitySilo.UntilAsync(
+        var found = await ParcelsSilo.UntilAsync(
             () => silo.Client.Federated.GetAsync(job, Token),
             now => holds(now) || now.EndedAt is not null
         );

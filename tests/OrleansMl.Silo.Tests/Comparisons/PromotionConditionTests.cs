@@ -1,12 +1,13 @@
 using System.Text.Json.Nodes;
 using OrleansMl.Client.Models;
 using OrleansMl.Engines.Onnx.Tests.Serving;
+using OrleansMl.Silo.Tests.Serving;
 
-namespace OrleansMl.Silo.Tests.Compatibility;
+namespace OrleansMl.Silo.Tests.Comparisons;
 
-/// <summary>Holds behavior of release 0.7.0 that programs rely on: <c>better</c> and <c>not_worse</c> both require a significant gain.</summary>
-[Collection(nameof(CompatibilitySilo))]
-public sealed class PromotionConditionTests(CompatibilitySilo silo)
+/// <summary><c>better</c> and <c>not_worse</c> both require a significant gain.</summary>
+[Collection(nameof(ParcelsSilo))]
+public sealed class PromotionConditionTests(ParcelsSilo silo)
 {
     // The target is x + 1 or x - 1, and a version predicts x + bias. Version 1 is the champion, and version 2 is its copy.
     // Version 3 has a loss that is 4% lower, which is well within the noise. Only version 4 is significantly better.

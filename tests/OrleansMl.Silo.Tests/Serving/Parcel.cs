@@ -1,4 +1,4 @@
-namespace OrleansMl.Silo.Tests.Compatibility;
+namespace OrleansMl.Silo.Tests.Serving;
 
 /// <summary>A row of the dataset <c>parcels</c>. Its distance decides whether it is late, and its weight has no effect.</summary>
 internal sealed record Parcel(int Km, int Grams, bool IsLate)
