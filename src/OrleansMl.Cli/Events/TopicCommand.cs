@@ -123,6 +123,7 @@ internal static class TopicCommand
             "--file JSONL",
             "A file with one event per line, each {\"id\":…,\"key\":…,\"type\":…,\"data\":…}. Use '-' to read standard input."
         );
+        var encoding = TextFiles.AddEncodingOption(command);
         command.Examples(
             "oml topic publish clicks --data '{\"age\":41}' --key customer-7 --id click-1",
             "oml topic publish clicks --file clicks.jsonl"
@@ -144,7 +145,7 @@ internal static class TopicCommand
                         Data = Parse<JsonElement>(json, "--data"),
                     },
                 ]
-                : await ReadFileAsync(session, session.Get(file)!);
+                : await ReadFileAsync(session, session.Get(file)!, session.Get(encoding));
             var receipts = new List<EventReceipt>();
             foreach (var part in events.Chunk(500))
                 receipts.AddRange(
@@ -166,9 +167,13 @@ internal static class TopicCommand
         });
     }
 
-    private static async Task<List<EventRequest>> ReadFileAsync(CliSession session, string file)
+    private static async Task<List<EventRequest>> ReadFileAsync(
+        CliSession session,
+        string file,
+        string? encoding
+    )
     {
-        var text = await TextFiles.ReadAsync(session, file);
+        var text = await TextFiles.ReadAsync(session, file, encoding);
         var events = new List<EventRequest>();
         var number = 0;
         foreach (var line in text.Split('\n', StringSplitOptions.TrimEntries))

@@ -60,6 +60,10 @@ public sealed record WorkSnapshot
     [Id(11)]
     public string? ErrorCode { get; init; }
 
+    /// <summary>A stable code that is more specific than <see cref="ErrorCode"/>, such as <c>invalid_encoding</c>; null for most errors.</summary>
+    [Id(90)]
+    public string? ErrorCause { get; init; }
+
     /// <summary>Whether cancellation was requested.</summary>
     [Id(12)]
     public bool CancelRequested { get; init; }

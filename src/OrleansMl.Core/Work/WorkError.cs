@@ -45,7 +45,10 @@ public static class WorkError
         var text = work.Error ?? $"Task '{work.Id}' {PhaseText.WithVerb(work.Phase)}.";
         return work.ErrorCode switch
         {
-            InvalidInput or CodeFailed => new InvalidInputException(text),
+            InvalidInput or CodeFailed => new InvalidInputException(text)
+            {
+                Cause = work.ErrorCause,
+            },
             NotFound => new NotFoundException(text),
             Conflict => new ConflictException(text),
             Forbidden => new AccessRefusedException(text),

@@ -156,6 +156,7 @@ internal sealed partial class WorkGrain(
             Files = current.Files,
             Error = stateMachine.Error,
             ErrorCode = stateMachine.ErrorCode,
+            ErrorCause = stateMachine.ErrorCause,
             CancelRequested = stateMachine.CancelRequested,
             SubmittedAt = stateMachine.SubmittedAt,
             StartedAt = stateMachine.StartedAt,
