@@ -120,6 +120,7 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<IClusterKeys, SqlClusterKeys>();
         services.AddSingleton<IRowExpressions, SqliteRowExpressions>();
         services.AddSingleton<ContractsGrainStorageSerializer>();
+        services.AddSingleton<Core.Bundles.IBundleUpgrade, Upgrades.BundleUpgrade>();
         services.AddEvents();
         services.AddMaintenance(options.Database.Provider);
         services.AddTracking(options.Tracking);

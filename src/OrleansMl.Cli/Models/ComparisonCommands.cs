@@ -133,7 +133,7 @@ internal static class ComparisonCommands
             "--if RESULT",
             "What the comparison must show: better (overall and on every slice), no_regression (not clearly worse) or any (no comparison). Default: no_regression for an update with 'rows: new', otherwise better."
         );
-        requirement.AcceptOnlyFromAmong("better", "no_regression", "any", "not_worse");
+        requirement.AcceptOnlyFromAmong("better", "no_regression", "any");
         var when = command.Option<string[]>(
             "--when RULE",
             "A rule that the version's metrics, warnings or report must also meet, such as 'roc_auc >= 0.8'. You can repeat this option."

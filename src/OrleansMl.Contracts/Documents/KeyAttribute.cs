@@ -19,9 +19,6 @@ public sealed class KeyAttribute(string text) : Attribute
     /// <summary>The key's name in the document. If null, the key has the property's name in snake_case.</summary>
     public string? Name { get; init; }
 
-    /// <summary>An earlier spelling of the key that documents may still use; null if the key has only one spelling.</summary>
-    public string? Alias { get; init; }
-
     /// <summary>A description of the key's default value. Set this description if the property's initializer does not show the default.</summary>
     public string? Unset { get; init; }
 

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Orleans.Concurrency;
 using OrleansMl.Contracts.Trust;
 
@@ -9,10 +10,14 @@ namespace OrleansMl.Contracts.Federated;
 [GrainResource(ResourceKind.FederatedJob)]
 public interface IFederatedJobGrain : IGrainWithStringKey
 {
-    /// <summary>Submits the job, and returns after the job has been stored durably. Submitting the same spec again returns the existing job.</summary>
+    /// <summary>
+    /// For silos only: stores a spec that was resolved from a definition. To submit a job, use <see cref="IFederationGrain"/>. Submitting the
+    /// same spec again returns the existing job.
+    /// </summary>
     /// <exception cref="InvalidInputException">The spec is invalid, or its model cannot be trained with the given federated settings.</exception>
     /// <exception cref="NotFoundException">A model version or dataset version that the spec refers to does not exist.</exception>
     /// <exception cref="ConflictException">Another job has this name.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Submit")]
     Task<FederatedJobSnapshot> SubmitAsync(FederatedSpec spec, CancellationToken cancellationToken);
 
@@ -84,6 +89,7 @@ public interface IFederatedJobGrain : IGrainWithStringKey
     /// <exception cref="InvalidInputException">The spec is invalid or changes an immutable setting.</exception>
     /// <exception cref="NotFoundException">The job does not exist.</exception>
     /// <exception cref="ConflictException">The job does not have the expected revision, or has ended.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Change")]
     Task<FederatedJobSnapshot> ChangeAsync(
         FederatedSpec next,

@@ -29,10 +29,7 @@ public sealed record StoppingSpec
 
     /// <summary>The job fails after this many consecutive failed rounds.</summary>
     [Id(2)]
-    [Key(
-        "The job fails after this many consecutive failed rounds. If you set this key explicitly, rounds with too few devices also count as failed.",
-        Unset = "10, and the job waits for devices indefinitely"
-    )]
+    [Key("The job fails after this many consecutive failed rounds.")]
     [Range(1, 10_000)]
     public int FailedRounds { get; init; } = DefaultFailedRounds;
 
@@ -41,6 +38,9 @@ public sealed record StoppingSpec
     /// for devices indefinitely.
     /// </summary>
     [Id(3)]
+    [Key(
+        "Count rounds with too few devices towards 'failed_rounds'. Otherwise, the job waits for devices indefinitely."
+    )]
     public bool FailWithoutDevices { get; init; }
 
     /// <summary>The value of <see cref="FailedRounds"/> that applies if the job definition does not set one.</summary>

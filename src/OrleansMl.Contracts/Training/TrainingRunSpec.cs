@@ -168,4 +168,12 @@ public sealed record TrainingRunSpec
         get => field || DefaultsRevision > 0;
         init;
     }
+
+    /// <summary>
+    /// The text that was submitted, if the storage has since respelled <see cref="Config"/>; otherwise null. The run's checkpoints and its
+    /// lineage hold hashes of this text.
+    /// </summary>
+    [Id(230)]
+    [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
+    public string? OriginalConfig { get; init; }
 }

@@ -15,10 +15,10 @@ public sealed record PromoteDocument : EvaluateDocument
 
     /// <summary>The comparison result required for promotion; null for the version's default.</summary>
     [Key(
-        "The comparison result required for promotion. If set to 'better', the version must be significantly better overall and on every slice. If set to 'no_regression', it must not be clearly worse, overall or on any slice. If set to 'any', no comparison is required. The earlier value 'not_worse' requires a version that is significantly better overall and not significantly worse on any slice.",
+        "The comparison result required for promotion. If set to 'better', the version must be significantly better overall and on every slice. If set to 'no_regression', it must not be clearly worse, overall or on any slice. If set to 'any', no comparison is required.",
         Unset = "no_regression for an update with 'rows: new', otherwise better"
     )]
-    [Words("better", "no_regression", "any", "not_worse")]
+    [Words("better", "no_regression", "any")]
     public PromotionRequirement? If { get; init; }
 
     /// <summary>Promotion rules; null if there are none.</summary>

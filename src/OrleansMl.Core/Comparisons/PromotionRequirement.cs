@@ -4,14 +4,11 @@ namespace OrleansMl.Core.Comparisons;
 public enum PromotionRequirement
 {
     /// <summary>Significantly better overall and on every slice.</summary>
-    Better = 0,
-
-    /// <summary>Significantly better overall, and not significantly worse on any slice.</summary>
-    NotWorse = 1,
+    Better,
 
     /// <summary>Anything that can be served.</summary>
-    Any = 2,
+    Any,
 
     /// <summary>Not clearly worse, overall or on any slice.</summary>
-    NoRegression = 3,
+    NoRegression,
 }

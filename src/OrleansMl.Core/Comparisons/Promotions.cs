@@ -21,7 +21,6 @@ public static class Promotions
     /// <summary>Returns whether a version beats the other one, and the reason. <see cref="NoRegressionCheck"/> decides the requirement that needs no gain.</summary>
     public static (bool Deserves, string Reason) Decide(
         ModelComparison comparison,
-        PromotionRequirement demand,
         bool withMetrics = true
     )
     {
@@ -32,14 +31,14 @@ public static class Promotions
             return (true, "it already has the alias");
         if (comparison.Unanswered > 0)
             return (false, DescribeUnanswered(comparison));
-        var failed = Failed(comparison.Slices, demand);
+        var failed = comparison
+            .Slices.Where(slice => !LossComparison.Of(slice).IsBetter(LossComparison.Significant))
+            .ToList();
         var basis = comparison.HasFunctionLabels
             ? " on labels from labeling functions, not from people"
             : "";
         if (comparison.Warnings is { Count: > 0 })
             basis += " (see the comparison's warnings)";
-        if (failed.Count == 0 && comparison.Slices.Any(slice => slice.IsWorse))
-            basis += " (no slice is significantly worse after the Bonferroni correction)";
         return failed.Count == 0
             ? (true, $"it beats {other}{basis}{Detail(comparison.Slices)}")
             : (false, $"{comparison.Model} does not beat {other}{basis}{Detail(failed)}");
@@ -105,26 +104,6 @@ public static class Promotions
 
     internal static string DescribeUnanswered(ModelComparison comparison) =>
         $"{comparison.Model} returned no prediction for {Plurals.Count(comparison.Unanswered, "row")} that {comparison.Against} can predict";
-
-    private static List<SliceScore> Failed(
-        IReadOnlyList<SliceScore> slices,
-        PromotionRequirement demand
-    )
-    {
-        if (demand is not PromotionRequirement.NotWorse)
-            return [.. slices.Where(slice => !IsBetter(slice))];
-
-        var wholes = slices.DistinctBy(slice => slice.Output).ToList();
-        return [.. (wholes.Exists(IsBetter) ? [] : wholes).Union(slices.Where(IsWorse))];
-
-        static bool IsBetter(SliceScore slice) =>
-            LossComparison.Of(slice).IsBetter(LossComparison.Significant);
-
-        bool IsWorse(SliceScore slice) =>
-            LossComparison
-                .Of(slice)
-                .IsWorse(CorrectedConfidence(slices, slice) ?? LossComparison.Significant);
-    }
 
     internal static string Describe(IReadOnlyList<SliceScore> slices) =>
         string.Join("; ", slices.Take(MaxReported).Select(Describe))

@@ -63,7 +63,6 @@ internal static class Declarations
         return new DocumentKey(key.Name ?? Write(property.Name), rule, key.Text)
         {
             Property = property,
-            Alias = key.Alias,
             Required = required,
             Unset = key.Unset,
             For = key.For?.Split(' ') ?? [],

@@ -17,9 +17,6 @@ internal sealed record DocumentKey(string Name, ValueRule Rule, string Text)
     /// <summary>The document keyword for <see cref="Nothing"/>.</summary>
     public const string None = "none";
 
-    /// <summary>An earlier spelling that is still accepted; null: there is none.</summary>
-    public string? Alias { get; init; }
-
     public bool Required { get; init; }
 
     /// <summary>The value when absent: a long, double, bool, string, list of these, or <see cref="Empty"/>. Null leaves the key unset.</summary>
@@ -39,13 +36,6 @@ internal sealed record DocumentKey(string Name, ValueRule Rule, string Text)
 
     /// <summary>Whether the keyword <see cref="None"/> disables the mapping.</summary>
     public bool OrNone { get; init; }
-
-    /// <summary>Checks whether a name is one of this key's spellings.</summary>
-    public bool IsCalled(string name) => name == Name || name == Alias;
-
-    /// <summary>Finds this key's value under either spelling; null: the mapping lacks it.</summary>
-    public DocumentNode? FindIn(MappingNode mapping) =>
-        mapping.Find(Name) ?? (Alias is null ? null : mapping.Find(Alias));
 
     /// <summary>Assigns a parsed value. Returns false if the value disables the mapping.</summary>
     public bool Set(object target, object value)

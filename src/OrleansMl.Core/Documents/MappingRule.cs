@@ -13,19 +13,10 @@ internal sealed class MappingRule : ValueRule
     private readonly Type _type;
     private readonly IReadOnlyList<DocumentKey> _keys;
 
-    /// <summary>The released spellings of renamed keys, each as a key whose alias is the current name.</summary>
-    private readonly IReadOnlyList<DocumentKey> _earlierKeys;
-
     public MappingRule(Type type)
     {
         _type = type;
         _keys = Declarations.KeysOf(type);
-        _earlierKeys =
-        [
-            .. _keys
-                .Where(key => key.Alias is not null)
-                .Select(key => key with { Name = key.Alias!, Alias = key.Name }),
-        ];
         Common = [.. _keys.Where(key => key.For.Count == 0)];
         Choice = _keys.Count > Common.Count ? _keys[0] : null;
     }
@@ -67,7 +58,7 @@ internal sealed class MappingRule : ValueRule
         if (Choice is null)
             return Read(mapping, path, Common, reading);
         var word = Choice.Default as string;
-        if (Choice.FindIn(mapping) is { } given)
+        if (mapping.Find(Choice.Name) is { } given)
         {
             word = Choice.Rule.Read(given, $"{path}.{Choice.Name}", reading) as string;
             if (word is null)
@@ -121,23 +112,12 @@ internal sealed class MappingRule : ValueRule
         var sound = true;
         foreach (var (name, node) in mapping.Entries)
         {
-            var key = keys.FirstOrDefault(k => k.IsCalled(name.Text));
-            // Later checks look a key up by its standard name, however the document spells it.
-            var standard = key?.Name ?? name.Text;
-            var keyPath = path.Length == 0 ? standard : $"{path}.{standard}";
+            var key = keys.FirstOrDefault(k => k.Name == name.Text);
+            var keyPath = path.Length == 0 ? name.Text : $"{path}.{name.Text}";
             reading.RecordPosition(keyPath, name);
             if (key is null)
             {
                 reading.ReportWrongKey(name, path, name.Text, Unknown(name.Text, keys));
-                sound = false;
-            }
-            else if (name.Text == key.Alias && mapping.Find(key.Name) is not null)
-            {
-                reading.Report(
-                    name,
-                    path,
-                    $"'{key.Alias}' is an alternative spelling of '{key.Name}', and both are set; remove '{key.Alias}'."
-                );
                 sound = false;
             }
             else if (key.Rule.Read(node, keyPath, reading) is { } value)
@@ -149,7 +129,7 @@ internal sealed class MappingRule : ValueRule
                 sound = false;
             }
         }
-        foreach (var key in keys.Where(k => k.Required && k.FindIn(mapping) is null))
+        foreach (var key in keys.Where(k => k.Required && mapping.Find(k.Name) is null))
         {
             reading.ReportWrongKey(
                 mapping,
@@ -173,7 +153,7 @@ internal sealed class MappingRule : ValueRule
         var text = name.Length <= ShownCharacters ? name : name[..(ShownCharacters - 3)] + "...";
         string[] others =
         [
-            .. Words.Where(word => GetVariantKeys(word).Any(key => key.IsCalled(name))),
+            .. Words.Where(word => GetVariantKeys(word).Any(key => key.Name == name)),
         ];
         return others.Length == 0 ? $"unknown key '{text}'{hint}"
             : Choice!.Name == TypeKey
@@ -181,7 +161,7 @@ internal sealed class MappingRule : ValueRule
             : $"'{text}' applies only to {string.Join(", ", others.Select(word => $"{Choice.Name}: {word}"))}; remove it, or change '{Choice.Name}'.";
     }
 
-    private JsonObject SchemaOf(IReadOnlyList<DocumentKey> keys)
+    private static JsonObject SchemaOf(IReadOnlyList<DocumentKey> keys)
     {
         var properties = new JsonObject();
         foreach (var key in keys)
@@ -193,8 +173,6 @@ internal sealed class MappingRule : ValueRule
             if (ToJson(key.Default) is { } value)
                 schema["default"] = value;
             properties[key.Name] = schema;
-            foreach (var earlier in _earlierKeys.Where(earlier => earlier.Alias == key.Name))
-                properties[earlier.Name] = DeprecatedSchemaOf(earlier);
         }
         var result = new JsonObject
         {
@@ -202,32 +180,11 @@ internal sealed class MappingRule : ValueRule
             ["properties"] = properties,
             ["additionalProperties"] = false,
         };
-        var required = keys.Where(key => key.Required).ToLookup(key => key.Alias is not null);
-        if (required[false].Any())
-            result["required"] = new JsonArray([
-                .. required[false].Select(key => (JsonNode)key.Name),
-            ]);
-        if (required[true].Any())
-            result["allOf"] = new JsonArray([.. required[true].Select(RequireEitherSpelling)]);
+        var required = keys.Where(key => key.Required).ToList();
+        if (required.Count > 0)
+            result["required"] = new JsonArray([.. required.Select(key => (JsonNode)key.Name)]);
         return result;
     }
-
-    private static JsonObject DeprecatedSchemaOf(DocumentKey key)
-    {
-        var schema = key.Rule.ToJsonSchema();
-        schema["description"] = $"Earlier spelling of {key.Alias}.";
-        schema["deprecated"] = true;
-        return schema;
-    }
-
-    private static JsonNode RequireEitherSpelling(DocumentKey key) =>
-        new JsonObject
-        {
-            ["oneOf"] = new JsonArray(
-                new JsonObject { ["required"] = new JsonArray(key.Name) },
-                new JsonObject { ["required"] = new JsonArray(key.Alias) }
-            ),
-        };
 
     private static JsonNode? ToJson(object? value) =>
         value switch

@@ -34,8 +34,7 @@ public sealed record FeatureDocument
     /// <summary>The aggregation.</summary>
     [Key(
         "How the rows of one entity are aggregated. The aggregation 'last' takes the value from the newest row, and 'history' lists the values with their times.",
-        Name = "aggregation",
-        Alias = "take"
+        Name = "aggregation"
     )]
     public FeatureAggregation Take { get; init; }
 
@@ -43,7 +42,6 @@ public sealed record FeatureDocument
     [Key(
         "The length of the window, such as 1h or 7d.",
         Name = "window",
-        Alias = "over",
         Unset = "all earlier rows"
     )]
     [Form(typeof(DurationRule))]

@@ -79,7 +79,6 @@ public sealed record FeatureViewDocument : IUsesResources
     [Key(
         "The column that records when each row became available. If a cell is empty, the row's event time is used.",
         Name = "available_at",
-        Alias = "known",
         Unset = "the event time; for a topic, the time of publication"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
@@ -104,7 +103,6 @@ public sealed record FeatureViewDocument : IUsesResources
     [Key(
         "How long an entity's features stay valid after its newest event, such as 60d.",
         Name = "ttl",
-        Alias = "valid",
         Unset = "they never expire"
     )]
     [Form(typeof(DurationRule))]

@@ -37,7 +37,6 @@ public sealed record FlowDocument
     /// <summary>The parameters that its steps can reference.</summary>
     [Key(
         "Parameters available to steps as ${parameters.name}; a manual run can override them.",
-        Alias = "values",
         Unset = "none"
     )]
     [Form(typeof(StepInputRule), "a mapping of names to values")]

@@ -50,7 +50,7 @@ public static class FlowPlaceholders
                 "has a value only under 'with' in a step that has 'for_each'.",
             "failure" when isInCondition =>
                 "has a value only under 'with'. To run a step after a failure, use 'when: failed'.",
-            "values" or FlowPlan.Parameters when path.Length > 1 => CheckParameter(plan, path),
+            FlowPlan.Parameters when path.Length > 1 => CheckParameter(plan, path),
             _ => null,
         };
     }

@@ -10,7 +10,7 @@ public sealed partial class FlowPlan
     /// <summary>The maximum number of steps per run, counting each list item.</summary>
     public const int MaxSteps = 2_500;
 
-    /// <summary>The name under which steps reference parameters. It is not reserved: released flows may have a step of this name, which wins.</summary>
+    /// <summary>The name under which steps reference parameters. It is not reserved: a step of this name wins.</summary>
     internal const string Parameters = "parameters";
 
     /// <summary>The name of the day on which a run was due. Like <see cref="Parameters"/>, it yields to a step of this name.</summary>
@@ -19,7 +19,6 @@ public sealed partial class FlowPlan
     /// <summary>Reserved names, which no step may have.</summary>
     private static readonly string[] ReservedNames =
     [
-        "values",
         "cause",
         "due",
         "dataset",

@@ -1,6 +1,8 @@
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 
@@ -28,7 +30,10 @@ public sealed record FlowTrigger : IUsesResources
     public string? Alert { get; init; }
 
     /// <summary>The kinds of alerts that count.</summary>
-    [Key("The kinds of alerts that start the flow.", Unset = "rule and drift")]
+    [Key(
+        "The kinds of alerts that start the flow.",
+        Unset = "rule and quality, and drift if it raises an alert"
+    )]
     [Count(1, 7)]
     public IReadOnlyList<AlertTriggerKind>? Kinds { get; init; }
 
@@ -61,6 +66,24 @@ public sealed record FlowTrigger : IUsesResources
 
     internal int Count =>
         new[] { Dataset, Flow, Alert, Topic, Outcomes }.Count(key => key is not null);
+
+    /// <summary>Returns whether an alert of the model starts the flow.</summary>
+    public bool IsStartedBy(AlertSnapshot alert)
+    {
+        ArgumentNullException.ThrowIfNull(alert);
+        if (Kinds is not null)
+            return Kinds.Any(Is);
+
+        // Forecasts, images and other inputs that are not checked for incidents get their alerts from the drift rules.
+        return Is(AlertTriggerKind.Rule)
+            || Is(AlertTriggerKind.Quality)
+            || (Is(AlertTriggerKind.Drift) && !DefaultAlerts.IsSilent(alert));
+
+        bool Is(AlertTriggerKind kind) =>
+            alert.Kind?.Equals($"{kind}", StringComparison.OrdinalIgnoreCase)
+            ?? kind
+                == (DefaultAlerts.Includes(alert) ? AlertTriggerKind.Drift : AlertTriggerKind.Rule);
+    }
 
     /// <inheritdoc/>
     public IEnumerable<ResourceUse> GetUses()

@@ -63,7 +63,7 @@ public sealed record StepDocument
     public bool Cache { get; init; } = true;
 
     /// <summary>The timeout for each attempt.</summary>
-    [Key("Timeout for each attempt.", Alias = "within", Unset = "no timeout")]
+    [Key("Timeout for each attempt.", Unset = "no timeout")]
     [Form(typeof(DurationRule))]
     public TimeSpan? Timeout { get; init; }
 }

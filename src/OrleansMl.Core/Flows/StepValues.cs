@@ -118,10 +118,9 @@ public sealed class StepValues
     )
     {
         var merged = Merge(plan, given);
-        var values = new Dictionary<string, JsonElement> { ["values"] = merged };
-        if (!plan.Document.Steps.ContainsKey(FlowPlan.Parameters))
-            values[FlowPlan.Parameters] = merged;
-        return values;
+        return plan.Document.Steps.ContainsKey(FlowPlan.Parameters)
+            ? []
+            : new() { [FlowPlan.Parameters] = merged };
     }
 
     private static JsonElement Merge(FlowPlan plan, IReadOnlyDictionary<string, string>? given)
@@ -156,7 +155,6 @@ public sealed class StepValues
             .SelectMany(step => step.Document.With?.Names ?? [])
             .Select(name => name.Split('.'))
             .Any(path =>
-                path[0] is "values" or FlowPlan.Parameters
-                && (path.Length == 1 || AreAlike(parameter, path[1]))
+                path[0] is FlowPlan.Parameters && (path.Length == 1 || AreAlike(parameter, path[1]))
             );
 }

@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Monitoring;
 
 /// <summary>
 /// The default rules on drift and missing values. Each threshold is a difference that matters in practice, raised by what sampling noise can
-/// cause with the rows at hand. For an input that is checked for incidents, they are silent: they start flows, but raise no alert.
+/// cause with the rows at hand. For an input that is checked for incidents, they are silent: they raise no alert, and start only the flows that ask for drift.
 /// </summary>
 public static class DefaultAlerts
 {

@@ -194,8 +194,7 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>Whether the best configurations of earlier searches are tried first.</summary>
     [Key(
-        "Warm-start from the best configurations of earlier searches on similar datasets. Applies only when no training configuration is given.",
-        Alias = "past"
+        "Warm-start from the best configurations of earlier searches on similar datasets. Applies only when no training configuration is given."
     )]
     public bool WarmStart { get; init; } = true;
 

@@ -13,6 +13,9 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
     /// <summary>The run's configuration, YAML, already validated once on the way in.</summary>
     public required string Config { get; init; }
 
+    /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.OriginalConfig"/>.</summary>
+    public string? OriginalConfig { get; init; }
+
     /// <summary>For a private dataset: the complete manifest, only for loading the rows. <see cref="DatasetJob.Dataset"/> is then the public view.</summary>
     public DatasetManifest? PrivateRows { get; init; }
 

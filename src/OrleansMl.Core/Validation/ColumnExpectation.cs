@@ -46,8 +46,7 @@ public sealed record ColumnExpectation
     /// <summary>Whether to ignore distribution drift.</summary>
     [Key(
         "Do not compare the column's distribution with the earlier rows. Explicit bounds still apply.",
-        Name = "ignore_drift",
-        Alias = "moves"
+        Name = "ignore_drift"
     )]
     public bool Moves { get; init; }
 

@@ -24,7 +24,7 @@ public sealed record DataExpectations
     public IReadOnlyList<string> Conditions { get; init; } = [];
 
     /// <summary>The minimum number of new rows.</summary>
-    [Key("The minimum number of new rows.", Name = "min_rows", Alias = "least_rows")]
+    [Key("The minimum number of new rows.", Name = "min_rows")]
     [Range(0, 1e15)]
     public long LeastRows { get; init; }
 

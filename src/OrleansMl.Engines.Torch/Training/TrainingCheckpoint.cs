@@ -37,7 +37,9 @@ internal sealed record TrainingCheckpoint
         var start = job.Start is { } from ? $"\n{from.Version}" : "";
         return Convert.ToHexStringLower(
             SHA256.HashData(
-                Encoding.UTF8.GetBytes($"{job.Config}\n{job.Dataset.Id}\n{shards}{start}")
+                Encoding.UTF8.GetBytes(
+                    $"{job.OriginalConfig ?? job.Config}\n{job.Dataset.Id}\n{shards}{start}"
+                )
             )
         );
     }

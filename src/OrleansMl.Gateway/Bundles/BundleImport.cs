@@ -33,6 +33,7 @@ internal sealed class BundleImport(
     BundledFeatures features,
     SeriesHistories histories,
     ModelRoutes routes,
+    IBundleUpgrade upgrade,
     UnpackedBundle bundle,
     HttpContext context
 )
@@ -248,7 +249,7 @@ internal sealed class BundleImport(
             Bundle = origin with { DependencyOf = dependencyOf },
             Source =
                 $"a bundle of {origin.Version}{(origin.Dataset is { } dataset ? $", trained on {dataset}" : "")}{(origin.Run is { } run ? $" by run {run}" : "")}",
-            Config = lineage.Config,
+            Config = lineage.Config is { } config ? upgrade.UpgradeTraining(config) : null,
             DefaultsRevision = lineage.DefaultsRevision,
             KeepsNumericIds = lineage.KeepsNumericIds,
             Original = lineage.Original,

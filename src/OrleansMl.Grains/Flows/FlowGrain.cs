@@ -101,6 +101,7 @@ internal sealed partial class FlowGrain(
             State with
             {
                 Document = document,
+                OriginalDocument = null,
                 CodeOwner = codeOwner,
                 Initiators = Initiators.Current,
                 Revision = State.Revision + 1,
@@ -416,7 +417,7 @@ internal sealed partial class FlowGrain(
 
     // The hash includes the document: a deleted and recreated flow restarts at revision 1 while its old runs still exist.
     private string GetRunId(string cause) =>
-        $"{Name}.{Derivations.HashOf(Name, $"{State.Revision}", State.Document!, cause)[..12]}";
+        $"{Name}.{Derivations.HashOf(Name, $"{State.Revision}", State.OriginalDocument ?? State.Document!, cause)[..12]}";
 
     private FlowSnapshot Snapshot() =>
         new()

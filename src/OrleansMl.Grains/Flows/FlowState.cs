@@ -67,6 +67,11 @@ internal sealed record FlowState
     [Id(14)]
     public IReadOnlyList<string>? Initiators { get; init; }
 
+    /// <summary>The text that was set, if the storage has since respelled <see cref="Document"/>. Run IDs are derived from it.</summary>
+    [Id(15)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? OriginalDocument { get; init; }
+
     /// <summary>The state that a restore brings back; null unless the resource is in the trash.</summary>
     [Id(90)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

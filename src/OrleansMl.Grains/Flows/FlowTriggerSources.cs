@@ -6,7 +6,6 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Flows;
-using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Monitoring;
@@ -172,12 +171,6 @@ internal sealed class FlowTriggerSources(IGrainFactory grains, CycleTriggers cyc
             _ => $"an alert of the model {trigger.Alert}",
         };
 
-    private static bool IsOf(AlertTriggerKind kind, AlertSnapshot alert) =>
-        alert.Kind is not null
-            ? alert.Kind.Equals($"{kind}", StringComparison.OrdinalIgnoreCase)
-            : kind
-                == (DefaultAlerts.Includes(alert) ? AlertTriggerKind.Drift : AlertTriggerKind.Rule);
-
     private INoticeBoardGrain Board(FlowTrigger trigger) =>
         grains.GetGrain<INoticeBoardGrain>(trigger.Subject);
 
@@ -230,10 +223,7 @@ internal sealed class FlowTriggerSources(IGrainFactory grains, CycleTriggers cyc
         var alerts = await grains
             .GetGrain<IModelWatchGrain>(trigger.Alert!)
             .GetTriggersAsync(cancellationToken);
-        var kinds = trigger.Kinds ?? [AlertTriggerKind.Rule, AlertTriggerKind.Drift];
-        var newest = alerts
-            .Where(alert => kinds.Any(kind => IsOf(kind, alert)))
-            .MaxBy(alert => alert.RaisedAt);
+        var newest = alerts.Where(trigger.IsStartedBy).MaxBy(alert => alert.RaisedAt);
         return newest is not null && string.CompareOrdinal($"{newest.RaisedAt:u}", seen) > 0
             ? ($"{trigger.Subject}/{newest.Rule}@{newest.RaisedAt:u}", $"{newest.RaisedAt:u}")
             : null;

@@ -101,6 +101,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
         return new TrainingJob
         {
             Config = spec.Config,
+            OriginalConfig = spec.OriginalConfig,
             KeepsListedVocabularies = spec.DefaultsRevision != DefaultsRevisions.Current,
             KeepsNumericIds = spec.KeepsNumericIds,
             ChecksSanity = spec.ChecksSanity,

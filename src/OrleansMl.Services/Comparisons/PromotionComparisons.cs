@@ -62,10 +62,10 @@ internal sealed class PromotionComparisons(IGrainFactory grains, ComparedVersion
                 report,
                 cancellationToken
             );
-            var (deserves, reason) = Promotions.Decide(comparison, requirement);
+            var (deserves, reason) = Promotions.Decide(comparison);
             return new(deserves, reason, comparison)
             {
-                Summary = Promotions.Decide(comparison, requirement, withMetrics: false).Reason,
+                Summary = Promotions.Decide(comparison, withMetrics: false).Reason,
             };
         }
 

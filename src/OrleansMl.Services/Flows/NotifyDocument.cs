@@ -15,7 +15,7 @@ public sealed record NotifyDocument
     public required string Url { get; init; }
 
     /// <summary>The notification's content.</summary>
-    [Key("The notification's content, as JSON.", Alias = "tell", Unset = "the run's id")]
+    [Key("The notification's content, as JSON.", Unset = "the run's id")]
     [Form(typeof(StepInputRule), "anything")]
     public StepInput? Body { get; init; }
 }

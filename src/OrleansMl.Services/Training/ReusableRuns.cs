@@ -1,5 +1,7 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Lineage;
@@ -27,23 +29,12 @@ internal sealed class ReusableRuns(IGrainFactory grains, Derivations derivations
         CancellationToken cancellationToken
     )
     {
-        var hash = LineageNodeIds.HashOfTraining(
-            spec.Config,
-            [
-                LineageNodeIds.Of(spec.Dataset),
-                .. spec.Start is { } start ? [LineageNodeIds.Of(start.Version)] : (string[])[],
-                .. (spec.Encoders ?? [])
-                    .Select(encoder => LineageNodeIds.Of(encoder.Version))
-                    .Distinct(),
-            ]
-        );
-
-        var derivation = await derivations.FindAsync(hash, cancellationToken);
-        if (derivation is not { By: ['r', 'u', 'n', '/', .. var runId] })
-            return null;
+        var derivation =
+            await derivations.FindAsync(HashOf(spec, spec.Config), cancellationToken)
+            ?? await FindByOriginalConfigAsync(spec, cancellationToken);
 
         // Another run may have taken the ID of a purged one.
-        var run = await grains.GetGrain<ITrainingRunGrain>(runId).GetAsync(cancellationToken);
+        var run = await FindRunAsync(derivation, cancellationToken);
         if (run?.Spec.Config != spec.Config || run.Spec.Dataset != spec.Dataset)
             return null;
 
@@ -53,4 +44,45 @@ internal sealed class ReusableRuns(IGrainFactory grains, Derivations derivations
             .DescribeVersionAsync(spec.Dataset.Version, cancellationToken);
         return run.SubmittedAt < rows?.ErasedAt ? null : run;
     }
+
+    /// <summary>Tries the text under which the model's latest training on this data was recorded, if the storage has respelled it.</summary>
+    private async Task<Derivation?> FindByOriginalConfigAsync(
+        TrainingRunSpec spec,
+        CancellationToken cancellationToken
+    )
+    {
+        var uses = await derivations.FindUsesAsync(
+            LineageNodeIds.Of(spec.Dataset),
+            cancellationToken
+        );
+        var latest = uses.FirstOrDefault(step =>
+            step.Operation is "training"
+            && LineageNodeIds.ResourceOf(step.Made) is (ResourceKind.Model, var model)
+            && model == spec.Model
+        );
+        return
+            await FindRunAsync(latest, cancellationToken) is { Spec.OriginalConfig: { } original }
+            ? await derivations.FindAsync(HashOf(spec, original), cancellationToken)
+            : null;
+    }
+
+    private async Task<TrainingRunSnapshot?> FindRunAsync(
+        Derivation? derivation,
+        CancellationToken cancellationToken
+    ) =>
+        derivation is { By: ['r', 'u', 'n', '/', .. var runId] }
+            ? await grains.GetGrain<ITrainingRunGrain>(runId).GetAsync(cancellationToken)
+            : null;
+
+    private static string HashOf(TrainingRunSpec spec, string config) =>
+        LineageNodeIds.HashOfTraining(
+            config,
+            [
+                LineageNodeIds.Of(spec.Dataset),
+                .. spec.Start is { } start ? [LineageNodeIds.Of(start.Version)] : (string[])[],
+                .. (spec.Encoders ?? [])
+                    .Select(encoder => LineageNodeIds.Of(encoder.Version))
+                    .Distinct(),
+            ]
+        );
 }

@@ -334,11 +334,15 @@ internal sealed class SqlOutcomeRowStore(Database database) : IOutcomeRowStore
             cancellationToken
         );
 
-    private static RetrainingState ReadState(DbDataReader row) =>
-        DatabaseText.Parse<RetrainingState>(row.GetString(0)) with
+    private static RetrainingState ReadState(DbDataReader row)
+    {
+        var state = DatabaseText.Parse<RetrainingState>(row.GetString(0));
+        return state with
         {
+            Config = Upgrades.DocumentUpgrade.OfTraining(state.Config),
             UnknownOutcomes = row.GetInt64(1),
         };
+    }
 
     private static OutcomeRow ReadClaimed(DbDataReader row)
     {

@@ -14,10 +14,20 @@ internal static class StateUpgrades
     /// <summary>In the order in which they run. The states are named, because their classes are in projects that use this one.</summary>
     public static IReadOnlyList<(string State, Action<JsonObject> Upgrade)> All { get; } =
     [
+        // Before any function that parses a job's definition.
+        ("FederatedJobState", DocumentStateUpgrades.OfFederatedJob),
         ("DatasetVersionState", DatasetEncodingUpgrade.Apply),
         ("FederatedJobState", FederatedRoundUpgrade.Apply),
         ("ModelTrafficState", CanaryRollbackUpgrade.Apply),
         ("ModelVersionState", RejectedPromotionUpgrade.Apply),
         ("WorkPoolState", WorkPoolUpgrade.Apply),
+        ("DatasetState", DocumentStateUpgrades.OfDataset),
+        ("FeatureViewState", DocumentStateUpgrades.OfFeatureView),
+        ("FederatedJobState", StoppingUpgrade.Apply),
+        ("FlowState", DocumentStateUpgrades.OfFlow),
+        ("ModelState", DocumentStateUpgrades.OfModel),
+        ("ModelVersionState", DocumentStateUpgrades.OfModelVersion),
+        ("TrainingRunState", DocumentStateUpgrades.OfTrainingRun),
+        ("WorkState", DocumentStateUpgrades.OfTask),
     ];
 }

@@ -55,7 +55,7 @@ internal static class FlowsBench
             cancellationToken: cancellationToken
         );
         await SetWideAsync("wide", "validate", "dataset: points");
-        await SetWideAsync("notices", "notify", $"url: '{url}', tell: {{ item: '${{item}}' }}");
+        await SetWideAsync("notices", "notify", $"url: '{url}', body: {{ item: '${{item}}' }}");
         await TimeAsync(client, "chain", cancellationToken);
         var (steps, whole, side) = (new List<double>(), new List<double>(), new List<double>());
         var (notices, works) = (new List<double>(), new List<double>());

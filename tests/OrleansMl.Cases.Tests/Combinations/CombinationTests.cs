@@ -180,7 +180,7 @@ public sealed class CombinationTests(CasesSilo silo) : IClassFixture<CasesSilo>
     }
 
     private static Target Quantile(string name, string quantile) =>
-        new(name, "fare", IsBinary: false, $"{{ type: quantile, share: {quantile} }}");
+        new(name, "fare", IsBinary: false, $"{{ type: quantile, quantile: {quantile} }}");
 
     private static void AssertClose(
         string what,

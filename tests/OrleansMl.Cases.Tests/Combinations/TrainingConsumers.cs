@@ -28,10 +28,10 @@ internal static class TrainingConsumers
     public static async Task<Outcome> SearchAsync(CombinationSession session, ModelKind kind)
     {
         var search =
-            $"{{ trials: 1, ensemble: 1, past: false, budget: 10m, training: {kind.Configuration(kind.Model, more: Folds)} }}";
+            $"{{ trials: 1, ensemble: 1, warm_start: false, budget: 10m, training: {kind.Configuration(kind.Model, more: Folds)} }}";
         var run = await session.RunAsync(
             "search",
-            "start",
+            "create",
             await session.WriteAsync(search, "yaml")
         );
 

@@ -32,7 +32,7 @@ public sealed class WrittenExpectationsTests(CasesSilo silo)
     [Theory]
     [InlineData(
         "moves",
-        "columns: { size: { max: 50, moves: true } }",
+        "columns: { size: { max: 50, ignore_drift: true } }",
         "'size' has 2 of 2 values outside"
     )]
     [InlineData(

@@ -58,8 +58,8 @@ public sealed class FeastTests(CasesSilo silo) : FeatureCases(silo)
 
         async Task<OmlRun> JoinAsync(string features) =>
             await Silo.Oml(
-                "work",
-                "submit",
+                "task",
+                "create",
                 "training-set",
                 await WriteAsync(
                     "feast-set.yaml",
@@ -76,10 +76,10 @@ public sealed class FeastTests(CasesSilo silo) : FeatureCases(silo)
         (await Silo.Oml("topic", "create", "feast-stream")).Done();
         var view = await WriteAsync(
             "feast-stream.yaml",
-            "{ dataset: feast-stream, topic: feast-stream, keys: [driver_id], time: event_timestamp, known: joined, features: [embedding] }"
+            "{ dataset: feast-stream, topic: feast-stream, keys: [driver_id], time: event_timestamp, available_at: joined, features: [embedding] }"
         );
 
-        var saved = await Silo.Oml("feature", "save", "feast-streamed", view);
+        var saved = await Silo.Oml("feature-view", "create", "feast-streamed", view);
 
         Assert.Contains("not supported in a feature view that reads a topic", saved.Error);
     }

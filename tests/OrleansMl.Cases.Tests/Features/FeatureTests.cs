@@ -39,14 +39,14 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
         );
         await SaveAsync(
             "told",
-            "{ dataset: told, keys: [who], time: since, known: known, valid: 30d }"
+            "{ dataset: told, keys: [who], time: since, available_at: known, ttl: 30d }"
         );
         var set = await WriteAsync(
             "set.yaml",
             "{ dataset: asked, time: at, output: asked-then, features: [{ view: told, prefix: their_ }] }"
         );
 
-        var made = (await Silo.Oml("work", "submit", "training-set", set, "--follow")).Done();
+        var made = (await Silo.Oml("task", "create", "training-set", set, "--follow")).Done();
         Assert.Contains(
             "View told@1 (dataset told@1): 50 % of the rows have values, 33.3 % have no value available at their timestamp, 16.7 % have only expired values.",
             made.Out + made.Error
@@ -75,9 +75,9 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
         );
 
         // An identical request reuses the result and names its source.
-        var again = (await Silo.Oml("work", "submit", "training-set", set, "--follow")).Done();
+        var again = (await Silo.Oml("task", "create", "training-set", set, "--follow")).Done();
         Assert.Contains("asked-then@1", again.Out + again.Error);
-        var lineage = (await Silo.Oml("lineage", "data", "asked-then@1")).Done().Out;
+        var lineage = (await Silo.Oml("lineage", "show", "data", "asked-then@1")).Done().Out;
         Assert.Contains("data/told@1", lineage);
         Assert.Contains("feature/told@1", lineage);
     }
@@ -228,7 +228,7 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
         );
 
         // A view in use cannot be deleted.
-        var rejected = (await Silo.Oml("feature", "rm", "scores")).Ended(4);
+        var rejected = (await Silo.Oml("feature-view", "delete", "scores")).Ended(4);
         Assert.Contains("cannot be deleted because it is used by model buyers@1", rejected.Error);
     }
 
@@ -292,7 +292,7 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
                 ),
                 ("{ dataset: marks, keys: [mark], time: day }", "cannot be used as entity keys"),
                 (
-                    "{ dataset: marks, keys: [who], time: day, features: [{ name: n, value: name, take: sum }] }",
+                    "{ dataset: marks, keys: [who], time: day, features: [{ name: n, value: name, aggregation: sum }] }",
                     "'n' cannot compute the sum of strings"
                 ),
                 (
@@ -305,15 +305,15 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
                 ),
                 ("{ dataset: mark, keys: [who], time: day }", "Dataset mark@latest was not found"),
                 (
-                    "{ dataset: marks, keys: [who], time: day, valid: soon }",
+                    "{ dataset: marks, keys: [who], time: day, ttl: soon }",
                     "expected a duration such as 90s, 15m, 12h or 7d"
                 ),
             }
         )
         {
             var rejected = await Silo.Oml(
-                "feature",
-                "save",
+                "feature-view",
+                "create",
                 "wrong",
                 await WriteAsync("wrong.yaml", view)
             );

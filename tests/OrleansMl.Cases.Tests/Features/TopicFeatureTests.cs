@@ -11,7 +11,7 @@ public sealed class TopicFeatureTests(CasesSilo silo) : FeatureCases(silo)
         await ImportAsync("meters", "day,meter,litres,note", "2025-01-01,7,1.5,first");
         (await Silo.Oml("topic", "create", "readings")).Done();
         const string View =
-            "dataset: meters, topic: readings, keys: [meter], time: day, known: day";
+            "dataset: meters, topic: readings, keys: [meter], time: day, available_at: day";
         await SaveAsync("meters", $"{{ {View} }}");
         const string Note = "größer \"<b>\"\n\\ \u0001";
         await PostAsync(
@@ -53,7 +53,10 @@ public sealed class TopicFeatureTests(CasesSilo silo) : FeatureCases(silo)
             text => text.Contains("meters@1", StringComparison.Ordinal)
         );
         Assert.Contains("alert.raised", alerts);
-        Assert.Contains("stale since", (await Silo.Oml("feature", "show", "meters")).Done().Out);
+        Assert.Contains(
+            "stale since",
+            (await Silo.Oml("feature-view", "show", "meters")).Done().Out
+        );
     }
 
     [Fact]
@@ -85,10 +88,10 @@ public sealed class TopicFeatureTests(CasesSilo silo) : FeatureCases(silo)
             if (i == 0)
                 await SaveAsync(
                     "steps",
-                    "{ topic: steps, keys: [who], features: [{ name: all, value: step, take: sum }, { name: n, take: count }] }"
+                    "{ topic: steps, keys: [who], features: [{ name: all, value: step, aggregation: sum }, { name: n, aggregation: count }] }"
                 );
             else
-                (await Silo.Oml("feature", "publish", "steps")).Done();
+                (await Silo.Oml("feature-view", "publish", "steps")).Done();
         }
         var dataset = (await Silo.Oml("dataset", "show", "steps", "--json")).Done().Json;
         Assert.Equal(Times, dataset.GetProperty("rows").GetInt32());
@@ -98,22 +101,22 @@ public sealed class TopicFeatureTests(CasesSilo silo) : FeatureCases(silo)
             Token
         );
         Assert.InRange(versions.GetProperty("versions").GetArrayLength(), 2, 11);
-        var read = (await Silo.Oml("feature", "read", "steps", "who=1", "--json")).Done().Json;
+        var read = (await Silo.Oml("feature-view", "read", "steps", "who=1", "--json")).Done().Json;
         Assert.Equal(
             Times * (Times - 1) / 2,
             read.GetProperty("rows")[0].GetProperty("all").GetInt32()
         );
 
-        var shown = (await Silo.Oml("feature", "show", "steps")).Done().Out;
+        var shown = (await Silo.Oml("feature-view", "show", "steps")).Done().Out;
         Assert.Contains("count of events", shown);
         Assert.Contains("exclude events received since this snapshot", shown);
 
         // The dataset cannot be deleted while a view serves from it.
         Assert.Contains(
-            "feature/steps@1",
-            (await Silo.Oml("dataset", "rm", "steps", "--all-versions")).Error
+            "feature view 'steps@1'",
+            (await Silo.Oml("dataset", "delete", "steps")).Error
         );
-        (await Silo.Oml("feature", "rm", "steps")).Done();
-        (await Silo.Oml("dataset", "rm", "steps", "--all-versions")).Done();
+        (await Silo.Oml("feature-view", "delete", "steps")).Done();
+        (await Silo.Oml("dataset", "delete", "steps")).Done();
     }
 }

@@ -24,7 +24,7 @@ public sealed class WindowTests(CasesSilo silo) : FeatureCases(silo)
         Assert.Equal("null null", await ReadAsync("w-ttl", "shop=south"));
         Assert.Contains(
             "1 row replaced by later corrections",
-            (await Silo.Oml("feature", "show", "w-sales")).Done().Out
+            (await Silo.Oml("feature-view", "show", "w-sales")).Done().Out
         );
     }
 
@@ -69,6 +69,7 @@ public sealed class WindowTests(CasesSilo silo) : FeatureCases(silo)
 
         // The evaluation leaves each row's own event out too, or its features and its loss would differ from those of the run.
         var evaluation = await Silo.Oml(
+            "model",
             "evaluate",
             "w-c5",
             "--dataset",
@@ -159,11 +160,11 @@ public sealed class WindowTests(CasesSilo silo) : FeatureCases(silo)
         Assert.Equal("120", await ReadAsync("w-planes", "id=a"));
         Assert.Contains(
             "1 row hidden by a later row with the same key",
-            (await Silo.Oml("feature", "publish", "w-planes")).Done().Out
+            (await Silo.Oml("feature-view", "publish", "w-planes")).Done().Out
         );
         Assert.Contains(
             "The join would leak each row's own label",
-            (await Silo.Oml("work", "submit", "training-set", set)).Error
+            (await Silo.Oml("task", "create", "training-set", set)).Error
         );
     }
 
@@ -191,7 +192,7 @@ public sealed class WindowTests(CasesSilo silo) : FeatureCases(silo)
             "{ dataset: w-swipes, output: w-swipes-joined, features: [w-cards] }"
         );
 
-        var run = (await Silo.Oml("work", "submit", "training-set", set, "--follow")).Done();
+        var run = (await Silo.Oml("task", "create", "training-set", set, "--follow")).Done();
 
         Assert.Contains(
             "the key 'id' holds integers in these rows but strings in the view. For 50 % of the rows",
@@ -202,9 +203,9 @@ public sealed class WindowTests(CasesSilo silo) : FeatureCases(silo)
     [Fact]
     public async Task An_error_is_printed_once()
     {
-        var view = await WriteAsync("w-wrong.yaml", "{ dataset: w-none, keys: [id], valid: 1d }");
+        var view = await WriteAsync("w-wrong.yaml", "{ dataset: w-none, keys: [id], ttl: 1d }");
 
-        var run = (await Silo.Oml("feature", "save", "w-wrong", view)).Ended(2);
+        var run = (await Silo.Oml("feature-view", "create", "w-wrong", view)).Ended(2);
 
         Assert.Equal(1, Regex.Count(run.Out + run.Error, "needs an event time"));
     }
@@ -227,7 +228,7 @@ public sealed class WindowTests(CasesSilo silo) : FeatureCases(silo)
             $"{output}.yaml",
             $"{{ dataset: {dataset}, {keys}, output: {output} }}"
         );
-        (await Silo.Oml("work", "submit", "training-set", set, "--follow")).Done();
+        (await Silo.Oml("task", "create", "training-set", set, "--follow")).Done();
         return (await Silo.Oml("dataset", "rows", output, "--json")).Done().Json;
     }
 

@@ -8,7 +8,7 @@ public sealed class ComparedVersionsTests(CasesSilo silo)
 {
     // In another order than the table's columns.
     private const string Several =
-        "{ name: price, type: number }, { name: size, type: category }, { name: most, column: days, type: number, loss: { type: quantile, share: 0.9 } }, { name: late, type: binary }";
+        "{ name: price, type: number }, { name: size, type: category }, { name: most, column: days, type: number, loss: { type: quantile, quantile: 0.9 } }, { name: late, type: binary }";
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -78,7 +78,7 @@ public sealed class ComparedVersionsTests(CasesSilo silo)
 
         // A barely trained model predicts near the mean, so squared error would wrongly favor it.
         await TrainAsync(
-            "{ name: most, column: days, type: number, loss: { type: quantile, share: 0.9 } }",
+            "{ name: most, column: days, type: number, loss: { type: quantile, quantile: 0.9 } }",
             "trainer: { epochs: 1, optimizer: { type: sgd, learning_rate: 0.000001 } }"
         );
         Assert.Matches(
@@ -125,6 +125,6 @@ public sealed class ComparedVersionsTests(CasesSilo silo)
     {
         var file = silo.Scratch("comparison.yaml");
         await File.WriteAllTextAsync(file, document, Token);
-        return await silo.Oml(["work", "submit", kind, file, "--follow", .. more]);
+        return await silo.Oml(["task", "create", kind, file, "--follow", .. more]);
     }
 }

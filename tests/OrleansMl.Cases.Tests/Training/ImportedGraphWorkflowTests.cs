@@ -27,14 +27,21 @@ public sealed class ImportedGraphWorkflowTests(CasesSilo silo)
             start_from: { model: graph-search-base@base, rates: { encoder.0: { choices: [0.5, 1] } } },
             trainer: { epochs: 5, optimizer: { learning_rate: { from: 0.02, to: 0.1, scale: log } } }
             """;
-        await OmlAsync("search", "start", Search(Space), "--search-id", "graph-search", "--detach");
+        await OmlAsync(
+            "search",
+            "create",
+            Search(Space),
+            "--search-id",
+            "graph-search",
+            "--detach"
+        );
 
         // No trial could train this version, whose input is another.
         await OmlAsync("model", "import", "graph-search-base", CasesSilo.File("docs/points.onnx"));
         await OmlAsync("model", "alias", "graph-search-base", "base", "2");
-        await OmlAsync("work", "watch", "graph-search");
+        await OmlAsync("task", "watch", "graph-search");
 
-        var work = await OmlAsync("work", "show", "graph-search", "--json");
+        var work = await OmlAsync("task", "show", "graph-search", "--json");
         var state = Read<SearchState>(work.Json.GetProperty("result"));
         Assert.Equal([null, null, null], state.Trials.Select(trial => trial.Error));
         Assert.Equal(3, state.Trials.DistinctBy(trial => trial.Metrics["log_loss"]).Count());
@@ -59,7 +66,7 @@ public sealed class ImportedGraphWorkflowTests(CasesSilo silo)
 
         async Task<string> RejectionAsync(string space)
         {
-            var run = await silo.Oml("search", "start", Search(space));
+            var run = await silo.Oml("search", "create", Search(space));
             Assert.NotEqual(0, run.Code);
             return run.Out + run.Error;
         }
@@ -81,9 +88,9 @@ public sealed class ImportedGraphWorkflowTests(CasesSilo silo)
               champion:
                 do: promote
                 after: [scores]
-                with: { model: "${train.version}", if: not_worse }
+                with: { model: "${train.version}", if: better }
             """;
-        await OmlAsync("flow", "set", "graph-flow", Write("graph-flow.yaml", flow));
+        await OmlAsync("flow", "create", "graph-flow", Write("graph-flow.yaml", flow));
 
         await OmlAsync("flow", "run", "graph-flow");
         await OmlAsync("dataset", "append", "graph-flow", CaseFile("more-tickets.parquet"));
@@ -133,7 +140,7 @@ public sealed class ImportedGraphWorkflowTests(CasesSilo silo)
         await OmlAsync("train", config, "--follow", "--run-id", "graph-online");
 
         var run = Read<TrainingRunSnapshot>(
-            (await OmlAsync("runs", "show", "graph-online", "--json")).Json
+            (await OmlAsync("run", "show", "graph-online", "--json")).Json
         );
         Assert.Equal("graph-online@2", $"{run.Version}");
         Assert.Equal(399, run.Evaluations[0].Examples);

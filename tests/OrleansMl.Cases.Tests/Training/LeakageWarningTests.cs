@@ -64,7 +64,7 @@ public sealed class LeakageWarningTests(CasesSilo silo)
         string[] surfaces =
         [
             trained,
-            await DoAsync("runs", "show", "leak-edge"),
+            await DoAsync("run", "show", "leak-edge"),
             await DoAsync("model", "show", "leak-edge"),
             await DoAsync("model", "show", "leak-edge@1"),
             await silo.Http.GetStringAsync("console/runs/leak-edge", Token),
@@ -112,8 +112,8 @@ public sealed class LeakageWarningTests(CasesSilo silo)
 
         Task<string> PromoteAsync(string rule) =>
             DoAsync(
-                "work",
-                "submit",
+                "task",
+                "create",
                 "promote",
                 Write("leak-promote.yaml", $"{{ model: leak-edge, if: any, when: ['{rule}'] }}"),
                 "--follow"
@@ -170,7 +170,7 @@ public sealed class LeakageWarningTests(CasesSilo silo)
             "leak-c5",
             CasesSilo.File("projects/05-window-counts-own-row/t.csv")
         );
-        await DoAsync("feature", "save", "leak-c5", await RenamedAsync("view.yaml"));
+        await DoAsync("feature-view", "create", "leak-c5", await RenamedAsync("view.yaml"));
 
         var run = (await silo.Oml("train", await RenamedAsync("train.yaml"), "--follow", "--json"))
             .Done()
@@ -230,10 +230,10 @@ public sealed class LeakageWarningTests(CasesSilo silo)
             );
             await DoAsync("dataset", "import", $"{name}-{view}", table);
             var definition =
-                $"{{ dataset: {name}-{view}, keys: [card], time: decided, features: [{{ name: {view}, value: chargeback, take: mean, over: 30d }}] }}";
+                $"{{ dataset: {name}-{view}, keys: [card], time: decided, features: [{{ name: {view}, value: chargeback, aggregation: mean, window: 30d }}] }}";
             await DoAsync(
-                "feature",
-                "save",
+                "feature-view",
+                "create",
                 $"{name}-{view}",
                 Write($"{name}-{view}.yaml", definition)
             );

@@ -22,14 +22,14 @@ public sealed class KilledFeaturesTests(ClusterFixture cluster, ITestOutputHelpe
         topic: visits
         keys: [customer]
         time: at
-        valid: 20d
+        ttl: 20d
         where: amount < 900
         features:
           - amount
           - { name: half, value: amount / 2 }
-          - { name: spent_3d, value: amount, take: sum, over: 3d }
-          - { name: visits_7d, take: count, over: 7d }
-          - { name: shops, value: shop, take: distinct }
+          - { name: spent_3d, value: amount, aggregation: sum, window: 3d }
+          - { name: visits_7d, aggregation: count, window: 7d }
+          - { name: shops, value: shop, aggregation: distinct }
         """;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -29,7 +29,7 @@ public sealed class KilledFlowsTests(ClusterFixture cluster, ITestOutputHelper o
               model_type: trees
           champion:
             do: promote
-            with: { model: "${train.version}", if: not_worse, slices: { far: "distance > 500" } }
+            with: { model: "${train.version}", if: better, slices: { far: "distance > 500" } }
         """;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -18,12 +18,8 @@ public sealed class PromotionsTests
         for (var trial = 0; trial < 400; trial++)
         {
             // The first pair has equal errors; in the second, the other model's is twice as large.
-            lucky += Promotions.Decide(Compare(random, 1, 1), PromotionRequirement.Better).Deserves
-                ? 1
-                : 0;
-            earned += Promotions.Decide(Compare(random, 1, 2), PromotionRequirement.Better).Deserves
-                ? 1
-                : 0;
+            lucky += Promotions.Decide(Compare(random, 1, 1)).Deserves ? 1 : 0;
+            earned += Promotions.Decide(Compare(random, 1, 2)).Deserves ? 1 : 0;
         }
 
         // One tail of a 95% interval is 2.5%, or 10 of 400 trials.
@@ -92,52 +88,14 @@ public sealed class PromotionsTests
             Score("south", 0.05, 0.1)
         );
 
-        var rejected = Promotions.Decide(Of(better, worse), PromotionRequirement.NotWorse);
-        var allowed = Promotions.Decide(Of(better, same), PromotionRequirement.NotWorse);
-        var strict = Promotions.Decide(Of(better, same), PromotionRequirement.Better);
+        var rejected = Promotions.Decide(Of(better, worse));
+        var strict = Promotions.Decide(Of(better, same));
 
         Assert.False(rejected.Deserves);
         Assert.Contains("north (10 rows)", rejected.Reason, StringComparison.Ordinal);
         Assert.DoesNotContain("all (10 rows)", rejected.Reason, StringComparison.Ordinal);
-        Assert.True(allowed.Deserves);
         Assert.False(strict.Deserves);
-        Assert.True(
-            Promotions
-                .Decide(Of(worse) with { Against = null }, PromotionRequirement.Better)
-                .Deserves
-        );
-    }
-
-    [Fact]
-    public void Many_unchanged_slices_seldom_block_a_promotion_but_a_worse_one_does()
-    {
-        var random = new Random(7);
-        var (byChance, blocked) = (0, 0);
-        for (var trial = 0; trial < 100; trial++)
-        {
-            SliceScore[] slices =
-            [
-                Score("all", 0.5, 0.1),
-                .. Enumerable.Range(0, 20).Select(i => Simulate($"equal {i}", 0)),
-            ];
-            byChance += Blocks(slices) ? 1 : 0;
-            blocked += Blocks([.. slices, Simulate("worse", -0.4)]) ? 1 : 0;
-        }
-
-        // 2.5 are expected; without the correction, 40.
-        Assert.InRange(byChance, 0, 10);
-        Assert.Equal(100, blocked);
-
-        static bool Blocks(SliceScore[] scores) =>
-            !Promotions.Decide(Of(scores), PromotionRequirement.NotWorse).Deserves;
-
-        SliceScore Simulate(string name, double gain)
-        {
-            var tally = new SliceComparisonAccumulator(name);
-            for (var row = 0; row < 40; row++)
-                tally.Add(Squared(2), Squared(2 + gain + random.NextDouble() - 0.5));
-            return tally.ToScore();
-        }
+        Assert.True(Promotions.Decide(Of(worse) with { Against = null }).Deserves);
     }
 
     [Fact]
@@ -147,8 +105,7 @@ public sealed class PromotionsTests
             Of(Score("all", 0.5, 0.1)) with
             {
                 Unanswered = 3,
-            },
-            PromotionRequirement.NotWorse
+            }
         );
 
         Assert.False(deserves);
@@ -156,15 +113,10 @@ public sealed class PromotionsTests
     }
 
     [Theory]
-    [InlineData(0.5, 0.0, true)]
-    [InlineData(0.0, 0.5, true)]
-    [InlineData(0.0, 0.0, false)]
-    [InlineData(0.5, -0.5, false)]
-    public void With_several_outputs_one_must_improve_and_none_may_get_worse(
-        double price,
-        double late,
-        bool deserves
-    )
+    [InlineData(0.5, 0.5, true)]
+    [InlineData(0.5, 0.0, false)]
+    [InlineData(0.0, 0.5, false)]
+    public void With_several_outputs_each_must_improve(double price, double late, bool deserves)
     {
         var both = Of(
             Score("all", price, 0.1) with
@@ -177,8 +129,7 @@ public sealed class PromotionsTests
             }
         );
 
-        Assert.Equal(deserves, Promotions.Decide(both, PromotionRequirement.NotWorse).Deserves);
-        Assert.False(Promotions.Decide(both, PromotionRequirement.Better).Deserves);
+        Assert.Equal(deserves, Promotions.Decide(both).Deserves);
     }
 
     [Fact]
@@ -214,7 +165,7 @@ public sealed class PromotionsTests
     public void A_higher_loss_is_reported_as_an_increase() =>
         Assert.Contains(
             "loss increased by 2 ± 1",
-            Promotions.Decide(Of(Score("all", -2, 1)), PromotionRequirement.Better).Reason,
+            Promotions.Decide(Of(Score("all", -2, 1))).Reason,
             StringComparison.Ordinal
         );
 

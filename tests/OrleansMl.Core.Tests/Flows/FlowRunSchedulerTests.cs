@@ -10,11 +10,11 @@ namespace OrleansMl.Core.Tests.Flows;
 public sealed class FlowRunSchedulerTests
 {
     private const string Diamond = """
-        values: { limit: 0.8 }
+        parameters: { limit: 0.8 }
         steps:
           a: { do: x }
           b: { do: x, with: { of: "${a.version}" } }
-          c: { do: x, after: [a], if: a.score > values.limit }
+          c: { do: x, after: [a], if: a.score > parameters.limit }
           d: { do: x, after: [b, c] }
           worse: { do: x, after: [a, b], when: failed }
           last: { do: x, after: [d], when: ended }
@@ -58,7 +58,7 @@ public sealed class FlowRunSchedulerTests
         );
 
         Assert.Equal(["worse", "last"], Names(course));
-        Assert.Equal("the condition a.score > values.limit is false", Step(course, "c").Reason);
+        Assert.Equal("the condition a.score > parameters.limit is false", Step(course, "c").Reason);
         Assert.Equal("'b' was rejected", Step(course, "d").Reason);
         Assert.Equal("step 'b' was rejected: the scale is broken", course.Failure);
     }
@@ -210,7 +210,7 @@ public sealed class FlowRunSchedulerTests
     {
         Assert.True(
             FlowDocument.TryParse(
-                "{ values: { zip: '01067', rate: 1 }, steps: { a: { do: x } } }",
+                "{ parameters: { zip: '01067', rate: 1 }, steps: { a: { do: x } } }",
                 out var plan,
                 out _
             )
@@ -221,7 +221,7 @@ public sealed class FlowRunSchedulerTests
             new Dictionary<string, string> { ["zip"] = "04109", ["rate"] = "0.5" }
         );
 
-        Assert.Equal("""{"zip":"04109","rate":0.5}""", values.Find("values").GetRawText());
+        Assert.Equal("""{"zip":"04109","rate":0.5}""", values.Find("parameters").GetRawText());
     }
 
     [Theory]

@@ -2,25 +2,20 @@ using OrleansMl.Core.Flows;
 
 namespace OrleansMl.Core.Tests.Flows;
 
-/// <summary>Current and earlier keys of a flow mean the same.</summary>
 public sealed class FlowSpellingTests
 {
     [Theory]
-    [InlineData("parameters", "timeout")]
-    [InlineData("values", "within")]
-    public void Both_spellings_mean_the_same(string parameters, string timeout)
+    [InlineData("{ values: { n: 3 }, steps: { a: { do: x } } }", "unknown key 'values'")]
+    [InlineData("steps: { a: { do: x, within: 2m } }", "unknown key 'within'")]
+    [InlineData("steps: { a: { do: x, with: { n: '${values.n}' } } }", "unknown step 'values'")]
+    public void An_unknown_key_or_placeholder_is_rejected(string text, string expected)
     {
-        var plan = Parse(
-            $"{{ {parameters}: {{ n: 3 }}, steps: {{ a: {{ do: x, {timeout}: 2m }} }} }}"
-        );
-
-        Assert.Equal(TimeSpan.FromMinutes(2), plan.Steps[0].Document.Timeout);
-        Assert.Equal(3, StepValues.Of(plan).Find("parameters.n").GetInt32());
-        Assert.Equal(3, StepValues.Of(plan).Find("values.n").GetInt32());
+        Assert.False(FlowDocument.TryParse(text, out _, out var errors));
+        Assert.Contains(expected, Assert.Single(errors).Message);
     }
 
     [Fact]
-    public void A_step_may_still_be_named_parameters()
+    public void A_step_may_be_named_parameters()
     {
         var plan = Parse(
             "steps: { parameters: { do: x }, b: { do: x, with: { n: '${parameters.n}' } } }"

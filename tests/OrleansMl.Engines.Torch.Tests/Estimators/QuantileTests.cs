@@ -31,8 +31,8 @@ public sealed class QuantileTests : IDisposable
             dataset: memory
             input_features: all
             output_features:
-              - { name: low, column: price, type: number, loss: { type: quantile, share: 0.1 } }
-              - { name: high, column: price, type: number, loss: { type: quantile, share: 0.9 } }
+              - { name: low, column: price, type: number, loss: { type: quantile, quantile: 0.1 } }
+              - { name: high, column: price, type: number, loss: { type: quantile, quantile: 0.9 } }
             {{more}}
             """,
             _observer

@@ -61,7 +61,7 @@ public sealed class RegressionOutputTests : IDisposable
         const string Outputs = """
             { name: hi, column: y, type: number, loss: { type: quantile, quantile: 0.51 } },
               { name: lo, column: y, type: number, loss: { type: quantile, quantile: 0.49 } },
-              { name: mid, column: y, type: number, loss: { type: quantile, share: 0.5 } }
+              { name: mid, column: y, type: number, loss: { type: quantile, quantile: 0.5 } }
             """;
 
         var outcome = Train(Outputs, model, row => Large + (row * 37 % 100) + (row * 13 % 41));

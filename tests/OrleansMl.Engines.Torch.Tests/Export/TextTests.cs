@@ -74,7 +74,7 @@ public sealed class TextTests : IDisposable
                 model: m
                 dataset: memory
                 input_features:
-                  - { name: remark, type: text, preprocessing: { ngrams: {{ngrams}}, places: 2048 } }
+                  - { name: remark, type: text, preprocessing: { ngrams: {{ngrams}}, hash_buckets: 2048 } }
                 output_features: [{ name: well, type: binary }]
                 model_type: trees
                 trees: { min_data_in_leaf: 20, num_iterations: 20 }

@@ -164,7 +164,7 @@ public sealed class ContinuedTrainingTests : IDisposable
     {
         var start = Train(People(300), First);
         var before = SafetensorsFile.Read(start.Start.WeightsPath);
-        foreach (var (thaw, stays) in new[] { ("", true), ("thaw_after: 1, ", false) })
+        foreach (var (thaw, stays) in new[] { ("", true), ("unfreeze_after: 1, ", false) })
         {
             var outcome = _bench.Train(
                 People(300, 100),
@@ -235,7 +235,7 @@ public sealed class ContinuedTrainingTests : IDisposable
         const string Config = """
             model: people
             dataset: memory
-            start_from: { model: before@1, rates: { inputs: 0, combiner: 0.1 }, thaw_after: 2 }
+            start_from: { model: before@1, rates: { inputs: 0, combiner: 0.1 }, unfreeze_after: 2 }
             rows: new
             replay: 30
             consolidation: 10

@@ -178,17 +178,17 @@ public sealed class DatasetGrainTests(SharedCluster shared) : IClassFixture<Shar
     {
         var dataset = shared.Cluster.Dataset(_dataset);
         await Assert.ThrowsAsync<NotFoundException>(() =>
-            dataset.ExpectAsync("least_rows: 5", GrainCluster.Cancel)
+            dataset.ExpectAsync("min_rows: 5", GrainCluster.Cancel)
         );
         await dataset.CommitAsync(TestDatasets.Commit("a"), GrainCluster.Cancel);
 
         var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
             dataset.ExpectAsync("min_rowz: 5", GrainCluster.Cancel)
         );
-        var kept = await dataset.ExpectAsync("least_rows: 5", GrainCluster.Cancel);
+        var kept = await dataset.ExpectAsync("min_rows: 5", GrainCluster.Cancel);
 
         Assert.Contains("did you mean 'min_rows'", error.Message);
-        Assert.Equal("least_rows: 5", kept.Expectations);
+        Assert.Equal("min_rows: 5", kept.Expectations);
         Assert.Null((await dataset.ExpectAsync(null, GrainCluster.Cancel)).Expectations);
     }
 

@@ -75,7 +75,7 @@ public sealed class FederatedJobGrainTests
                     spec with
                     {
                         Cohort = spec.Cohort with { Deadline = TimeSpan.FromMinutes(1) },
-                        Stop = spec.Stop with { FailedRounds = 2 },
+                        Stop = spec.Stop with { FailedRounds = 2, FailWithoutDevices = true },
                     }
             )
         );

@@ -43,7 +43,7 @@ public sealed class JobResumeTests
             new Dictionary<string, string>(),
             GrainCluster.Cancel
         );
-        var spec = Spec(static stop => stop with { Rounds = 1 });
+        var spec = Spec(static stop => stop with { Rounds = 1, FailedRounds = 2 });
         await world.SubmitAsync(
             spec with
             {
@@ -51,7 +51,7 @@ public sealed class JobResumeTests
             }
         );
 
-        // More than the ten rounds after which jobs used to fail permanently.
+        // Without FailWithoutDevices, these rounds do not count towards the limit.
         var waiting = await world.WaitAsync("phones", now => now.Round >= 13);
 
         Assert.Equal((FederatedJobPhase.Running, 0), (waiting.Phase, waiting.FailedRounds));
@@ -99,7 +99,7 @@ public sealed class JobResumeTests
     {
         await using var world = await JobWorld.StartAsync();
         await TestRuns.ImportAsync(world.Cluster);
-        var spec = Spec(static stop => stop with { FailedRounds = 1 });
+        var spec = Spec(static stop => stop with { FailedRounds = 1, FailWithoutDevices = true });
         await world.SubmitAsync(
             spec with
             {

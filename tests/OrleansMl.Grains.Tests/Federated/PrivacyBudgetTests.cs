@@ -38,7 +38,7 @@ public sealed class PrivacyBudgetTests
             spec with
             {
                 Cohort = spec.Cohort with { Deadline = TimeSpan.FromMinutes(5) },
-                Stop = spec.Stop with { FailedRounds = 1 },
+                Stop = spec.Stop with { FailedRounds = 1, FailWithoutDevices = true },
             }
         );
 

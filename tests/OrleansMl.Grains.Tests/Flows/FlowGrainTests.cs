@@ -39,11 +39,11 @@ public sealed class FlowGrainTests
         var flow = Flow(world);
         await flow.SetAsync(
             """
-            values: { most: 3 }
+            parameters: { most: 3 }
             steps:
-              count: { do: count, with: { to: "${values.most}", pause: 0 } }
+              count: { do: count, with: { to: "${parameters.most}", pause: 0 } }
               again: { do: count, with: { to: 2, pause: 0 }, if: count.attempts != 7 }
-              never: { do: count, with: { to: 2, pause: 0 }, if: values.most > 5 }
+              never: { do: count, with: { to: 2, pause: 0 }, if: parameters.most > 5 }
               each: { do: count, for_each: [1, 2], with: { to: "${item}", pause: 0 }, after: [count] }
             """,
             "ada",

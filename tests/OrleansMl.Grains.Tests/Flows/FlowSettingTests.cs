@@ -24,13 +24,13 @@ public sealed class FlowSettingTests
                     "{ do: count, with: { to: '${a.most}', pause: -1 } }",
                     "steps.b.with: pause: expected"
                 ),
-                ("{ do: count, with: { to: '${values.none}' } }", "steps.b.with: to: expected"),
-                ("{ do: count, with: { to: '${values.nome}' } }", "unknown field 'nome'"),
+                ("{ do: count, with: { to: '${parameters.none}' } }", "steps.b.with: to: expected"),
+                ("{ do: count, with: { to: '${parameters.nome}' } }", "unknown field 'nome'"),
             }
         )
         {
             var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
-                SetAsync(world, $"{{ values: {{ none: 0 }}, steps: {{ {Count}, b: {step} }} }}")
+                SetAsync(world, $"{{ parameters: {{ none: 0 }}, steps: {{ {Count}, b: {step} }} }}")
             );
             Assert.Contains(expected, error.Message);
         }
@@ -38,7 +38,7 @@ public sealed class FlowSettingTests
 
         await SetAsync(
             world,
-            $"{{ values: {{ pause: 0 }}, steps: {{ {Count}, b: {{ do: count, with: {{ to: '${{a.most}}', pause: '${{values.pause}}' }} }} }} }}"
+            $"{{ parameters: {{ pause: 0 }}, steps: {{ {Count}, b: {{ do: count, with: {{ to: '${{a.most}}', pause: '${{parameters.pause}}' }} }} }} }}"
         );
         await Assert.ThrowsAsync<InvalidInputException>(() =>
             Flow(world).RunAsync("one", """{"values":{"pause":"long"}}""", GrainCluster.Cancel)

@@ -5,7 +5,7 @@ using OrleansMl.Silo.Tests.Serving;
 
 namespace OrleansMl.Silo.Tests.Comparisons;
 
-/// <summary><c>better</c> and <c>not_worse</c> both require a significant gain.</summary>
+/// <summary><c>better</c> requires a significant gain, and <c>no_regression</c> does not.</summary>
 [Collection(nameof(ParcelsSilo))]
 public sealed class PromotionConditionTests(ParcelsSilo silo)
 {
@@ -17,7 +17,6 @@ public sealed class PromotionConditionTests(ParcelsSilo silo)
 
     [Theory]
     [InlineData("better")]
-    [InlineData("not_worse")]
     [InlineData(null)]
     public Task A_promote_task_rejects_an_equal_version_and_promotes_a_better_one(string? condition)
     {
@@ -36,14 +35,10 @@ public sealed class PromotionConditionTests(ParcelsSilo silo)
         }
     }
 
-    [Theory]
-    [InlineData("better")]
-    [InlineData("not_worse")]
-    public async Task A_stored_flow_rejects_an_equal_version_and_promotes_a_better_one(
-        string condition
-    )
+    [Fact]
+    public async Task A_stored_flow_rejects_an_equal_version_and_promotes_a_better_one()
     {
-        var model = $"flow-{condition}";
+        var model = "flow-better";
         await silo.Client.Flows.SetAsync(
             model,
             $$"""
@@ -51,7 +46,7 @@ public sealed class PromotionConditionTests(ParcelsSilo silo)
             steps:
               champion:
                 do: promote
-                with: { model: "${parameters.candidate}", if: {{condition}}, dataset: {{model}}-holdout, split: all }
+                with: { model: "${parameters.candidate}", if: better, dataset: {{model}}-holdout, split: all }
             """,
             cancellationToken: Token
         );

@@ -1,7 +1,6 @@
 using OrleansMl.Client.Federated;
 using OrleansMl.Client.Federated.Training;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Contracts.Models;
 using OrleansMl.Silo.Tests.Serving;
 
 namespace OrleansMl.Silo.Tests.Federated;
@@ -10,73 +9,7 @@ namespace OrleansMl.Silo.Tests.Federated;
 [Collection(nameof(ParcelsSilo))]
 public sealed class FederatedDefaultsTests(ParcelsSilo silo)
 {
-    // The default size of a cohort.
-    private const int Devices = 10;
-
     private static CancellationToken Token => TestContext.Current.CancellationToken;
-
-    [Fact]
-    public async Task A_job_submitted_as_a_FederatedSpec_runs_FedAvg()
-    {
-        // Server momentum and averaging over rounds would first show in the weights that the third round starts from.
-        const int Rounds = 3;
-        const string Job = "from-spec";
-        await silo.TrainParcelsAsync();
-        await silo
-            .Grains.GetGrain<IFederatedJobGrain>(Job)
-            .SubmitAsync(
-                new FederatedSpec
-                {
-                    Config = "",
-                    Name = Job,
-                    Model = new() { Start = new ModelVersionId("late", 1), RegisterAs = Job },
-                    Stop = new() { Rounds = Rounds },
-                },
-                Token
-            );
-        var devices = await Task.WhenAll(Enumerable.Range(0, Devices).Select(_ => OpenAsync(Job)));
-
-        var random = new Random(3);
-        double[]? mean = null;
-        for (var round = 1; round <= Rounds; round++)
-        {
-            var updates = new List<(int Examples, float[] Start, float[] End)>();
-            foreach (var device in devices)
-                await TakePartAsync(device, Job, round, Train);
-
-            if (mean is not null)
-                Assert.All(
-                    updates,
-                    update =>
-                        Assert.Equal(
-                            mean,
-                            update.Start.Select(weight => (double)weight),
-                            (expected, actual) => Math.Abs(expected - actual) < 1e-5
-                        )
-                );
-            mean =
-            [
-                .. updates[0]
-                    .End.Select(
-                        (_, i) =>
-                            updates.Sum(update => (double)update.Examples * update.End[i])
-                            / updates.Sum(update => update.Examples)
-                    ),
-            ];
-
-            Task<LocalUpdate> Train(LocalTask task, CancellationToken cancellationToken)
-            {
-                var weights = task.Weights.Values;
-                var update = (Examples: random.Next(1, 1_000), Start: weights.ToArray());
-                for (var i = 0; i < weights.Length; i++)
-                    weights[i] += random.NextSingle();
-                updates.Add((update.Examples, update.Start, [.. weights]));
-                return Task.FromResult(new LocalUpdate { Examples = update.Examples });
-            }
-        }
-
-        Assert.Equal(Rounds, (await EndAsync(Job)).Count);
-    }
 
     [Theory]
     [InlineData("from-version", "start: late@1")]

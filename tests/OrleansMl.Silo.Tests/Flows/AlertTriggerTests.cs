@@ -6,7 +6,7 @@ using OrleansMl.Silo.Tests.Serving;
 
 namespace OrleansMl.Silo.Tests.Flows;
 
-/// <summary>What starts a flow with the trigger <c>alert: MODEL</c>.</summary>
+/// <summary>What starts a flow whose <c>alert</c> trigger has the kinds <c>rule</c> and <c>drift</c>.</summary>
 [Collection(nameof(ParcelsSilo))]
 public sealed class AlertTriggerTests(ParcelsSilo silo)
 {
@@ -35,7 +35,7 @@ public sealed class AlertTriggerTests(ParcelsSilo silo)
         await silo.Client.Flows.SetAsync(
             "on-alert",
             """
-            triggers: [{ alert: late }]
+            triggers: [{ alert: late, kinds: [rule, drift] }]
             steps:
               check: { do: validate, with: { dataset: parcels, against: parcels } }
             """,

@@ -97,7 +97,7 @@ public sealed class NotifyStepTests
             step.RunAsync(
                 new StepCall(
                     id,
-                    $"{{ url: \"{url}/{path}\", tell: {{ text: late & wrong }} }}",
+                    $"{{ url: \"{url}/{path}\", body: {{ text: late & wrong }} }}",
                     "flow/f"
                 ),
                 Cancel

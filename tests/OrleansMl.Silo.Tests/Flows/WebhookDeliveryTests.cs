@@ -145,9 +145,9 @@ public sealed class WebhookDeliveryTests
 
         var url = $"{receiver.Urls.Single()}/";
         var flow = $$"""
-            values: { batch: 9007199254740993 }
+            parameters: { batch: 9007199254740993 }
             steps:
-              tell: { do: notify, with: { url: "{{url}}", tell: { batch: "${values.batch}" } } }
+              tell: { do: notify, with: { url: "{{url}}", body: { batch: "${parameters.batch}" } } }
             """;
         Assert.True(FlowDocument.TryParse(flow, out var plan, out _));
         var document = plan.Steps[0].Document.With!.Write(StepValues.Of(plan).Find);

@@ -113,7 +113,7 @@ class Subject:
         sections = {
             "strategy": {"type": "fedavg"},
             "cohort": {"deadline_seconds": 60},
-            "stop": {"rounds": rounds, "failed_rounds": 1},
+            "stop": {"rounds": rounds, "failed_rounds": 1, "fail_without_devices": True},
         }
         skills = [self.federated(rounds, seed, may_fail=True, work={"learning_rate": r}, **sections) for r in rates]
         return float(np.nanmax(skills))

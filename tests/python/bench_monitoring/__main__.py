@@ -1,4 +1,4 @@
-"""`scripts/bench monitoring`: replays real tables with injected faults, beside the earlier default alerts."""
+"""`scripts/bench monitoring`: replays real tables with injected faults."""
 
 import argparse
 import json
@@ -41,33 +41,28 @@ def alerts(silo: Silo, subjects: list[Subject], options) -> list[dict]:
     untouched, faulty = [], []
     for subject in subjects:
         windows = [subject.table.window(number) for number in range(WINDOWS)]
-        untouched.append(
-            (Lane(subject, windows), Lane(subject, windows, LATE_WINDOWS), Lane(subject, windows, is_legacy=True))
-        )
+        untouched.append((Lane(subject, windows), Lane(subject, windows, LATE_WINDOWS)))
         for fault, start, factor in subject.harmful_faults():
             rows = windows[start - SOUND_WINDOWS : start] + [*map(fault.apply, windows[start:][:FAULTY_WINDOWS])]
-            earlier = [Lane(subject, rows, is_legacy=True)] if options.earlier_faults else []
-            faulty.append((fault, factor, [Lane(subject, rows), *earlier]))
-    replay.run([silo], [lane for lanes in [*untouched, *(lanes for *_, lanes in faulty)] for lane in lanes])
+            faulty.append((fault, factor, Lane(subject, rows)))
+    replay.run([silo], [*(lane for lanes in untouched for lane in lanes), *(lane for *_, lane in faulty)])
 
     rows = []
-    for prompt, late, earlier in untouched:
+    for prompt, late in untouched:
         for window, loss in enumerate(prompt.subject.losses):
             ratio = loss / prompt.subject.test_loss
             found = prompt.alerts_of(window)
             row = {"table": prompt.subject.table.name, "window": window, "ratio": ratio, "alerts": found}
             if ratio < NORMAL:
-                row |= {"normal": 1, "false alerts": bool(found), "earlier false": bool(earlier.alerts_of(window))}
+                row |= {"normal": 1, "false alerts": bool(found)}
             if ratio >= DOUBLED:
                 row |= {"doubled": 1, "doubled found": bool(found), "doubled found late": bool(late.alerts_of(window))}
             rows.append(row)
-    for fault, factor, (lane, *earlier) in faulty:
+    for fault, factor, lane in faulty:
         found = lane.new_alerts(SOUND_WINDOWS)
         row = {"table": lane.subject.table.name, "fault": f"{fault.name} {fault.inputs}", "ratio": factor}
         row |= {"alerts": found, "faults": 1, "named": is_named(found, fault.inputs)}
         row["found"] = row["named"] or any(alert["kind"] in ("quality", "labels") for alert in found)
-        for each in earlier:
-            row["earlier named"] = is_named(each.new_alerts(SOUND_WINDOWS), fault.inputs)
         rows.append(row)
     return rows
 
@@ -116,7 +111,6 @@ def main() -> int:
     parser.add_argument("--data", type=Path, required=True, help="the folder of the tables' CSV files")
     parser.add_argument("--only", nargs="+", choices=PARTS, default=PARTS)
     parser.add_argument("--tables", nargs="+", choices=[*TABLES, "design", "held-out"], default=["held-out"])
-    parser.add_argument("--earlier-faults", action="store_true", help="also send each fault to the earlier defaults")
     parser.add_argument("--canaries", type=int, default=200, help="of each kind, on the first table with classes")
     parser.add_argument("--out", type=Path, default=ROOT / "artifacts/bench/monitoring.json")
     options = parser.parse_args()

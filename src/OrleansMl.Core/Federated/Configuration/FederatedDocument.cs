@@ -238,10 +238,7 @@ public sealed record FederatedDocument : IUsesResources
                     TargetMax = evaluation.TargetMax,
                 }
                 : null,
-            Stop = (content.Stop ?? new() { Rounds = 0 }) with
-            {
-                FailWithoutDevices = Says("stop.failed_rounds"),
-            },
+            Stop = content.Stop ?? new() { Rounds = 0 },
             Promotion = content.Promotion is { } promotion
                 ? new PromotionSpec { Alias = promotion.Alias, When = promotion.When }
                 : null,

@@ -34,7 +34,6 @@ public sealed record StartConfig
     [Key(
         "Number of epochs after which frozen parts are unfrozen.",
         Name = "unfreeze_after",
-        Alias = "thaw_after",
         Unset = "never"
     )]
     [Range(1, 10_000)]
@@ -43,8 +42,7 @@ public sealed record StartConfig
     /// <summary>Whether to train from scratch if the base version does not exist yet.</summary>
     [Key(
         "If the version to start from does not exist yet, train from scratch instead of failing.",
-        Name = "optional",
-        Alias = "if_there"
+        Name = "optional"
     )]
     public bool IfThere { get; init; }
 

@@ -92,13 +92,6 @@ internal static class RoundDecisions
         return IsLast(state) ? BudgetSpent(state.Spec!) : null;
     }
 
-    /// <summary>
-    /// Checks whether rounds with too few devices count towards failing the job. Definitions from the first release
-    /// enable this by setting a non-default number of failed rounds.
-    /// </summary>
-    public static bool FailsWithoutDevices(StoppingSpec stop) =>
-        stop.FailWithoutDevices || stop.FailedRounds != StoppingSpec.DefaultFailedRounds;
-
     /// <summary>Checks whether a failed or cancelled job has weights that still need to be registered as a version.</summary>
     public static bool HasUnregisteredWeights(FederatedJobState state) =>
         state

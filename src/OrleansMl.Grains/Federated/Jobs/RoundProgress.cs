@@ -182,6 +182,6 @@ internal sealed class RoundProgress(TimeProvider time)
     /// </summary>
     private static bool MayWait(FederatedJobState state, int selected) =>
         state is { Members.IsEmpty: true, NextSpec: null, PauseRequested: false, Spec.Secure: null }
-        && !RoundDecisions.FailsWithoutDevices(state.Spec.Stop)
+        && !state.Spec.Stop.FailWithoutDevices
         && selected < state.Round!.Target;
 }

@@ -169,9 +169,7 @@ internal sealed partial class RoundStateMachine
                 state.Leaves.Select(result => result.Failure).OfType<string>().FirstOrDefault()
                 ?? $"only {updates} of the {plan.Quorum} required updates were received within {(state.SealedAt - plan.OpenedAt)?.TotalSeconds:0.#} s."
             ) + MissedQuorum.Explain(state, Progress.DeviceReports, selected, updates);
-        var counts = RoundDecisions.FailsWithoutDevices(
-            RoundDecisions.GetNextRoundSpec(state).Stop
-        );
+        var counts = RoundDecisions.GetNextRoundSpec(state).Stop.FailWithoutDevices;
         if (!counts)
             Progress.MissedQuorumMessage =
                 $"{MissedQuorum.Introduce(state, Progress.DeviceReports)} too few devices took part in round {plan.Round}: {error}";

@@ -7,6 +7,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Measurements;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Configuration;
@@ -23,13 +24,15 @@ namespace OrleansMl.Services.Federated.Submission;
 /// <param name="storage">Enforces the storage quota.</param>
 /// <param name="strategies">Validates a host's strategy.</param>
 /// <param name="startCheck">Checks the model; without it, an unsuitable model fails when the job is prepared.</param>
+/// <param name="upgrade">Reports whether silos of the previous release may still run jobs.</param>
 public sealed class FederatedSubmission(
     IGrainFactory grains,
     RunSubmission runs,
     IProjects projects,
     ProjectStorage storage,
     IStartCheck? startCheck = null,
-    CustomStrategies? strategies = null
+    CustomStrategies? strategies = null,
+    IClusterUpgrade? upgrade = null
 )
 {
     /// <summary>Submits a job. Idempotent for the same name and definition, even if its aliases have moved.</summary>
@@ -124,6 +127,8 @@ public sealed class FederatedSubmission(
             );
 
         spec = DefaultStrategies.Apply(document, spec, known);
+        if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
+            spec = spec with { Stop = ForPreviousRelease(spec.Stop) };
         if (strategies is not null)
             spec = spec with { Strategy = strategies.Resolve(spec.Strategy) };
         foreach (var model in ClusterNames.Of(spec.Model))
@@ -133,6 +138,17 @@ public sealed class FederatedSubmission(
             await startCheck.CheckAsync(spec, cancellationToken);
         return spec;
     }
+
+    /// <summary>The previous release lacks the key <c>fail_without_devices</c>, and infers it from the limit.</summary>
+    private static StoppingSpec ForPreviousRelease(StoppingSpec stop) =>
+        stop.FailWithoutDevices
+            ? throw new ConflictException(
+                "stop.fail_without_devices: silos of the previous release cannot read this key. Upgrade every silo, and then run 'oml upgrade finish'."
+            )
+            : stop with
+            {
+                FailWithoutDevices = stop.FailedRounds != StoppingSpec.DefaultFailedRounds,
+            };
 
     /// <summary>Returns null for an alias that does not exist yet, if the job's own promotions will create it.</summary>
     private async Task<ModelVersionId?> FindComparedAsync(

@@ -198,7 +198,7 @@ class ModelCalls(TaskCalls):
         self,
         model: Model,
         *,
-        condition: Literal["better", "no_regression", "any", "not_worse"] | None = None,
+        condition: Literal["better", "no_regression", "any"] | None = None,
         when: str | Sequence[str] | None = None,
         wait: bool = True,
         progress: bool | None = None,

@@ -124,6 +124,24 @@ public sealed class FederatedDocumentTests
     }
 
     [Theory]
+    [InlineData("failed_rounds: 10", 10, false)]
+    [InlineData("failed_rounds: 3", 3, false)]
+    [InlineData("fail_without_devices: true", 10, true)]
+    public void Only_its_own_key_makes_rounds_without_devices_count_as_failed(
+        string key,
+        int limit,
+        bool counts
+    )
+    {
+        var stop = FederatedDocument
+            .Parse($"{{ name: j, model: {{ start: m }}, stop: {{ rounds: 1, {key} }} }}")
+            .Resolve(new ModelVersionId("m", 1), dataset: null, "me")
+            .Stop;
+
+        Assert.Equal((limit, counts), (stop.FailedRounds, stop.FailWithoutDevices));
+    }
+
+    [Theory]
     [InlineData("cohort: {size: 5, quorum: 6}", "cohort.quorum: expected at most cohort.size (5)")]
     [InlineData("cohort: {selection: poisson}", "requires a sampling probability per device")]
     [InlineData("cohort: {rate: 0.1}", "only applies to 'selection: poisson'")]

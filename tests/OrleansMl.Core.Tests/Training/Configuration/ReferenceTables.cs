@@ -50,10 +50,9 @@ internal static class ReferenceTables
         text.Append("| key | value | default | meaning |\n|---|---|---|---|\n");
         foreach (var key in keys)
         {
-            var alias = key.Alias is null ? "" : $" Earlier spelling: `{key.Alias}`.";
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"| `{key.Name}` | {Escape(key.Rule.Summary)} | {Default(key)} | {Escape(key.Text)}{alias} |\n"
+                $"| `{key.Name}` | {Escape(key.Rule.Summary)} | {Default(key)} | {Escape(key.Text)} |\n"
             );
         }
         text.Append('\n');

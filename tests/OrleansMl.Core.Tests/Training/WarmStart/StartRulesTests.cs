@@ -168,33 +168,6 @@ public sealed class StartRulesTests
         Assert.Matches("not measure forgetting.*last-year@1", string.Join('\n', plan.Notes));
     }
 
-    [Theory]
-    [InlineData("optional", "unfreeze_after", "hash_buckets", "quantile")]
-    [InlineData("if_there", "thaw_after", "places", "share")]
-    public void Standard_and_earlier_spellings_mean_the_same(
-        string optional,
-        string unfreeze,
-        string buckets,
-        string quantile
-    )
-    {
-        var yaml = $$"""
-            model: m
-            dataset: d
-            start_from: { model: m, {{optional}}: true, {{unfreeze}}: 3 }
-            input_features: [{ name: note, type: text, preprocessing: { {{buckets}}: 64 } }]
-            output_features: [{ name: y, type: number, loss: { type: quantile, {{quantile}}: 0.9 } }]
-            """;
-
-        var config = TrainingConfigParser.Parse(yaml);
-
-        Assert.Equal((true, 3), (config.StartFrom!.IfThere, config.StartFrom.ThawAfter));
-        Assert.Equal(64, ((TextPreprocessing)config.Inputs[0].Preprocessing).Places);
-        Assert.Equal(0.9, config.Outputs[0].Loss.Share);
-        // Runs store and hash this text.
-        Assert.Equal(yaml, config.Source);
-    }
-
     private static TrainingPlan Plan(string yaml) =>
         TrainingPlanner.Plan(
             yaml,

@@ -18,7 +18,12 @@ public sealed class RoundStateMachineTests
             spec =>
                 spec with
                 {
-                    Stop = new() { Rounds = 2, FailedRounds = 2 },
+                    Stop = new()
+                    {
+                        Rounds = 2,
+                        FailedRounds = 2,
+                        FailWithoutDevices = true,
+                    },
                 }
         )
     );

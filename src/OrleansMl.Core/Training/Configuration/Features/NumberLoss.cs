@@ -26,7 +26,6 @@ public sealed record NumberLoss : LossConfig
     [Key(
         "The quantile to predict: with 0.9, nine of ten true values lie below the prediction.",
         Name = "quantile",
-        Alias = "share",
         For = "quantile"
     )]
     [Range(0.001, 0.999)]

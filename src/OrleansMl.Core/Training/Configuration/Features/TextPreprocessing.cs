@@ -27,7 +27,6 @@ public sealed record TextPreprocessing : PreprocessingConfig
     [Key(
         "Number of buckets that terms are hashed into. A larger number reduces hash collisions but uses more memory per row.",
         Name = "hash_buckets",
-        Alias = "places",
         Unset = "none with a vocabulary; 256 with binary weighting; with tfidf 4,096"
     )]
     [Range(8, 16_384)]
