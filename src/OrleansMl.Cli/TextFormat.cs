@@ -6,38 +6,10 @@ namespace OrleansMl.Cli;
 /// <summary>Formats values for display.</summary>
 internal static class TextFormat
 {
-    private static readonly string[] Units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
-
-    public static string Bytes(long bytes)
-    {
-        var value = (double)bytes;
-        var unit = 0;
-        while (value >= 1024 && unit < Units.Length - 1)
-        {
-            value /= 1024;
-            unit++;
-        }
-        return unit == 0 ? $"{bytes} B" : $"{value:0.0} {Units[unit]}";
-    }
-
     public static string Time(DateTimeOffset? time) =>
         time is { } t
             ? t.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture)
             : "";
-
-    /// <summary><c>8.3 s</c>, <c>1:37</c>, <c>2:05:09</c> or <c>1 d 2:05:09</c>.</summary>
-    public static string Seconds(double seconds)
-    {
-        // Show values that would round to 60.0 s as a minute.
-        if (seconds < 59.95)
-            return string.Create(CultureInfo.InvariantCulture, $"{seconds:0.0} s");
-        var time = TimeSpan.FromSeconds(Math.Round(seconds));
-        var format =
-            time.Days > 0 ? @"d\ \d\ h\:mm\:ss"
-            : time.Hours > 0 ? @"h\:mm\:ss"
-            : @"m\:ss";
-        return time.ToString(format, CultureInfo.InvariantCulture);
-    }
 
     public static string Number(double value) =>
         value.ToString("0.####", CultureInfo.InvariantCulture);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using OrleansMl.Cli.Deletion;
 using OrleansMl.Contracts.Deletion;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Cli.Datasets;
 
@@ -40,7 +41,7 @@ internal static class DatasetCommand
             ("dataset", d => $"{d.Name}@{d.LatestVersion}"),
             ("rows", d => d.IsPrivate ? "private" : TextFormat.Count(d.Rows)),
             ("splits", d => string.Join(" ", d.Splits.Select(s => $"{s.Key} {s.Value}"))),
-            ("size", d => d.IsPrivate ? "" : TextFormat.Bytes(d.Bytes)),
+            ("size", d => d.IsPrivate ? "" : ByteSize.Format(d.Bytes)),
             ("columns", d => $"{d.Columns}"),
             ("updated", d => TextFormat.Time(d.UpdatedAt)),
             ("source", d => d.Source)

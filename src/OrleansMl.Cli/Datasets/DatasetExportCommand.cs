@@ -1,6 +1,7 @@
 using System.CommandLine;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Datasets;
@@ -71,7 +72,7 @@ internal static class DatasetExportCommand
                     rows,
                     bytes,
                 },
-                $"{path}: {Plurals.Count(rows, "row")} of {manifest.Id}, {TextFormat.Bytes(bytes)}"
+                $"{path}: {Plurals.Count(rows, "row")} of {manifest.Id}, {ByteSize.Format(bytes)}"
             );
         });
     }

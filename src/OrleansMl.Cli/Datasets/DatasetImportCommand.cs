@@ -3,6 +3,7 @@ using OrleansMl.Cli.Effects;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Sources;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Datasets;
@@ -164,7 +165,7 @@ internal static class DatasetImportCommand
                 session.Line(
                     manifest.Policy is not null
                         ? $"{manifest.Id}: private, {Plurals.Count(manifest.Schema.Count, "column")}"
-                        : $"{manifest.Id}: {Plurals.Count(manifest.Rows, "row")} ({string.Join(", ", manifest.Statistics.Select(s => $"{s.Split} {TextFormat.Count(s.Rows)}"))}), {Plurals.Count(manifest.Schema.Count, "column")}, {TextFormat.Bytes(manifest.Bytes)}"
+                        : $"{manifest.Id}: {Plurals.Count(manifest.Rows, "row")} ({string.Join(", ", manifest.Statistics.Select(s => $"{s.Split} {TextFormat.Count(s.Rows)}"))}), {Plurals.Count(manifest.Schema.Count, "column")}, {ByteSize.Format(manifest.Bytes)}"
                 );
                 foreach (var decision in manifest.Reading)
                     session.Line(decision);

@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Splitting;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Datasets;
@@ -19,7 +20,7 @@ internal static class DatasetText
         }
 
         session.Line(
-            $"{manifest.Id}: {TextFormat.Count(manifest.Rows)} {(manifest.Rows == 1 ? "row" : "rows")}, {TextFormat.Bytes(manifest.Bytes)} in {manifest.Shards.Count} {(manifest.Shards.Count == 1 ? "shard" : "shards")}"
+            $"{manifest.Id}: {TextFormat.Count(manifest.Rows)} {(manifest.Rows == 1 ? "row" : "rows")}, {ByteSize.Format(manifest.Bytes)} in {manifest.Shards.Count} {(manifest.Shards.Count == 1 ? "shard" : "shards")}"
         );
         if (manifest.Parent is { } parent)
             session.Line($"appended to {manifest.Id.Name}@{parent}");
@@ -123,13 +124,8 @@ internal static class DatasetText
         : column.Kind == ColumnKind.Date ? DatasetDates.Format((long)v)[..10]
         : TextFormat.Number(v);
 
-    private static string Duration(TimeSpan time) =>
-        time.TotalDays >= 1
-            ? $"{TextFormat.Number(Math.Round(time.TotalDays, 1))} days"
-            : TextFormat.Seconds(time.TotalSeconds);
-
     private static string Deviation(DatasetColumn column, double? value) =>
         column.Kind == ColumnKind.Date && value is { } microseconds
-            ? Duration(TimeSpan.FromMicroseconds(microseconds))
+            ? DurationText.Describe(microseconds / TimeSpan.MicrosecondsPerSecond)
             : Number(column, value);
 }

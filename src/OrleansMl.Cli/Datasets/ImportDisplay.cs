@@ -1,4 +1,5 @@
 using OrleansMl.Client.Datasets;
+using OrleansMl.Core.Documents;
 using Spectre.Console;
 
 namespace OrleansMl.Cli.Datasets;
@@ -65,8 +66,8 @@ internal static class ImportDisplay
 
             _writtenAt = time.GetTimestamp();
             var bytes =
-                TextFormat.Bytes(value.Bytes)
-                + (value.TotalBytes > 0 ? $" of {TextFormat.Bytes(value.TotalBytes)}" : "");
+                ByteSize.Format(value.Bytes)
+                + (value.TotalBytes > 0 ? $" of {ByteSize.Format(value.TotalBytes)}" : "");
             session.Note(
                 value.Stage == DatasetImportStage.Uploading
                     ? $"uploaded {bytes}"

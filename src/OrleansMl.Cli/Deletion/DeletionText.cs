@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Deletion;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Cli.Deletion;
 
@@ -7,7 +8,7 @@ internal static class DeletionText
 {
     public static void Deleted(CliSession session, DeletionResult result)
     {
-        var bytes = TextFormat.Bytes(result.Bytes);
+        var bytes = ByteSize.Format(result.Bytes);
         if (result.IsDryRun)
             Print(
                 session,

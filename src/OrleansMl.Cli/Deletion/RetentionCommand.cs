@@ -1,6 +1,7 @@
 using System.CommandLine;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Cli.Deletion;
 
@@ -113,7 +114,7 @@ internal static class RetentionCommand
                     result.IsDryRun ? "would delete" : "deleted",
                     result.Count == 0
                         ? "nothing has expired"
-                        : $"{TextFormat.Bytes(result.Bytes)} in total"
+                        : $"{ByteSize.Format(result.Bytes)} in total"
                 )
         );
     }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Cli.Deletion;
 
@@ -23,7 +24,7 @@ internal static class TrashCommand
                     await session.Client.Deletion.ListTrashAsync(session.Stopping),
                     ("kind", entry => entry.Resource.Kind),
                     ("name", entry => entry.Resource.Name),
-                    ("size", entry => TextFormat.Bytes(entry.Bytes)),
+                    ("size", entry => ByteSize.Format(entry.Bytes)),
                     ("deleted", entry => TextFormat.Time(entry.DeletedAt)),
                     ("by", entry => entry.DeletedBy),
                     ("kept until", entry => TextFormat.Time(entry.PurgeAt))

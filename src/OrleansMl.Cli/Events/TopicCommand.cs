@@ -5,6 +5,7 @@ using OrleansMl.Client;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Events;
@@ -16,7 +17,7 @@ internal static class TopicCommand
         ("topic", t => t.Name),
         ("partitions", t => $"{t.Spec.Partitions}"),
         ("events", t => TextFormat.Count(t.Partitions.Sum(p => p.Next - p.First))),
-        ("size", t => TextFormat.Bytes(t.Partitions.Sum(p => p.Bytes))),
+        ("size", t => ByteSize.Format(t.Partitions.Sum(p => p.Bytes))),
         ("backlog", t => TextFormat.Count(t.Backlog)),
         ("groups", t => string.Join(", ", t.Groups)),
     ];

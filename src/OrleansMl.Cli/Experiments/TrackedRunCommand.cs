@@ -2,6 +2,7 @@ using System.CommandLine;
 using OrleansMl.Cli.Deletion;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Experiments;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Cli.Experiments;
 
@@ -95,7 +96,7 @@ internal static class TrackedRunCommand
                     file,
                     session.Stopping
                 );
-                session.Result(new { file, bytes }, $"wrote {file} ({TextFormat.Bytes(bytes)})");
+                session.Result(new { file, bytes }, $"wrote {file} ({ByteSize.Format(bytes)})");
                 return;
             }
 

@@ -1,6 +1,7 @@
 using OrleansMl.Cli.Training;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Measurements;
 using OrleansMl.Core.Reports.Performance;
@@ -52,7 +53,7 @@ internal static class FlText
         );
         if (job.Graph is { } graph)
             session.Line(
-                $"training graph: {job.SharedWeights:N0} shared weights; devices download {TextFormat.Bytes(graph.DownloadBytes)} once, and need about {TextFormat.Bytes(graph.MemoryBytes)} of memory and {graph.Operators.Count} operators of opset {graph.Opset}"
+                $"training graph: {job.SharedWeights:N0} shared weights; devices download {ByteSize.Format(graph.DownloadBytes)} once, and need about {ByteSize.Format(graph.MemoryBytes)} of memory and {graph.Operators.Count} operators of opset {graph.Opset}"
             );
         if (job.Round > 0)
             session.Line(LatestRound(job));
@@ -151,7 +152,7 @@ internal static class FlText
             return $"round {round.Round} failed: {round.Error}";
         var scores = Scores(round);
         var devices = Devices(round);
-        return $"round {round.Round}: {(round.Measured is null ? $"{round.Accepted} updates" : $"{round.Measured} on {round.Accepted} devices")} in {TextFormat.Seconds(Seconds(round))}"
+        return $"round {round.Round}: {(round.Measured is null ? $"{round.Accepted} updates" : $"{round.Measured} on {round.Accepted} devices")} in {DurationText.Describe(Seconds(round))}"
             + (scores.Length > 0 ? $", {scores}" : "")
             + (devices.Length > 0 ? $", on devices {devices}" : "")
             + (round.Version is null ? "" : $", {Versions(round)}");
@@ -186,7 +187,7 @@ internal static class FlText
 
     /// <summary>Formats the bytes sent to and received from devices. Empty if none were counted.</summary>
     private static string Traffic(long down, long up) =>
-        down + up == 0 ? "" : $"{TextFormat.Bytes(down)} down, {TextFormat.Bytes(up)} up";
+        down + up == 0 ? "" : $"{ByteSize.Format(down)} down, {ByteSize.Format(up)} up";
 
     private static string Rejected(RoundRecord round) =>
         round.Refused.Count == 0

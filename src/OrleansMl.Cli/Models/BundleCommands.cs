@@ -5,6 +5,7 @@ using OrleansMl.Client;
 using OrleansMl.Client.Models;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Bundles;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Cli.Models;
 
@@ -155,13 +156,13 @@ internal static class BundleCommands
             () =>
             {
                 session.Line(
-                    $"{path}: {TextFormat.Bytes(bytes)}, a bundle of {string.Join(", ", versions)}"
+                    $"{path}: {ByteSize.Format(bytes)}, a bundle of {string.Join(", ", versions)}"
                 );
                 notes.ForEach(note => session.Line($"note: {note}"));
             }
         );
     }
 
-    private static IBundlesClient WithHistory(IBundlesClient bundles, string? dataset) =>
+    private static IBundlesClient WithHistory(BundlesClient bundles, string? dataset) =>
         dataset is null ? bundles : bundles.WithHistory(dataset);
 }

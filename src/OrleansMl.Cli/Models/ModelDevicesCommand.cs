@@ -1,6 +1,7 @@
 using System.CommandLine;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated.Packaging;
 
 namespace OrleansMl.Cli.Models;
@@ -132,7 +133,7 @@ internal static class ModelDevicesCommand
                 path,
                 session.Stopping
             );
-            session.Result(new { file = path, bytes }, $"{path}: {TextFormat.Bytes(bytes)}");
+            session.Result(new { file = path, bytes }, $"{path}: {ByteSize.Format(bytes)}");
         });
     }
 

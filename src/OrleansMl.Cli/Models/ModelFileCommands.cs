@@ -4,6 +4,7 @@ using OrleansMl.Client.Models;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.ModelImport;
 using OrleansMl.Core.Preprocessing;
 
@@ -268,7 +269,7 @@ internal static class ModelFileCommands
             path,
             session.Stopping
         );
-        session.Result(new { file = path, bytes }, $"{path}: {TextFormat.Bytes(bytes)}");
+        session.Result(new { file = path, bytes }, $"{path}: {ByteSize.Format(bytes)}");
         if (file is not ModelFile.Weights)
             await NoteLimitsAsync(session, model, reference, path);
     }
@@ -296,7 +297,7 @@ internal static class ModelFileCommands
             baseVersion,
             session.Stopping
         );
-        session.Result(new { folder, bytes }, $"{folder}: {TextFormat.Bytes(bytes)}");
+        session.Result(new { folder, bytes }, $"{folder}: {ByteSize.Format(bytes)}");
     }
 
     private static async Task NoteLimitsAsync(

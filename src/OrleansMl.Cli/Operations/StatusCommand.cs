@@ -1,5 +1,6 @@
 using System.CommandLine;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Operations;
@@ -32,7 +33,7 @@ internal static class StatusCommand
                     ("release", s => s.Version ?? ""),
                     ("roles", s => string.Join(',', s.Roles)),
                     ("accelerators", s => string.Join(',', s.Accelerators)),
-                    ("memory", s => TextFormat.Bytes(s.MemoryBytes)),
+                    ("memory", s => ByteSize.Format(s.MemoryBytes)),
                     ("gateway", s => s.GatewayUrl ?? "")
                 );
                 foreach (var link in status.BrokenLinks)

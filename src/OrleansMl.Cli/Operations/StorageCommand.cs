@@ -1,5 +1,6 @@
 using System.CommandLine;
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Cli.Operations;
 
@@ -145,5 +146,5 @@ internal static class StorageCommand
     }
 
     private static string Size(long? bytes) =>
-        bytes is { } known ? TextFormat.Bytes(known) : "unknown";
+        bytes is { } known ? ByteSize.Format(known) : "unknown";
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Code;
 using OrleansMl.Core.Code.Search;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Cli.Search;
 
@@ -29,7 +30,7 @@ internal static class CodeSearchText
                             $"{trial.Number}",
                             CodeLeaderboard.Score(trial),
                             .. names.Select(name => trial.Values.GetValueOrDefault(name, "")),
-                            trial.Seconds > 0 ? TextFormat.Seconds(trial.Seconds) : "",
+                            trial.Seconds > 0 ? DurationText.Describe(trial.Seconds) : "",
                             CodeLeaderboard.Status(trial),
                         ]
                 )

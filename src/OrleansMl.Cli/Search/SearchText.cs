@@ -3,6 +3,7 @@ using OrleansMl.Cli.Work;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Code.Search;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Work;
 
@@ -65,7 +66,7 @@ internal static class SearchText
                 $"{trial.Number}",
                 board.NameOf(trial),
                 metric => Leaderboard.Score(trial.Metrics, trial.Spread, metric),
-                TextFormat.Seconds(trial.Seconds),
+                DurationText.Describe(trial.Seconds),
                 board.RemarkOn(trial)
             );
         if (board.Ranked is [var first, ..])

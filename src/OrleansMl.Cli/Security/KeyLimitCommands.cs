@@ -1,6 +1,7 @@
 using System.CommandLine;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Limits;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Cli.Security;
 
@@ -142,7 +143,7 @@ internal static class KeyLimitCommands
             requestsLeft is { } requests ? TextFormat.Count(requests) : "",
             TextFormat.Count(counts.Rows),
             rowsLeft is { } rows ? TextFormat.Count(rows) : "",
-            TextFormat.Bytes(counts.Bytes),
+            ByteSize.Format(counts.Bytes),
             TextFormat.Count(counts.Refused),
         ];
 

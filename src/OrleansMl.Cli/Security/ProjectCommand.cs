@@ -3,6 +3,7 @@ using System.Globalization;
 using OrleansMl.Cli.Deletion;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Security;
 
 namespace OrleansMl.Cli.Security;
@@ -206,8 +207,8 @@ internal static class ProjectCommand
             ],
             [
                 "storage",
-                TextFormat.Bytes(details.Usage.StoredBytes),
-                quotas.StoredBytes is { } bytes ? TextFormat.Bytes(bytes) : Unlimited,
+                ByteSize.Format(details.Usage.StoredBytes),
+                quotas.StoredBytes is { } bytes ? ByteSize.Format(bytes) : Unlimited,
                 "",
             ],
         ];
@@ -240,7 +241,7 @@ internal static class ProjectCommand
         if (quotas.QueuedTasks is { } queued)
             parts.Add($"queued tasks {queued}");
         if (quotas.StoredBytes is { } bytes)
-            parts.Add($"storage {TextFormat.Bytes(bytes)}");
+            parts.Add($"storage {ByteSize.Format(bytes)}");
         return string.Join(", ", parts.DefaultIfEmpty(Unlimited));
     }
 }

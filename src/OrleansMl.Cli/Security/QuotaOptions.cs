@@ -1,13 +1,13 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using System.Text.RegularExpressions;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Cli.Security;
 
 /// <summary>The options that set a project's quotas.</summary>
-internal sealed partial class QuotaOptions
+internal sealed class QuotaOptions
 {
     private const string Unlimited = "unlimited";
 
@@ -78,25 +78,8 @@ internal sealed partial class QuotaOptions
             );
     }
 
-    private static long? Parse(string text)
-    {
-        if (Size().Match(text) is not { Success: true } size)
-            return null;
-
-        var prefix = size.Groups["prefix"].Value;
-        var power =
-            prefix.Length == 0
-                ? 0
-                : "KMGTP".IndexOf(prefix, StringComparison.OrdinalIgnoreCase) + 1;
-        var bytes =
-            double.Parse(size.Groups["number"].Value, CultureInfo.InvariantCulture)
-            * Math.Pow(size.Groups["binary"].Success ? 1024 : 1000, power);
-        return bytes < long.MaxValue ? (long)Math.Round(bytes) : null;
-    }
-
-    [GeneratedRegex(
-        @"^(?<number>[0-9]+(?:\.[0-9]+)?) ?(?:(?<prefix>[KMGTP])(?<binary>i)?)?B?$",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
-    )]
-    private static partial Regex Size();
+    private static long? Parse(string text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+            ? count
+            : ByteSize.Parse(text);
 }

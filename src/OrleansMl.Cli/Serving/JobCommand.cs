@@ -4,6 +4,7 @@ using OrleansMl.Cli.Models;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Serving;
@@ -136,7 +137,7 @@ internal static class JobCommand
                         session.Stopping
                     );
             }
-            session.Result(new { target = path, bytes }, $"{path}: {TextFormat.Bytes(bytes)}");
+            session.Result(new { target = path, bytes }, $"{path}: {ByteSize.Format(bytes)}");
             return ExitCodes.Done;
         });
     }

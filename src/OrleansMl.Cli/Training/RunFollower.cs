@@ -1,5 +1,6 @@
 using OrleansMl.Cli.Effects;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Documents;
 using Spectre.Console;
 
 namespace OrleansMl.Cli.Training;
@@ -70,7 +71,7 @@ internal static class RunFollower
         if (run.Phase == TrainingRunPhase.Succeeded)
         {
             session.Line(
-                $"run {run.Id} succeeded in {TextFormat.Seconds(run.TrainingSeconds)}: model {run.Version}"
+                $"run {run.Id} succeeded in {DurationText.Describe(run.TrainingSeconds)}: model {run.Version}"
             );
             RunText.Evaluations(session, run.Evaluations);
             RunText.Notes(session, [.. run.Notes.Except(reported)]);

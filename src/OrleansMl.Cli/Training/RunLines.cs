@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Cli.Training;
@@ -117,7 +118,7 @@ internal sealed class RunLines(TimeProvider timeProvider)
     }
 
     private static string Describe(string label, MetricPoint point) =>
-        $"{label}: {TextFormat.Metrics(point.Values)} ({TextFormat.Seconds(point.ElapsedSeconds)})";
+        $"{label}: {TextFormat.Metrics(point.Values)} ({DurationText.Describe(point.ElapsedSeconds)})";
 
     private static bool TunesThreshold(TrainingRunSpec spec) =>
         TrainingConfigParser.TryParse(spec.Config, out var config, out _)

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.WarmStart;
 
@@ -32,7 +33,7 @@ internal static class RunText
         var started = run.StartedAt is null ? "" : $", started {TextFormat.Time(run.StartedAt)}";
         var ended = run.EndedAt is null ? "" : $", ended {TextFormat.Time(run.EndedAt)}";
         session.Line(
-            $"submitted {TextFormat.Time(run.SubmittedAt)}{started}{ended}, training time {TextFormat.Seconds(run.TrainingSeconds)}"
+            $"submitted {TextFormat.Time(run.SubmittedAt)}{started}{ended}, training time {DurationText.Describe(run.TrainingSeconds)}"
         );
         if (run.Progress is { } progress)
             session.Line(

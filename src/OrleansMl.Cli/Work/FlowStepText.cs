@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Cli.Work;
 using OrleansMl.Contracts.Flows;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
 
 [assembly: ResultText<FlowStepText, FlowRun>(FlowRunDocument.Kind, ShowsCheckpoint = true)]
@@ -20,7 +21,7 @@ internal sealed class FlowStepText : IResultText<FlowRun>
         $"{step.Name}: {Phase(step.Phase)}"
         + (
             step is { StartedAt: { } from, EndedAt: { } to }
-                ? $" in {TextFormat.Seconds((to - from).TotalSeconds)}"
+                ? $" in {DurationText.Describe((to - from).TotalSeconds)}"
                 : ""
         )
         + (step.IsCached ? " (cached result)" : "")

@@ -1,6 +1,7 @@
 using OrleansMl.Cli.Work;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Quantization;
 
 [assembly: ResultText<QuantizationText, QuantizationResult>(QuantizeDocument.Kind)]
@@ -19,7 +20,7 @@ internal sealed class QuantizationText : IResultText<QuantizationResult>
                 "size",
                 result.OriginalBytes,
                 result.Bytes,
-                bytes => TextFormat.Bytes((long)bytes)
+                bytes => ByteSize.Format((long)bytes)
             ),
             Ratio(
                 "ms for one row",

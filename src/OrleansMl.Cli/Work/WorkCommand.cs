@@ -5,6 +5,7 @@ using OrleansMl.Client;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 
@@ -200,7 +201,7 @@ internal static class WorkCommand
                 path,
                 session.Stopping
             );
-            session.Result(new { target = path, bytes }, $"{path}: {TextFormat.Bytes(bytes)}");
+            session.Result(new { target = path, bytes }, $"{path}: {ByteSize.Format(bytes)}");
         });
     }
 

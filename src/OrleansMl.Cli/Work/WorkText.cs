@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 
@@ -36,13 +37,13 @@ internal static class WorkText
             );
         ShowResult(session, work);
         foreach (var file in work.Files)
-            session.Line($"file {file.Name}, {TextFormat.Bytes(file.Bytes)}");
+            session.Line($"file {file.Name}, {ByteSize.Format(file.Bytes)}");
         if (work.ExpiresAt is { } expires)
             session.Line($"kept until {TextFormat.Time(expires)}");
     }
 
     public static string Progress(WorkProgress? progress) =>
-        progress is null ? "" : ProgressText.Of(progress, TextFormat.Bytes);
+        progress is null ? "" : ProgressText.Of(progress);
 
     public static string Phase(WorkPhase phase) => phase.ToString().ToLowerInvariant();
 

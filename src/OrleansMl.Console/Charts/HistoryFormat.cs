@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.History;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Console.Charts;
 
@@ -17,7 +18,7 @@ internal static class HistoryFormat
                 HistoryUnit.Seconds => DisplayFormat.Seconds(TwoDigits(number)),
                 HistoryUnit.Fraction when number is > 0 and < 1e-4 => "<0.01%",
                 HistoryUnit.Fraction => DisplayFormat.Share(number),
-                HistoryUnit.Bytes => DisplayFormat.Bytes((long)number),
+                HistoryUnit.Bytes => ByteSize.Format((long)number),
                 _ => Rounded(number),
             };
 

@@ -3,6 +3,7 @@ using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Browsing;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Console.Datasets;
 
@@ -36,7 +37,7 @@ internal static class ColumnFormat
 
     public static string Deviation(DatasetColumn column, double? value) =>
         column.Kind is ColumnKind.Date && value is { } microseconds
-            ? $"{DisplayFormat.Number(microseconds / TimeSpan.MicrosecondsPerDay)} days"
+            ? DurationText.Describe(microseconds / TimeSpan.MicrosecondsPerSecond)
             : Value(column, value);
 
     /// <summary>Formats a fraction so that neither a few nor nearly all rows are rounded to none or all.</summary>

@@ -151,7 +151,7 @@ internal sealed class WorkloadReader(
         return task.Progress is { } progress
             ? row with
             {
-                Detail = ProgressText.Of(progress, DisplayFormat.Bytes),
+                Detail = ProgressText.Of(progress),
                 Fraction = Divide(progress.Done, progress.Total),
             }
             : row;

@@ -1,13 +1,12 @@
 using System.Globalization;
 using System.Text.Json;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Console.Layout;
 
 /// <summary>Formats values for display.</summary>
 internal static class DisplayFormat
 {
-    private static readonly string[] ByteUnits = ["B", "KiB", "MiB", "GiB", "TiB"];
-
     /// <summary>The placeholder for an unknown value.</summary>
     public const string None = "–";
 
@@ -34,31 +33,7 @@ internal static class DisplayFormat
 
     /// <summary>Formats a duration in a suitable unit.</summary>
     public static string Seconds(double? seconds) =>
-        seconds switch
-        {
-            null => None,
-            0 => "0 s",
-            < 1e-3 => $"{seconds * 1e6:0} µs",
-            < 0.01 => $"{seconds * 1e3:0.##} ms",
-            < 0.1 => $"{seconds * 1e3:0.#} ms",
-            < 1 => $"{seconds * 1e3:0} ms",
-            < 60 => $"{seconds:0.#} s",
-            < 3600 => $"{Math.Floor(seconds.Value / 60):0} min {seconds % 60:0} s",
-            _ => $"{Math.Floor(seconds.Value / 3600):0} h {seconds % 3600 / 60:0} min",
-        };
-
-    /// <summary>Formats a size in a suitable unit.</summary>
-    public static string Bytes(long bytes)
-    {
-        var value = (double)bytes;
-        var unit = 0;
-        while (value >= 1024 && unit < ByteUnits.Length - 1)
-        {
-            value = value / 1024;
-            unit = unit + 1;
-        }
-        return $"{value.ToString(unit == 0 ? "0" : "0.#", CultureInfo.InvariantCulture)} {ByteUnits[unit]}";
-    }
+        seconds is { } known ? DurationText.Describe(known) : None;
 
     /// <summary>Returns the mean duration in seconds, or null if there are no samples.</summary>
     public static double? Mean(Contracts.Serving.DurationStatistics of) =>

@@ -1,9 +1,9 @@
 using System.Text.Json;
-using OrleansMl.Console.Layout;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Code;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Console.Notebooks;
 
@@ -30,7 +30,7 @@ internal sealed class NotebookReader(IArtifactStore artifacts)
         var download = $"Download it with: oml task download {work.Id} {file.Name} executed.ipynb";
         if (file.Bytes > MaxBytes)
             throw new InvalidInputException(
-                $"The notebook's size is {DisplayFormat.Bytes(file.Bytes)}; the console shows at most {DisplayFormat.Bytes(MaxBytes)}. {download}"
+                $"The notebook's size is {ByteSize.Format(file.Bytes)}; the console shows at most {ByteSize.Format(MaxBytes)}. {download}"
             );
 
         await using var content = await artifacts.OpenReadAsync(

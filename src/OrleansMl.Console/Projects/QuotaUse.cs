@@ -1,6 +1,7 @@
 using OrleansMl.Console.Charts;
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Console.Projects;
 
@@ -51,6 +52,6 @@ internal sealed record QuotaUse(string Resource, long Used, long? Limit, Func<lo
             quotas.QueuedTasks,
             DisplayFormat.Count
         );
-        yield return new("Storage", usage.StoredBytes, quotas.StoredBytes, DisplayFormat.Bytes);
+        yield return new("Storage", usage.StoredBytes, quotas.StoredBytes, ByteSize.Format);
     }
 }

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Code;
 

@@ -1,4 +1,6 @@
 using System.Globalization;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Search;
 
@@ -19,19 +21,13 @@ public sealed record SearchConstraints(double? Milliseconds, double? Bytes)
         foreach (var text in texts)
         {
             var value = text[(text.IndexOf('=', StringComparison.Ordinal) + 1)..].Trim();
-            var unit = value
-                .TrimStart('0', '1', '2', '3', '4', '5', '6', '7', '8', '9', '.')
-                .Trim();
-            var number = double.Parse(value[..^unit.Length], CultureInfo.InvariantCulture);
             if (text.StartsWith("latency", StringComparison.Ordinal))
-                milliseconds = number;
+                milliseconds = double.Parse(value[..^"ms".Length], CultureInfo.InvariantCulture);
             else
                 bytes =
-                    number
-                    * (
-                        unit == "kB" ? 1e3
-                        : unit == "MB" ? 1e6
-                        : 1e9
+                    ByteSize.Parse(value)
+                    ?? throw new InvalidInputException(
+                        $"constraints: expected a size such as 10MB, got '{value}'."
                     );
         }
         return new SearchConstraints(milliseconds, bytes);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Work;
 
@@ -11,11 +12,9 @@ public static class ProgressText
     public const string PreparedRows = "rows prepared";
 
     /// <summary><c>1.5 MiB of 6 MiB (25%), 1,200 rows</c>.</summary>
-    /// <param name="bytes">Formats a byte count.</param>
-    public static string Of(WorkProgress progress, Func<long, string> bytes)
+    public static string Of(WorkProgress progress)
     {
         ArgumentNullException.ThrowIfNull(progress);
-        ArgumentNullException.ThrowIfNull(bytes);
         var isSize = progress.Unit == "bytes";
         var unit = isSize || progress.Unit.Length == 0 ? "" : $" {progress.Unit}";
         var done = progress.Total is { } all
@@ -27,7 +26,7 @@ public static class ProgressText
         );
         return progress.SecondsLeft is { } left ? $"{text}, {TimeLeft(left)}" : text;
 
-        string Amount(long amount) => isSize ? bytes(amount) : Count(amount);
+        string Amount(long amount) => isSize ? ByteSize.Format(amount) : Count(amount);
     }
 
     /// <summary><c>about 3 min left</c>.</summary>

@@ -1,4 +1,4 @@
-using OrleansMl.Core.Code;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Jobs;
 

@@ -1,4 +1,4 @@
-using OrleansMl.Core.Code;
+using OrleansMl.Core.Documents;
 using OrleansMl.Engines.Torch.Datasets.Text;
 
 namespace OrleansMl.Engines.Torch.Datasets;

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts;
-using OrleansMl.Core.Code;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;

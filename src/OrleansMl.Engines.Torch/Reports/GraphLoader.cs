@@ -1,5 +1,5 @@
 using OrleansMl.Contracts;
-using OrleansMl.Core.Code;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Reports.Gradients;
 using OrleansMl.Core.Training.Configuration.Features;

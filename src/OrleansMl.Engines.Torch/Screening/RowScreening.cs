@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets.Screening;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Screening;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;

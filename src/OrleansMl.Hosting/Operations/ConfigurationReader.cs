@@ -2,6 +2,7 @@ using System.Collections;
 using System.ComponentModel;
 using System.Globalization;
 using System.Reflection;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Hosting.Operations;
@@ -191,29 +192,9 @@ internal sealed class ConfigurationReader(IConfiguration configuration)
     private static string Unknown(string path, string key, IEnumerable<string> known)
     {
         var names = known.Order(StringComparer.Ordinal).ToList();
-        var nearest = names
-            .Where(name => Distance(key, name) <= Math.Max(2, key.Length / 3))
-            .MinBy(name => Distance(key, name));
+        var nearest = NearestName.Find(key, names);
         return nearest is null
             ? $"{path}: unknown key; expected one of {string.Join(", ", names)}."
             : $"{path}: unknown key; did you mean {nearest}?";
-    }
-
-    private static int Distance(string a, string b)
-    {
-        var row = Enumerable.Range(0, b.Length + 1).ToArray();
-        for (var i = 1; i <= a.Length; i++)
-        {
-            var diagonal = row[0];
-            row[0] = i;
-            for (var j = 1; j <= b.Length; j++)
-            {
-                var same = char.ToUpperInvariant(a[i - 1]) == char.ToUpperInvariant(b[j - 1]);
-                var next = Math.Min(Math.Min(row[j], row[j - 1]) + 1, diagonal + (same ? 0 : 1));
-                diagonal = row[j];
-                row[j] = next;
-            }
-        }
-        return row[b.Length];
     }
 }

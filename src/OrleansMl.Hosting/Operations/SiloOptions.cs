@@ -105,7 +105,7 @@ internal sealed class SiloOptions
     public IReadOnlyList<string> Slots { get; set; } = ["cpu:0"];
 
     /// <summary>
-    /// The GPUs that this silo serves models on, each with an optional memory budget in MiB or GiB: <c>cuda:0=8GiB,cuda:1</c> or
+    /// The GPUs that this silo serves models on, each with an optional memory budget: <c>cuda:0=8GiB,cuda:1</c> or
     /// <c>webgpu:0</c>. The default budget is 4 GiB. At most one can be a <c>webgpu</c> device. Default: none.
     /// </summary>
     public IReadOnlyList<string> ServingDevices { get; set; } = [];

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Code;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Code;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Code.Groups;

@@ -1,4 +1,3 @@
-using OrleansMl.Core.Code;
 using OrleansMl.Core.Documents;
 using OrleansMl.Services.Code.Processes;
 

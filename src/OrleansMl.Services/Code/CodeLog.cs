@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using OrleansMl.Core.Code;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Services.Code;
 

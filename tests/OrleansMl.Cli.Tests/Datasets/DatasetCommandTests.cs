@@ -44,7 +44,7 @@ public sealed class DatasetCommandTests : IDisposable
         );
 
         Assert.Equal(0, run.Code);
-        Assert.Contains("churn@1: 1,000 rows (train 750, test 250), 1 column, 2.0 KiB", run.Out);
+        Assert.Contains("churn@1: 1,000 rows (train 750, test 250), 1 column, 2 KiB", run.Out);
         Assert.Contains(
             """{"splits":{"kind":"random","seed":7,"validation":0.1,"test":0.25,"stratifyBy":"churned"},"columnKinds":{"zip":"text"},"classNames":["no","yes"],"append":false,"commandId":"c1"}""",
             Assert.Single(gateway.Requests).Text

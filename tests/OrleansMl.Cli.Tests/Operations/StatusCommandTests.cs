@@ -52,7 +52,7 @@ public sealed class StatusCommandTests
 
         Assert.Equal(0, run.Code);
         Assert.Contains("silo-1/cpu:0", run.Out);
-        Assert.Contains("3.0 GiB", run.Out);
+        Assert.Contains("3 GiB", run.Out);
         Assert.Contains(
             "queue 1 of 1000; runs: 1 running, 1 queued; 4 datasets, 2 models, 9 versions",
             run.Out

@@ -35,7 +35,7 @@ public sealed class TrainCommandTests
             Event(1, run with { Spec = run.Spec with { Config = Config } }, point)
         );
 
-        Assert.Equal("fold 2 of 5: rmse 0.5 (1.0 s)", lines[^1]);
+        Assert.Equal("fold 2 of 5: rmse 0.5 (1 s)", lines[^1]);
         Assert.DoesNotContain(lines, line => line.Contains("threshold"));
 
         var tuning = Config.Replace("type: number", "type: binary, threshold: f1");
@@ -130,7 +130,7 @@ public sealed class TrainCommandTests
                 "run r1 on fashion@1 for model fashion",
                 "queued (1)",
                 "running, attempt 1",
-                "epoch 1 validation: accuracy 0.8125, loss 0.5 (2.0 s)",
+                "epoch 1 validation: accuracy 0.8125, loss 0.5 (2 s)",
                 "succeeded, attempt 1",
                 "run r1 succeeded in 12.5 s: model fashion@4",
             ],

@@ -46,7 +46,7 @@ public sealed class FeatureLookupSweep(SweepSite site, Browser browser)
         "2.5",
         "found As of 2026-02-11 00:00:00 UTC, the key's newest data is from 2026-02-01 00:00:00 UTC and is 10 days old."
     )]
-    [InlineData("tea&at=2026-03-01 12:00", "3.25", "is 12 h 0 min old.")]
+    [InlineData("tea&at=2026-03-01 12:00", "3.25", "is 12 h old.")]
     [InlineData("tea&at=2026-06-01", "missing", "is 92 days old, which exceeds the view's ttl.")]
     [InlineData("coffee&at=", "missing", "not found")]
     public async Task A_keys_values_are_those_known_at_the_given_time(

@@ -165,7 +165,7 @@ public sealed class ShardJobsTests
 
         Assert.Equal(
             "920 of 1,000 rows (92%), about 4 min left",
-            ProgressText.Of(left.AddTo(cached with { Done = 920 }), _ => "")
+            ProgressText.Of(left.AddTo(cached with { Done = 920 }))
         );
     }
 

@@ -19,7 +19,7 @@ public sealed class ServingDeviceConfigurationTests
         );
 
     [Theory]
-    [InlineData("cuda:0=8GB", "as in cuda:0=8GiB or webgpu:0=512MiB, got 'cuda:0=8GB'")]
+    [InlineData("cuda:0=8", "as in cuda:0=8GiB or webgpu:0=512MiB, got 'cuda:0=8'")]
     [InlineData("cuda:0,cuda:0=1GiB", "expected each device once")]
     [InlineData("webgpu:0,webgpu:1", "expected at most one webgpu device")]
     public void Invalid_devices_are_rejected(string devices, string expected) =>

@@ -2,6 +2,7 @@ using System.CommandLine;
 using OrleansMl.Client.Labeling;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Labeling.Manual;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Cli.Labeling.Manual;
 
@@ -212,7 +213,7 @@ internal static class ManualLabelCommands
                 session.Get(resolved),
                 session.Stopping
             );
-            session.Result(new { file = path, bytes }, $"{path}: {TextFormat.Bytes(bytes)}");
+            session.Result(new { file = path, bytes }, $"{path}: {ByteSize.Format(bytes)}");
         });
     }
 

@@ -1,5 +1,6 @@
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.History;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Console.Home.Attention;
 
@@ -49,7 +50,7 @@ internal static class SiloConcerns
             )
             {
                 Detail = row.Latest(HistoryMetrics.DiskFreeBytes) is { } free
-                    ? $"{DisplayFormat.Bytes((long)free)} are free."
+                    ? $"{ByteSize.Format((long)free)} are free."
                     : null,
             };
     }

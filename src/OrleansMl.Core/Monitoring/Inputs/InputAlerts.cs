@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Incidents;
 using OrleansMl.Core.Operations;
 using static System.FormattableString;
@@ -90,7 +91,7 @@ public sealed class InputAlerts(VersionProfile profile, WatchPolicy policy)
             sentences.Add(
                 newest is { } time
                     ? Invariant(
-                        $"The values come from the feature view {view}, whose newest row is from {time.UtcDateTime:yyyy-MM-dd HH:mm} UTC, {FormatAge(now - time)} ago."
+                        $"The values come from the feature view {view}, whose newest row is from {time.UtcDateTime:yyyy-MM-dd HH:mm} UTC, {DurationText.Describe((now - time).TotalSeconds)} ago."
                     )
                     : $"The values come from the feature view {view}."
             );
@@ -154,11 +155,6 @@ public sealed class InputAlerts(VersionProfile profile, WatchPolicy policy)
 
     public static string NameOf(IncidentCause cause) =>
         JsonNamingPolicy.SnakeCaseLower.ConvertName($"{cause}");
-
-    private static string FormatAge(TimeSpan age) =>
-        age.TotalDays >= 2 ? Plurals.Count((long)age.TotalDays, "day")
-        : age.TotalHours >= 2 ? Plurals.Count((long)age.TotalHours, "hour")
-        : Plurals.Count((long)Math.Max(0, age.TotalMinutes), "minute");
 
     private bool HasOwnRule(Incident incident) =>
         incident.Cause is IncidentCause.MissingValues

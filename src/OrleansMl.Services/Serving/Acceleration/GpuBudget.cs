@@ -1,6 +1,6 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Services.Serving.Acceleration;
 
@@ -24,17 +24,13 @@ public sealed partial record GpuBudget(string Device, long Bytes)
             return null;
 
         var size = match.Groups["size"];
-        var unit = match.Groups["unit"].Value == "GiB" ? 1L << 30 : 1L << 20;
-        return new(
-            match.Groups["device"].Value,
-            size.Success
-                ? long.Parse(size.Value, CultureInfo.InvariantCulture) * unit
-                : DefaultBytes
-        );
+        return (size.Success ? ByteSize.Parse(size.Value) : DefaultBytes) is > 0 and { } bytes
+            ? new(match.Groups["device"].Value, bytes)
+            : null;
     }
 
     [GeneratedRegex(
-        "^(?<device>(?:cuda|webgpu):(?:0|[1-9][0-9]{0,2}))(?:=(?<size>[1-9][0-9]{0,6})(?<unit>MiB|GiB))?$",
+        "^(?<device>(?:cuda|webgpu):(?:0|[1-9][0-9]{0,2}))(?:=(?<size>.+))?$",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 1_000
     )]
