@@ -10,6 +10,8 @@ namespace OrleansMl.Grains.Training;
 
 internal sealed partial class TrainingRunGrain : IOnlineRunGrain
 {
+    private static readonly TimeSpan RegisterRetryDelay = TimeSpan.FromSeconds(5);
+
     private IGrainTimer? _registerTimer;
 
     public async Task<AttemptDirective> CompleteAsync(
@@ -120,8 +122,8 @@ internal sealed partial class TrainingRunGrain : IOnlineRunGrain
         }
         catch (Exception error)
         {
-            logger.LogRegisterFailed(error, Id, _options.RegisterRetryDelay);
-            ScheduleRegistration(_options.RegisterRetryDelay);
+            logger.LogRegisterFailed(error, Id, RegisterRetryDelay);
+            ScheduleRegistration(RegisterRetryDelay);
             throw;
         }
 
@@ -167,6 +169,6 @@ internal sealed partial class TrainingRunGrain : IOnlineRunGrain
     private void ScheduleRegistration(TimeSpan delay) =>
         _registerTimer ??= this.RegisterGrainTimer(
             RegisterAsync,
-            new GrainTimerCreationOptions(delay, _options.RegisterRetryDelay) { KeepAlive = true }
+            new GrainTimerCreationOptions(delay, RegisterRetryDelay) { KeepAlive = true }
         );
 }

@@ -38,15 +38,4 @@ public sealed class TrainingRunOptions
     /// <summary>Maximum number of clients that may watch one run's progress at the same time. Default 256.</summary>
     [Range(1, 100_000)]
     public int WatcherLimit { get; set; } = 256;
-
-    /// <summary>
-    /// Number of progress events that are buffered for a slow client that watches a run. When the buffer is full, the oldest events are
-    /// dropped. Default 16.
-    /// </summary>
-    [Range(1, 1_000)]
-    public int WatchBuffer { get; set; } = 16;
-
-    /// <summary>Delay before a run tries again to register its trained model after a failure. Default 5 s.</summary>
-    [Range(0.1, 3_600)]
-    public TimeSpan RegisterRetryDelay { get; set; } = TimeSpan.FromSeconds(5);
 }

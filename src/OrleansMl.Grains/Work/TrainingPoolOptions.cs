@@ -33,21 +33,10 @@ public sealed class TrainingPoolOptions
     [Range(0.1, 3_600)]
     public TimeSpan IdleGrace { get; set; } = TimeSpan.FromSeconds(8);
 
-    /// <summary>Interval between checks for expired leases. Default 1 s.</summary>
-    [Range(0.1, 3_600)]
-    public TimeSpan CheckPeriod { get; set; } = TimeSpan.FromSeconds(1);
-
     /// <summary>
     /// Interval between scans of the database for runs that are missing from the queue. If a silo saves a run but fails before queuing it,
     /// the next scan queues the run. Default 20 s.
     /// </summary>
     [Range(0.1, 3_600)]
     public TimeSpan ReconcilePeriod { get; set; } = TimeSpan.FromSeconds(20);
-
-    /// <summary>
-    /// How long to wait before retrying a run that failed to start on a compute slot. The slot gets no other task during this time. Default
-    /// 3 s.
-    /// </summary>
-    [Range(0.1, 3_600)]
-    public TimeSpan StartRetryDelay { get; set; } = TimeSpan.FromSeconds(3);
 }

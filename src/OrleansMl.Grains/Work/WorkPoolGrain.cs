@@ -40,6 +40,11 @@ internal sealed partial class WorkPoolGrain(
     IEventLog? events = null
 ) : Grain, ITrainingPoolGrain, IWorkPool, ISlotSharing, IDisposable
 {
+    private static readonly TimeSpan LeaseCheckPeriod = TimeSpan.FromSeconds(1);
+
+    // After a task fails to start, its slot gets no other task for this long.
+    private static readonly TimeSpan StartRetryDelay = TimeSpan.FromSeconds(3);
+
     private readonly DurableState<WorkPoolState> _state = new(storage, context, logger);
     private readonly DurableState<QueueBacklog> _backlog = new(backlog, context, logger);
     private readonly TrainingPoolOptions _options = options.Value;
@@ -81,7 +86,7 @@ internal sealed partial class WorkPoolGrain(
 
         this.RegisterGrainTimer(
             OnTickAsync,
-            new GrainTimerCreationOptions(_options.CheckPeriod, _options.CheckPeriod)
+            new GrainTimerCreationOptions(LeaseCheckPeriod, LeaseCheckPeriod)
             {
                 Interleave = true,
                 KeepAlive = true,
@@ -290,7 +295,7 @@ internal sealed partial class WorkPoolGrain(
     private async Task RevokeLeaseAsync(SlotLease lease, Exception error)
     {
         LogStartFailed(error, lease.Work, lease.Slot);
-        var retryAt = time.GetUtcNow() + _options.StartRetryDelay;
+        var retryAt = time.GetUtcNow() + StartRetryDelay;
         _leasing.RevokeUnstartedLease(
             lease.LeaseId,
             lease.Work,
