@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Serving.Schedules;
 namespace OrleansMl.Grains.Flows;
 
 /// <summary>Persistent state of a flow or a batch schedule. Collections are replaced, never mutated.</summary>
-/// <remarks>Releases up to 0.2.0 read and write a schedule's state with the same JSON names, so it needs no conversion.</remarks>
 [GenerateSerializer]
 [Alias("oml.FlowState")]
 internal sealed record FlowState

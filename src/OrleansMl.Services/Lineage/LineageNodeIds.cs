@@ -173,7 +173,7 @@ public static class LineageNodeIds
             .. job.Increment is { AppendTo: { } earlier }
                 ? [$"appended to {earlier}"]
                 : Array.Empty<string>(),
-            // Release 0.2.0 scored every row with the latest feature values; the marker keeps those results from being reused.
+            // The marker keeps results that were scored with the latest feature values from being reused.
             .. job.FeatureSources?.Prepend("point-in-time") ?? [],
         ]);
     }

@@ -324,7 +324,7 @@ internal sealed partial class ModelLoader(
         // Models trained here process rows independently by construction.
         if (record.Lineage.Config is not null)
             return BatchShapes.FindBatchingObstacle(record.Signature);
-        // An older release recorded less at import, so read the rest from the file.
+        // The import recorded no batching check, so run it on the file.
         var model = runtime.Read([new ModelSourceFile(record.Id.ToString(), path)], target: "");
         using var temporary = session is null ? runtime.Load(path, record.Signature) : null;
         return BatchShapes.FindBatchingObstacle(model.Signature)

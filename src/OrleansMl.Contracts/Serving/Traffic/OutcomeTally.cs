@@ -21,7 +21,7 @@ public sealed record OutcomeTally
     [Id(3)]
     public double SumOfSquares { get; init; }
 
-    /// <summary>The sum of the outcomes' squared deviations from their mean. Null if an earlier release recorded the latest outcomes.</summary>
+    /// <summary>The sum of the outcomes' squared deviations from their mean. Null if it was not recorded for all of them.</summary>
     [Id(4)]
     public double? SquaredDeviations { get; init; }
 }

@@ -37,7 +37,7 @@ public sealed record FeatureCounts
     [Id(6)]
     public double? Maximum { get; init; }
 
-    /// <summary>The sum of the values' squared deviations from their mean. Null if an earlier release counted the values.</summary>
+    /// <summary>The sum of the values' squared deviations from their mean. Null if it was not recorded.</summary>
     [Id(7)]
     public double? SquaredDeviations { get; init; }
 }

@@ -11,7 +11,7 @@ public sealed record JoinedRow(
     QualityPeriod? Window
 )
 {
-    /// <summary>Whether the outcome also counts in the window of its prediction and in its canary step. Release 0.7.0 kept neither.</summary>
+    /// <summary>Whether the outcome also counts in the window of its prediction and in its canary step.</summary>
     public bool IsInPredictionWindow { get; init; } = true;
 
     /// <summary>Returns the row as it was before its outcome.</summary>

@@ -38,7 +38,7 @@ public static class BatchShapes
         return null;
     }
 
-    /// <summary>Why the file does not declare that output rows belong to input rows; null: it does. Versions imported by release 0.1.0 need this to be batched.</summary>
+    /// <summary>Why the file does not declare that output rows belong to input rows; null: it does. It decides for versions without a recorded batching check.</summary>
     public static string? FindRowAlignmentRisk(ModelSignature signature)
     {
         ArgumentNullException.ThrowIfNull(signature);
