@@ -145,7 +145,7 @@ public sealed record FeatureViewDocument : IUsesResources
     [JsonIgnore]
     public bool HasHistory => Features.Any(feature => feature.Take is FeatureAggregation.History);
 
-    /// <summary>The source's kind and name. Released clients parse this format, so it must not change.</summary>
+    /// <summary>The source's kind and name. This is the format of <c>source</c> in the HTTP API.</summary>
     public string Source =>
         Topic is not null ? $"topic {Topic}"
         : View is not null ? $"view {View}"

@@ -55,7 +55,7 @@ internal sealed partial class DuplicateActivations(
         return claims.Check;
     }
 
-    // A new exception type could not be read by silos and clients of earlier releases.
+    // The previous release recognizes the rejection by this text.
     private static string RejectionOf(GrainId grain) =>
         $"Another activation has taken over {grain}. Retry the request.";
 
