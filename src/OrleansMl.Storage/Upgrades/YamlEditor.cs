@@ -62,13 +62,13 @@ internal sealed class YamlEditor
             var indent = new string(' ', (int)key.Start.Column - 1);
             Insert(lineEnd < 0 ? _text.Length : lineEnd, newLine + indent + entry);
         }
-        else if (mapping.Start.Index < key.Start.Index)
+        else if (mapping.Start.Index > 0)
         {
             Insert(end, $", {entry}");
         }
         else
         {
-            // A list's item with a single key needs no braces, as in [alert: late].
+            // A list's item with a single key needs no braces, as in [alert: late]. The parser gives it no position.
             Insert((int)key.Start.Index, "{ ");
             Insert(end, $", {entry} }}");
         }
