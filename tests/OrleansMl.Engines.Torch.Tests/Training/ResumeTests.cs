@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using OrleansMl.Contracts;
 using OrleansMl.Engines.Torch.Tests.Datasets;
+using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Tests.Training;
@@ -136,6 +137,19 @@ public sealed class ResumeTests : IDisposable
         Assert.Equal(
             TrainingBench.Sha256(expected.WeightsPath),
             TrainingBench.Sha256(second.WeightsPath)
+        );
+    }
+
+    [Fact]
+    public void A_run_whose_configuration_was_respelled_keeps_the_fingerprint_of_its_checkpoints()
+    {
+        var (dataset, config) = Case("corners");
+        var job = _bench.Job(dataset, config);
+        var respelled = job with { Config = config + "\n", OriginalConfig = config };
+
+        Assert.Equal(
+            TrainingCheckpoint.FingerprintOf(job),
+            TrainingCheckpoint.FingerprintOf(respelled)
         );
     }
 
