@@ -206,9 +206,6 @@ public sealed record SearchDocument : IUsesResources
     /// <summary>The resolved encoders, once the search has begun.</summary>
     internal IReadOnlyList<EncoderFile> EncoderFiles { get; init; } = [];
 
-    /// <summary>One of the <see cref="DefaultsRevisions"/>.</summary>
-    internal int DefaultsRevision { get; init; } = DefaultsRevisions.Current;
-
     /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.KeepsNumericIds"/>.</summary>
     internal bool KeepsNumericIds { get; init; }
 
