@@ -13,6 +13,8 @@ from PIL import Image
 from silos import ROOT
 from test_manual import run
 
+import orleansml
+
 
 @pytest.fixture
 def sync(source_silo, store):
@@ -53,6 +55,26 @@ def orders(numbers):
         }
         for n in numbers
     ]
+
+
+def test_later_syncs_and_appends_use_the_encoding_that_was_given_once(source_silo, store, rows, tmp_path):
+    client, name = orleansml.Client(source_silo.url, source_silo.key), f"{store.connection}-cafes"
+    source = orleansml.S3Prefix(store.connection, "cafes/")
+
+    store.put("cafes/a.csv", "city,n\nKöln,1\n".encode("cp1252"))
+    with pytest.raises(orleansml.InvalidInputError, match="pass `encoding=`"):
+        client.sync_dataset(name, source)
+    client.sync_dataset(name, source, encoding="windows-1252")
+
+    store.put("cafes/b.csv", "city,n\nŁódź,2\n".encode())
+    store.put("cafes/c.csv", "city,n\nMálaga,3\n".encode("cp1252"))
+    client.sync_dataset(name)
+    assert [row["city"] for row in rows("cafes")] == ["Köln", "Łódź", "Málaga"]
+
+    client.sync_dataset(name, full=True)
+    (tmp_path / "d.csv").write_text("city,n\nPlzeň,4\n", encoding="cp1250")
+    client.append_dataset(name, tmp_path / "d.csv", encoding="windows-1250")
+    assert [row["city"] for row in rows("cafes")] == ["Köln", "Łódź", "Málaga", "Plzeň"]
 
 
 def test_partitioned_parquet_is_synced_once_whatever_the_order_of_its_keys(store, sync, rows):

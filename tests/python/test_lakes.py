@@ -206,27 +206,6 @@ def test_other_table_formats_are_rejected_by_name_at_every_level(lake, kind, mar
             lake.client.import_dataset(lake.name, path)
 
 
-def test_later_syncs_and_appends_use_the_encoding_that_was_given_once(lake, tmp_path):
-    def write(path, city, encoding):
-        path.parent.mkdir(exist_ok=True)
-        path.write_text(f"city,n\n{city},1\n", encoding=encoding)
-        return path
-
-    write(lake.path / "a.csv", "Köln", "cp1252")
-    with pytest.raises(orleansml.InvalidInputError, match="pass `encoding=`"):
-        lake.sync()
-    lake.sync(encoding="windows-1252")
-
-    write(lake.path / "b.csv", "Łódź", "utf-8")
-    write(lake.path / "c.csv", "Málaga", "cp1252")
-    lake.sync()
-    assert sorted(lake.client.export_dataset(lake.name).city) == ["Köln", "Málaga", "Łódź"]
-
-    lake.sync(full=True)
-    lake.client.append_dataset(lake.name, write(tmp_path / "d.csv", "Plzeň", "cp1250"), encoding="windows-1250")
-    assert sorted(lake.client.export_dataset(lake.name).city) == ["Köln", "Málaga", "Plzeň", "Łódź"]
-
-
 def test_a_folder_on_the_server_stays_within_the_roots_and_its_project(lake, root, tmp_path):
     lake.write("0.parquet", orders(0, 10))
     pq.write_table(orders(10, 20), tmp_path / "outside.parquet")
