@@ -340,7 +340,9 @@ def test_spelled_ground_truth_names_its_class(client, silo):
 
     client.report_outcomes("spelled-classes", scored, label=[respell(rng, city) for city in scored["prediction"]])
 
-    report = until(lambda: (out := silo.oml("model", "monitoring", "spelled-classes").stdout).count("Accuracy") and out, "")
+    report = until(
+        lambda: (out := silo.oml("model", "monitoring", "spelled-classes").stdout).count("Accuracy") and out, ""
+    )
     assert "Accuracy 1 (" in report
 
 

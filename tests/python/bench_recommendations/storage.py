@@ -27,7 +27,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 def measure_sizes(loop: TopicLoop) -> Counter[str]:
     """Returns the bytes by table and by folder, less one copy of the events in the dataset and in the view."""
     for action in ("gc", "compact"):
-        loop.silo.oml("storage", "show", action)
+        loop.silo.oml("storage", action)
     sizes = measure_folder(loop.silo.data)
     sizes[EVENTS] -= loop.get(f"datasets/{loop.name}")["latest"]["bytes"]
     sizes[EVENTS] -= loop.get(f"features/{loop.name}-history")["published"]["bytes"]
