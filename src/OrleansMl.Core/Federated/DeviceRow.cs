@@ -1,39 +1,45 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Core.Federated;
 
-/// <summary>A device's registry record.</summary>
+[Description("A device's registry record.")]
 public sealed record DeviceRow
 {
-    /// <summary>The device number, starting at 1.</summary>
+    [Description("The device number, starting at 1.")]
     public required long Number { get; init; }
 
     public required int LabelSet { get; init; }
 
     public DeviceStatus Status { get; init; }
 
-    /// <summary>The status that a forgotten device gets if it rejoins; null for other devices, and once its hash has expired.</summary>
+    [Description(
+        "The status that a forgotten device gets if it rejoins; null for other devices, and once its hash has expired."
+    )]
     public DeviceStatus? KeptStatus { get; init; }
 
-    /// <summary>The number of updates rejected for their content.</summary>
+    [Description("The number of updates rejected for their content.")]
     public int Refusals { get; init; }
 
-    /// <summary>The UTC date of the last registration, renewal or participation.</summary>
+    [Description("The UTC date of the last registration, renewal or participation.")]
     public DateOnly Seen { get; init; }
 
-    /// <summary>The UTC date of the last participation in a round, or null if none.</summary>
+    [Description("The UTC date of the last participation in a round, or null if none.")]
     public DateOnly? LastRound { get; init; }
 
-    /// <summary>The number of rounds participated in.</summary>
+    [Description("The number of rounds participated in.")]
     public int Rounds { get; init; }
 
-    /// <summary>By the refusals of the last 30 days, over 0 to 1; see <see cref="Federated.Rounds.Screening.Reputation"/>.</summary>
+    [Description("From 0 to 1, by the rejected updates of the last 30 days.")]
     public double Reputation { get; init; } = 1;
 
-    /// <summary>The privacy budget spent across all jobs, as ρ of zero-concentrated differential privacy.</summary>
+    [Description(
+        "The privacy budget spent across all jobs, as ρ of zero-concentrated differential privacy."
+    )]
     public double PrivacyRho { get; init; }
 
-    /// <summary>Bytes of weights downloaded across all jobs.</summary>
+    [Description("Bytes of weights downloaded across all jobs.")]
     public long BytesDown { get; init; }
 
-    /// <summary>Bytes of updates that the device sent, including rejected ones.</summary>
+    [Description("Bytes of updates that the device sent, including rejected ones.")]
     public long BytesUp { get; init; }
 }

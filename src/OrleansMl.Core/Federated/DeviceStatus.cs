@@ -1,6 +1,8 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Core.Federated;
 
-/// <summary>Whether a device may take part.</summary>
+[Description("Whether a device may take part.")]
 public enum DeviceStatus
 {
     Active = 0,

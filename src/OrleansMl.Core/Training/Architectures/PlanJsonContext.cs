@@ -4,6 +4,7 @@ namespace OrleansMl.Core.Training.Architectures;
 
 /// <summary>Source-generated JSON of plans: no reflection at a worker's start. A scale may be infinite.</summary>
 [JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,

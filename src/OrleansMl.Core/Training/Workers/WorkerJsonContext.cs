@@ -4,6 +4,7 @@ namespace OrleansMl.Core.Training.Workers;
 
 /// <summary>Source-generated JSON of the worker protocol: no reflection at the worker's start.</summary>
 [JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
