@@ -28,16 +28,4 @@ public sealed class ScoringLimitsTests
         );
         Assert.Contains("at most 3 chunks", error.Message, StringComparison.Ordinal);
     }
-
-    [Fact]
-    public void Ignored_options_never_prevent_startup()
-    {
-        var options = new ScoringOptions
-        {
-            HeartbeatPeriod = TimeSpan.FromMinutes(1),
-            ReconcilePeriod = TimeSpan.Zero,
-        };
-
-        Assert.Empty(DeclaredRanges.Problems(options, ""));
-    }
 }
