@@ -1,12 +1,11 @@
 using System.Net.Http.Json;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
-using OrleansMl.Silo.Tests.Compatibility;
 
 namespace OrleansMl.Silo.Tests.Serving;
 
 /// <summary>Default monitoring over days, with the default windows, on a clock that skips forward.</summary>
-public sealed class SlowTrafficAlertTests(CompatibilitySilo silo) : IClassFixture<CompatibilitySilo>
+public sealed class SlowTrafficAlertTests(ParcelsSilo silo) : IClassFixture<ParcelsSilo>
 {
     private readonly Random _random = new(3);
     private long _rows;
@@ -54,7 +53,7 @@ public sealed class SlowTrafficAlertTests(CompatibilitySilo silo) : IClassFixtur
         await ReportAsync(changed, parcel => parcel.IsLate ^ (_random.NextDouble() < 0.25));
         var loss = Assert.Single(await ExpectAsync("high_loss"));
         Assert.InRange(changedAt, loss.Since!.Value, loss.Until!.Value);
-        await CompatibilitySilo.UntilAsync(
+        await ParcelsSilo.UntilAsync(
             () => silo.Client.Flows.GetAsync("on-quality", Token),
             flow => flow.Firings.Count == 1
         );
@@ -104,7 +103,7 @@ public sealed class SlowTrafficAlertTests(CompatibilitySilo silo) : IClassFixtur
                 ["grams"] = parcel.Grams,
             })
             .ToList();
-        var response = await CompatibilitySilo.UntilAsync(
+        var response = await ParcelsSilo.UntilAsync(
             () => silo.Client.Model("late").PredictAsync(instances, Token),
             response => response.PredictionId is not null
         );
@@ -133,5 +132,5 @@ public sealed class SlowTrafficAlertTests(CompatibilitySilo silo) : IClassFixtur
     }
 
     private Task<WatchSnapshot> UntilAsync(Func<WatchSnapshot, bool> holds) =>
-        CompatibilitySilo.UntilAsync(() => silo.Client.Models.GetWatchAsync("late", Token), holds);
+        ParcelsSilo.UntilAsync(() => silo.Client.Models.GetWatchAsync("late", Token), holds);
 }
