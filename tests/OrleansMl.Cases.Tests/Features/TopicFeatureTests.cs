@@ -112,10 +112,7 @@ public sealed class TopicFeatureTests(CasesSilo silo) : FeatureCases(silo)
         Assert.Contains("exclude events received since this snapshot", shown);
 
         // The dataset cannot be deleted while a view serves from it.
-        Assert.Contains(
-            "feature view 'steps@1'",
-            (await Silo.Oml("dataset", "delete", "steps")).Error
-        );
+        Assert.Contains("feature/steps@1", (await Silo.Oml("dataset", "delete", "steps")).Error);
         (await Silo.Oml("feature-view", "delete", "steps")).Done();
         (await Silo.Oml("dataset", "delete", "steps")).Done();
     }
