@@ -141,6 +141,6 @@ def test_a_search_with_other_defaults_starts_again_and_says_so(tmp_path):
         silo.stop()
 
     assert task["phase"] == "succeeded", task.get("error")
-    search = json.loads(task["result"])
+    search = task["result"]
     assert "started again" in search["notes"][0]
     assert not [trial["error"] for trial in search["trials"] if trial.get("error")]
