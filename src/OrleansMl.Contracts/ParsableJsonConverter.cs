@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -6,8 +5,7 @@ using System.Text.Json.Serialization;
 namespace OrleansMl.Contracts;
 
 /// <summary>Converts ids to and from JSON strings, whether the id is a value or a dictionary key. Strings are read with the id type's own parser.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ParsableJsonConverter<T> : JsonConverter<T>
+internal sealed class ParsableJsonConverter<T> : JsonConverter<T>
     where T : IParsable<T>
 {
     /// <inheritdoc/>

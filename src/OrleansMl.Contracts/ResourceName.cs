@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansMl.Contracts;
@@ -7,8 +6,7 @@ namespace OrleansMl.Contracts;
 /// Validates the names of datasets, models and runs. A name has 1 to 100 characters, which may be lower-case letters, digits, <c>.</c>,
 /// <c>_</c> and <c>-</c>. A name must begin with a letter or digit. Valid names need no escaping in URLs, file names and grain keys.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ResourceName
+internal static class ResourceName
 {
     /// <summary>The maximum length of a name, in characters.</summary>
     public const int MaxLength = 100;

@@ -1,6 +1,5 @@
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated.Secure;
 using static System.FormattableString;
 
 namespace OrleansMl.Devices;

@@ -10,9 +10,9 @@ public sealed class RecordTests
     public static TheoryData<Type> Records =>
         [
             .. typeof(ResourceName)
-                .Assembly.GetExportedTypes()
+                .Assembly.GetTypes()
                 .Where(t =>
-                    t.Namespace!.StartsWith("OrleansMl.", StringComparison.Ordinal)
+                    t.Namespace?.StartsWith("OrleansMl.", StringComparison.Ordinal) == true
                     && t.GetCustomAttribute<GenerateSerializerAttribute>() is not null
                 ),
         ];
@@ -20,7 +20,7 @@ public sealed class RecordTests
     public static TheoryData<Type> GrainInterfaces =>
         [
             .. typeof(ResourceName)
-                .Assembly.GetExportedTypes()
+                .Assembly.GetTypes()
                 .Where(t => t.IsInterface && typeof(IGrain).IsAssignableFrom(t)),
         ];
 
@@ -108,7 +108,11 @@ public sealed class RecordTests
     [MemberData(nameof(GrainInterfaces))]
     public void Every_grain_method_has_an_alias_and_ends_in_a_cancellation_token(Type grain)
     {
-        foreach (var method in grain.GetMethods().Where(m => !m.IsStatic))
+        foreach (
+            var method in grain.GetMethods(
+                BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic
+            )
+        )
         {
             Assert.True(
                 method.GetCustomAttribute<AliasAttribute>() is not null,

@@ -1,5 +1,4 @@
-using OrleansMl.Core.Federated.Secure;
-using OrleansMl.Updates.Secure;
+using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Client.Federated;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated.Secure;
 using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Client.Federated;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Contracts.Code;
 
 /// <summary>Names of the tasks that run Jupyter notebooks.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class NotebookTasks
+internal static class NotebookTasks
 {
     /// <summary>The name of the task type that runs a notebook.</summary>
     public const string Kind = "notebook";

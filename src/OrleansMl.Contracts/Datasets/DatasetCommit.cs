@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using OrleansMl.Contracts.Datasets.Images;
 using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Contracts.Datasets.Sources;
@@ -7,6 +8,7 @@ namespace OrleansMl.Contracts.Datasets;
 /// <summary>A request to create a dataset version from shards that are already in the artifact store.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetCommit")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DatasetCommit
 {
     /// <summary>An idempotency key chosen by the caller. Repeating a commit with the same key returns the original response.</summary>

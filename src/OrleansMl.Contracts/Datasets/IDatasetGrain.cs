@@ -11,7 +11,10 @@ public interface IDatasetGrain : IGrainWithStringKey
 {
     /// <summary>Creates the next dataset version, and returns its manifest after the version has been stored durably.</summary>
     [Alias("Commit")]
-    Task<DatasetManifest> CommitAsync(DatasetCommit commit, CancellationToken cancellationToken);
+    internal Task<DatasetManifest> CommitAsync(
+        DatasetCommit commit,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Returns the dataset, or null if it does not exist.</summary>
     [ClientAccess(Permission.Read, ClientScope.None)]
@@ -34,24 +37,30 @@ public interface IDatasetGrain : IGrainWithStringKey
     /// <exception cref="InvalidInputException">The document is invalid; the details give each error's location.</exception>
     /// <exception cref="NotFoundException">The dataset does not exist.</exception>
     [Alias("Expect")]
-    Task<DatasetSnapshot> ExpectAsync(string? document, CancellationToken cancellationToken);
+    internal Task<DatasetSnapshot> ExpectAsync(
+        string? document,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>
     /// Blocks or unblocks a version. A blocked version stays in storage. It is skipped when you append rows or ask for the latest version.
     /// </summary>
     /// <exception cref="NotFoundException">The dataset version does not exist.</exception>
     [Alias("Judge")]
-    Task<DatasetSnapshot> JudgeAsync(DatasetVerdict verdict, CancellationToken cancellationToken);
+    internal Task<DatasetSnapshot> JudgeAsync(
+        DatasetVerdict verdict,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Protects a dataset version from deletion, by recording that a run or a model depends on it.</summary>
     [Alias("Hold")]
-    Task HoldAsync(DatasetHold hold, CancellationToken cancellationToken);
+    internal Task HoldAsync(DatasetHold hold, CancellationToken cancellationToken);
 
     /// <summary>
     /// Records that a run or model version no longer depends on this dataset. The call has no effect if there was no such dependency.
     /// </summary>
     [Alias("Release")]
-    Task ReleaseAsync(string holder, CancellationToken cancellationToken);
+    internal Task ReleaseAsync(string holder, CancellationToken cancellationToken);
 
     /// <summary>Deletes a version, or all versions if the version is null.</summary>
     /// <exception cref="ConflictException">The data is still in use. The error message names the runs and model versions that use it.</exception>
@@ -96,7 +105,7 @@ public interface IDatasetGrain : IGrainWithStringKey
     /// </summary>
     /// <exception cref="ConflictException">The remaining budget is too small.</exception>
     [Alias("Charge")]
-    Task ChargeAsync(BudgetCharge charge, CancellationToken cancellationToken);
+    internal Task ChargeAsync(BudgetCharge charge, CancellationToken cancellationToken);
 
     /// <summary>
     /// Gives a training run the complete manifest of a private dataset. The run's privacy cost must already have been deducted from the
@@ -104,7 +113,7 @@ public interface IDatasetGrain : IGrainWithStringKey
     /// </summary>
     /// <exception cref="AccessRefusedException">No privacy budget was charged for this run and version.</exception>
     [Alias("GetChargedVersion")]
-    Task<DatasetManifest?> GetChargedVersionAsync(
+    internal Task<DatasetManifest?> GetChargedVersionAsync(
         int version,
         string run,
         CancellationToken cancellationToken
@@ -115,5 +124,5 @@ public interface IDatasetGrain : IGrainWithStringKey
     /// it needs the complete manifest to append rows.
     /// </summary>
     [Alias("GetAppendParent")]
-    Task<DatasetManifest?> GetAppendParentAsync(CancellationToken cancellationToken);
+    internal Task<DatasetManifest?> GetAppendParentAsync(CancellationToken cancellationToken);
 }

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Contracts.Documents;
 
 /// <summary>Limits the number of entries in a list or map.</summary>
 /// <param name="least">The minimum number of entries.</param>
 /// <param name="most">The maximum number of entries.</param>
 [AttributeUsage(AttributeTargets.Property)]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CountAttribute(int least, int most) : Attribute
+internal sealed class CountAttribute(int least, int most) : Attribute
 {
     /// <summary>The minimum number of entries.</summary>
     public int Least => least;

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Contracts.Documents;
 
 /// <summary>
@@ -10,8 +8,7 @@ namespace OrleansMl.Contracts.Documents;
 /// </summary>
 /// <param name="text">A one-sentence description of the key.</param>
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Class, AllowMultiple = true)]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class KeyAttribute(string text) : Attribute
+internal sealed class KeyAttribute(string text) : Attribute
 {
     /// <summary>A one-sentence description of the key.</summary>
     public string Text => text;

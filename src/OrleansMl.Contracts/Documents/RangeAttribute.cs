@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Contracts.Documents;
 
 /// <summary>
@@ -9,8 +7,7 @@ namespace OrleansMl.Contracts.Documents;
 /// <param name="least">The lower bound.</param>
 /// <param name="most">The upper bound.</param>
 [AttributeUsage(AttributeTargets.Property)]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RangeAttribute(double least, double most) : Attribute
+internal sealed class RangeAttribute(double least, double most) : Attribute
 {
     /// <summary>The lower bound.</summary>
     public double Least => least;

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Contracts.Documents;
 
 /// <summary>Constrains a string property, or each entry of a list of strings.</summary>
@@ -7,8 +5,7 @@ namespace OrleansMl.Contracts.Documents;
 /// <param name="maxLength">The string's maximum length in characters. The minimum length is always 1.</param>
 /// <param name="pattern">A regular expression that the string must match, or null to allow any string. Use only syntax that JSON Schema also supports.</param>
 [AttributeUsage(AttributeTargets.Property)]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TextAttribute(string expected, int maxLength, string? pattern = null)
+internal sealed class TextAttribute(string expected, int maxLength, string? pattern = null)
     : Attribute
 {
     /// <summary>A description of the expected value.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Orleans.Concurrency;
 using OrleansMl.Contracts.Trust;
 
@@ -17,9 +16,11 @@ public interface IFederatedJobGrain : IGrainWithStringKey
     /// <exception cref="InvalidInputException">The spec is invalid, or its model cannot be trained with the given federated settings.</exception>
     /// <exception cref="NotFoundException">A model version or dataset version that the spec refers to does not exist.</exception>
     /// <exception cref="ConflictException">Another job has this name.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Submit")]
-    Task<FederatedJobSnapshot> SubmitAsync(FederatedSpec spec, CancellationToken cancellationToken);
+    internal Task<FederatedJobSnapshot> SubmitAsync(
+        FederatedSpec spec,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Returns the job, or null if it does not exist.</summary>
     [ClientAccess(Permission.Read, ClientScope.Checked)]
@@ -89,7 +90,6 @@ public interface IFederatedJobGrain : IGrainWithStringKey
     /// <exception cref="InvalidInputException">The spec is invalid or changes an immutable setting.</exception>
     /// <exception cref="NotFoundException">The job does not exist.</exception>
     /// <exception cref="ConflictException">The job does not have the expected revision, or has ended.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Change")]
     Task<FederatedJobSnapshot> ChangeAsync(
         FederatedSpec next,

@@ -76,7 +76,7 @@ public interface IFlowGrain : IGrainWithStringKey
     /// </summary>
     [AlwaysInterleave]
     [Alias("Notice")]
-    Task NoticeAsync(CancellationToken cancellationToken);
+    internal Task NoticeAsync(CancellationToken cancellationToken);
 
     /// <summary>
     /// Runs the flow for an event from a topic, if the event matches one of the flow's triggers. Delivering the same event again does not
@@ -88,12 +88,17 @@ public interface IFlowGrain : IGrainWithStringKey
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="UnavailableException">The flow is paused, or another run is already waiting. Deliver the event again later.</exception>
     [Alias("Take")]
-    Task TakeAsync(string topic, string cause, string ask, CancellationToken cancellationToken);
+    internal Task TakeAsync(
+        string topic,
+        string cause,
+        string ask,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Records that a run of this flow has ended. If the run completed all its steps, any downstream flows are notified.</summary>
     /// <param name="run">The run.</param>
     /// <param name="error">The reason for the failure; null if the run did not fail.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     [Alias("End")]
-    Task EndAsync(string run, string? error, CancellationToken cancellationToken);
+    internal Task EndAsync(string run, string? error, CancellationToken cancellationToken);
 }

@@ -10,7 +10,7 @@ public interface IModelGrain : IGrainWithStringKey
 {
     /// <summary>Registers the model's next version and applies that version's promotion rules. The registration is durable when the call returns.</summary>
     [Alias("RegisterVersion")]
-    Task<ModelVersionSnapshot> RegisterVersionAsync(
+    internal Task<ModelVersionSnapshot> RegisterVersionAsync(
         ModelRegistration registration,
         CancellationToken cancellationToken
     );
@@ -20,7 +20,7 @@ public interface IModelGrain : IGrainWithStringKey
     /// when the call returns.
     /// </summary>
     [Alias("RegisterStoredVersion")]
-    Task<int> RegisterStoredVersionAsync(
+    internal Task<int> RegisterStoredVersionAsync(
         string commandId,
         string format,
         CancellationToken cancellationToken
@@ -28,7 +28,7 @@ public interface IModelGrain : IGrainWithStringKey
 
     /// <summary>Returns the number that the model's next version will get. The number is 1 if the model name has never been used.</summary>
     [Alias("GetNextVersion")]
-    Task<int> GetNextVersionAsync(CancellationToken cancellationToken);
+    internal Task<int> GetNextVersionAsync(CancellationToken cancellationToken);
 
     /// <summary>
     /// Deletes a model version and the aliases that point to it. Pass null as the version to delete all versions. Repeating the call has no
@@ -69,7 +69,7 @@ public interface IModelGrain : IGrainWithStringKey
     /// over the traffic automatically. An existing champion keeps the alias. The call does nothing if the model has no versions.
     /// </summary>
     [Alias("KeepChampion")]
-    Task KeepChampionAsync(string reason, string by, CancellationToken cancellationToken);
+    internal Task KeepChampionAsync(string reason, string by, CancellationToken cancellationToken);
 
     /// <summary>Sets whether the model's versions require approval, and who may approve them.</summary>
     /// <exception cref="NotFoundException">No such model.</exception>

@@ -13,11 +13,11 @@ public interface IModelVersionGrain : IGrainWithStringKey
 {
     /// <summary>Stores the model version's record. Repeating the call has no effect.</summary>
     [Alias("Create")]
-    Task CreateAsync(ModelVersionSnapshot version, CancellationToken cancellationToken);
+    internal Task CreateAsync(ModelVersionSnapshot version, CancellationToken cancellationToken);
 
     /// <summary>Deletes the model version's record. Repeating the call has no effect.</summary>
     [Alias("Delete")]
-    Task DeleteAsync(CancellationToken cancellationToken);
+    internal Task DeleteAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns the model version's record, or null if it does not exist.</summary>
     [ClientAccess(Permission.Read, ClientScope.Key)]

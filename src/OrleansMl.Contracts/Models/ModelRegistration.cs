@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Models;
 /// <summary>A request to register a version whose files are already in the artifact store.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ModelRegistration")]
-public sealed record ModelRegistration
+internal sealed record ModelRegistration
 {
     /// <summary>An idempotency key chosen by the caller. A repeated request with the same key returns the original response.</summary>
     [Id(0)]

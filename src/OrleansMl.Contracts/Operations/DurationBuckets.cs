@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 
 namespace OrleansMl.Contracts.Operations;
@@ -7,8 +6,7 @@ namespace OrleansMl.Contracts.Operations;
 /// Logarithmically spaced bucket bounds for histograms of durations. With this spacing, estimated percentiles have the same relative
 /// error, whether the durations are microseconds or minutes.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class DurationBuckets
+internal static class DurationBuckets
 {
     /// <summary>
     /// The default number of histogram buckets for each tenfold increase in duration. At this resolution, a percentile estimated from the

@@ -22,9 +22,13 @@ public interface IModelReportGrain : IGrainWithStringKey
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="NotFoundException">The version was deleted.</exception>
     [Alias("Store")]
-    Task StoreAsync(ReportSummary report, bool replace, CancellationToken cancellationToken);
+    internal Task StoreAsync(
+        ReportSummary report,
+        bool replace,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Deletes the reports; repeating the call has no effect.</summary>
     [Alias("Delete")]
-    Task DeleteAsync(CancellationToken cancellationToken);
+    internal Task DeleteAsync(CancellationToken cancellationToken);
 }

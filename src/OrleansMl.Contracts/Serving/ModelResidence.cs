@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Serving;
@@ -5,6 +6,7 @@ namespace OrleansMl.Contracts.Serving;
 /// <summary>The state of a model version on one silo: loading, loaded or failed.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ModelResidence")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ModelResidence
 {
     /// <summary>The version.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>The load state of a model version on a silo.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ModelResidenceState
 {
     /// <summary>The version is loaded and serving requests.</summary>

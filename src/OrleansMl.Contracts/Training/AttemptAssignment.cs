@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>The information that a compute slot needs to execute one attempt of a training run.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AttemptAssignment")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AttemptAssignment
 {
     /// <summary>The run.</summary>

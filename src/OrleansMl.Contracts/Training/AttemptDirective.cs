@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>Tells a training attempt whether to continue or stop. The attempt receives this value in reply to its reports.</summary>
 [GenerateSerializer]
 [Alias("oml.AttemptDirective")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum AttemptDirective
 {
     /// <summary>Continue training.</summary>

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>A report that a training attempt ended without producing a model.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AttemptEnd")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AttemptEnd
 {
     /// <summary>The attempt's number, which serves as a fencing token: the run rejects reports from earlier attempts.</summary>

@@ -3,7 +3,7 @@ namespace OrleansMl.Contracts.Training;
 /// <summary>Progress of an attempt.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AttemptReport")]
-public sealed record AttemptReport
+internal sealed record AttemptReport
 {
     /// <summary>The attempt's number, which serves as a fencing token: the run rejects reports from earlier attempts.</summary>
     [Id(0)]

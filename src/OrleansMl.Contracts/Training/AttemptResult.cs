@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Training;
 /// <summary>The model that a training attempt produced. The model's files must be in the artifact store before the result is reported.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AttemptResult")]
-public sealed record AttemptResult
+internal sealed record AttemptResult
 {
     /// <summary>The attempt's number, which serves as a fencing token: the run rejects reports from earlier attempts.</summary>
     [Id(0)]

@@ -8,7 +8,7 @@ namespace OrleansMl.Contracts.Training;
 /// </summary>
 [Alias("oml.IComputeSlotGrain")]
 [ClientAccess(Permission.None)]
-public interface IComputeSlotGrain : IGrainWithStringKey
+internal interface IComputeSlotGrain : IGrainWithStringKey
 {
     /// <summary>
     /// Starts a training attempt and returns immediately. The silo that executes the attempt reports its progress and result to the run's

@@ -20,7 +20,7 @@ public interface ITrainingPoolGrain : IGrainWithStringKey
     /// </summary>
     /// <exception cref="OverloadedException">The queue is full.</exception>
     [Alias("Enqueue")]
-    Task EnqueueAsync(
+    internal Task EnqueueAsync(
         TrainingRunId run,
         string accelerator,
         IReadOnlyDictionary<string, string> requiredLabels,
@@ -29,7 +29,7 @@ public interface ITrainingPoolGrain : IGrainWithStringKey
 
     /// <summary>Removes a run from the queue, and releases the run's compute slot if it has one.</summary>
     [Alias("Remove")]
-    Task RemoveAsync(TrainingRunId run, CancellationToken cancellationToken);
+    internal Task RemoveAsync(TrainingRunId run, CancellationToken cancellationToken);
 
     /// <summary>Returns the run's position in the queue, where 1 is next; null if it is not queued.</summary>
     [ClientAccess(Permission.Read)]
@@ -39,7 +39,7 @@ public interface ITrainingPoolGrain : IGrainWithStringKey
 
     /// <summary>Receives the heartbeat that each training silo sends every few seconds.</summary>
     [Alias("ReportSlots")]
-    Task ReportSlotsAsync(SiloSlotsReport report, CancellationToken cancellationToken);
+    internal Task ReportSlotsAsync(SiloSlotsReport report, CancellationToken cancellationToken);
 
     /// <summary>Returns the slots and the queue.</summary>
     [ClientAccess(Permission.Read, ClientScope.None)]

@@ -49,7 +49,7 @@ public interface ITrainingRunGrain : IGrainWithStringKey
     /// run no longer needs a compute slot. Calling this method again with the same slot lease returns the same attempt.
     /// </summary>
     [Alias("BeginAttempt")]
-    Task<AttemptAssignment?> BeginAttemptAsync(
+    internal Task<AttemptAssignment?> BeginAttemptAsync(
         string slot,
         string leaseId,
         CancellationToken cancellationToken
@@ -57,11 +57,14 @@ public interface ITrainingRunGrain : IGrainWithStringKey
 
     /// <summary>Reports an attempt's progress.</summary>
     [Alias("Report")]
-    Task<AttemptDirective> ReportAsync(AttemptReport report, CancellationToken cancellationToken);
+    internal Task<AttemptDirective> ReportAsync(
+        AttemptReport report,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Reports a checkpoint that is already in the artifact store. A result of <c>Continue</c> or <c>Cancel</c> means that the checkpoint was accepted.</summary>
     [Alias("ReportCheckpoint")]
-    Task<AttemptDirective> ReportCheckpointAsync(
+    internal Task<AttemptDirective> ReportCheckpointAsync(
         int attempt,
         CheckpointReference checkpoint,
         CancellationToken cancellationToken
@@ -69,16 +72,22 @@ public interface ITrainingRunGrain : IGrainWithStringKey
 
     /// <summary>Registers the attempt's final model. Sending the same result again has no effect.</summary>
     [Alias("Complete")]
-    Task<AttemptDirective> CompleteAsync(AttemptResult result, CancellationToken cancellationToken);
+    internal Task<AttemptDirective> CompleteAsync(
+        AttemptResult result,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>
     /// Registers an intermediate model version while the training attempt continues. Sending the same result again does not create another
     /// model version.
     /// </summary>
     [Alias("Publish")]
-    Task<AttemptDirective> PublishAsync(AttemptResult result, CancellationToken cancellationToken);
+    internal Task<AttemptDirective> PublishAsync(
+        AttemptResult result,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Reports that an attempt ended without a model. Depending on the outcome, the run is requeued, fails or is cancelled.</summary>
     [Alias("EndAttempt")]
-    Task EndAttemptAsync(AttemptEnd end, CancellationToken cancellationToken);
+    internal Task EndAttemptAsync(AttemptEnd end, CancellationToken cancellationToken);
 }

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>The heartbeat that a silo sends to the pool of compute slots. Each heartbeat renews the leases of the slots that it lists.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SiloSlotsReport")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SiloSlotsReport
 {
     /// <summary>The silo's name.</summary>

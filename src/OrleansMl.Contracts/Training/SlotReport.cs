@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>The state of a compute slot, as reported by its silo.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SlotReport")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SlotReport
 {
     /// <summary>The slot's ID, which consists of the silo's name, a slash and the device, for example <c>silo-1/cuda:0</c>.</summary>

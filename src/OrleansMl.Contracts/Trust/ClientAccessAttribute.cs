@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Contracts.Trust;
 
 /// <summary>
@@ -11,8 +9,7 @@ namespace OrleansMl.Contracts.Trust;
 /// <see cref="Permission.None"/> denies access to every client.</param>
 /// <param name="scope">How access is checked for tokens that are restricted to specific models.</param>
 [AttributeUsage(AttributeTargets.Interface | AttributeTargets.Method)]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ClientAccessAttribute(Permission any, ClientScope scope = ClientScope.All)
+internal sealed class ClientAccessAttribute(Permission any, ClientScope scope = ClientScope.All)
     : Attribute
 {
     /// <summary>The permissions that allow the call. The client's token needs at least one of them.</summary>

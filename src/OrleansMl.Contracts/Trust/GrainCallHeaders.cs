@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Contracts.Trust;
 
 /// <summary>The names of the headers that are sent with grain calls, in Orleans' request context.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class GrainCallHeaders
+internal static class GrainCallHeaders
 {
     /// <summary>The header that carries a client's token, as returned by <c>POST /api/v1/cluster-tokens</c>.</summary>
     public const string Token = "oml.token";

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Contracts.Trust;
 
 /// <summary>
@@ -7,8 +5,7 @@ namespace OrleansMl.Contracts.Trust;
 /// method's attribute applies.
 /// </summary>
 [AttributeUsage(AttributeTargets.Interface | AttributeTargets.Method)]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GrainResourceAttribute : Attribute
+internal sealed class GrainResourceAttribute : Attribute
 {
     /// <summary>
     /// Declares that the grain's key is the name of a resource. Everything from an <c>@</c> onwards is ignored, so <c>churn@7</c> refers

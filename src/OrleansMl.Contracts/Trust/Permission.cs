@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Trust;
 
 /// <summary>
 /// The permissions that roles grant. Every HTTP route and every client-facing grain method declares the permission that it requires.
 /// </summary>
 [Flags]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Permission
 {
     /// <summary>

@@ -9,7 +9,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
-using OrleansMl.Gateway.OpenApi;
+using OrleansMl.Core.Security.Projects;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Deletion;

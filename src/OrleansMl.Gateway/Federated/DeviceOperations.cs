@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Security.Projects;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 

@@ -1,6 +1,5 @@
-using Orleans;
-using OrleansMl.Contracts.Serving.Limits;
 using OrleansMl.Core.Limits;
+using OrleansMl.Services.Limits;
 
 namespace OrleansMl.Gateway.Limits;
 

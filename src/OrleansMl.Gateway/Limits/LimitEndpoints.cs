@@ -10,8 +10,8 @@ using OrleansMl.Core.Limits;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
-using OrleansMl.Gateway.Serving;
 using OrleansMl.Services.Limits;
+using OrleansMl.Services.Security;
 
 namespace OrleansMl.Gateway.Limits;
 

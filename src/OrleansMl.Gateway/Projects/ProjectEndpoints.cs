@@ -7,6 +7,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Security.Projects;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;

@@ -7,6 +7,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Services.Security;
 
 namespace OrleansMl.Gateway.Security;
 

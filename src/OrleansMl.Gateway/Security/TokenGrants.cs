@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Security.Projects;
 using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Security;

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using OrleansMl.Contracts.Serving.Limits;
 using OrleansMl.Core.Limits;
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Operations;
+using OrleansMl.Services.Limits;
 
 namespace OrleansMl.Grains.Limits;
 

@@ -1,4 +1,4 @@
-using OrleansMl.Contracts.Serving.Limits;
+using OrleansMl.Core.Limits;
 
 namespace OrleansMl.Grains.Limits;
 

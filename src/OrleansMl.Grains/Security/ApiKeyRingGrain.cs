@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Limits;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Security.Projects;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Security;
 

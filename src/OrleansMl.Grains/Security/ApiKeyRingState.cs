@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Grains.Security;
 

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Security;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Work;

@@ -1,4 +1,4 @@
-using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Security;
 

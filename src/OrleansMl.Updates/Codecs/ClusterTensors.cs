@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using OrleansMl.Updates.Safetensors;
 using static System.FormattableString;
 
@@ -8,7 +7,6 @@ namespace OrleansMl.Updates.Codecs;
 /// Concatenates a job's cluster models into one layout, transparently to summation, masking and noise. The first model's tensors keep their
 /// names; the others are named <c>cluster/1/NAME</c> and so on.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClusterTensors
 {
     /// <summary>The maximum number of models per job. Each device downloads all of them.</summary>

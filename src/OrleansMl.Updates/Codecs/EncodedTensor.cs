@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Updates.Codecs;
@@ -7,7 +6,6 @@ namespace OrleansMl.Updates.Codecs;
 /// <param name="Name">The name in the file, without the set prefix.</param>
 /// <param name="Type">The element type.</param>
 /// <param name="Shape">Dimensions, row-major.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EncodedTensor(string Name, SafetensorsType Type, IReadOnlyList<long> Shape)
 {
     /// <summary>The size in bytes.</summary>

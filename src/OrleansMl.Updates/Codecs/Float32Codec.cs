@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 using OrleansMl.Updates.Numbers;
 using OrleansMl.Updates.Safetensors;
@@ -7,7 +6,6 @@ using static System.FormattableString;
 namespace OrleansMl.Updates.Codecs;
 
 /// <summary>A lossless codec that stores each tensor under its own name as 32-bit floats.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Float32Codec : IUpdateCodec
 {
     /// <summary>The stateless singleton.</summary>

@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Updates.Codecs;
 
 /// <summary>Encodes updates on devices and decodes them on the server. Stateless and thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IUpdateCodec
 {
     /// <summary>Lists the names, types and sizes of one set's arrays, in file order.</summary>

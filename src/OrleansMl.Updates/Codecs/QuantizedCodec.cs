@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using OrleansMl.Updates.Numbers;
@@ -14,7 +13,6 @@ namespace OrleansMl.Updates.Codecs;
 /// Arrays: <c>NAME</c> U8, with one code per byte, or two with the first in the low nibble; <c>NAME.scale</c> F32 [blocks]. A value is (code −
 /// 128) · scale, or (code − 8) · scale.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class QuantizedCodec : IUpdateCodec
 {
     /// <summary>Values that share a scale.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.InteropServices;
 using OrleansMl.Updates.Numbers;
@@ -14,7 +13,6 @@ namespace OrleansMl.Updates.Codecs;
 /// Array: <c>values</c> F32 [k], in ascending index order. The indices are Floyd's sample (Bentley and Floyd 1987) of k out of n: for t from n
 /// − k to n − 1, p is the upper 64 bits of SplitMix64's next number times t + 1; take p, or t if p is taken.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RandomMaskCodec : IUpdateCodec
 {
     /// <summary>Values read at a time.</summary>

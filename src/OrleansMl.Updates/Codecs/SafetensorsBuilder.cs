@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Updates.Codecs;
 
 /// <summary>Collects the arrays of a file, in the order in which they are added.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SafetensorsBuilder
 {
     private readonly List<SafetensorsTensor> _tensors = [];

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 using OrleansMl.Updates.Numbers;
 using OrleansMl.Updates.Safetensors;
@@ -10,7 +9,6 @@ namespace OrleansMl.Updates.Codecs;
 /// arXiv 1704.05021).
 /// </summary>
 /// <remarks>Arrays: <c>indices</c> I32 [k], ascending, in the flat layout; <c>values</c> F32 [k].</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TopKCodec : IUpdateCodec
 {
     private const int Indices = 0;

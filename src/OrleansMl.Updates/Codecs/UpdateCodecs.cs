@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using static System.FormattableString;
@@ -6,7 +5,6 @@ using static System.FormattableString;
 namespace OrleansMl.Updates.Codecs;
 
 /// <summary>Creates the codec that a device's plan specifies.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class UpdateCodecs
 {
     /// <summary>Creates a plan's codec. A <see cref="UpdateEncoding.RandomMask"/> codec caches its indices, so create it once per round.</summary>

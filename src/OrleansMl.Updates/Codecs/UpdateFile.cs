@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Microsoft.Win32.SafeHandles;
 using OrleansMl.Updates.Safetensors;
 
@@ -8,7 +7,6 @@ namespace OrleansMl.Updates.Codecs;
 /// A device's update, validated to contain exactly the arrays that the plan specifies. Their order is irrelevant, since common safetensors
 /// writers sort by name. Supports concurrent reads.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class UpdateFile : IDisposable
 {
     /// <summary>The maximum number of tensor sets: weight deltas and SCAFFOLD control variate deltas.</summary>

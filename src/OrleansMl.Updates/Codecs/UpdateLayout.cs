@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Updates.Codecs;
@@ -6,7 +5,6 @@ namespace OrleansMl.Updates.Codecs;
 /// <summary>The flat layout of the tensors that devices share: concatenated, each in row-major order.</summary>
 /// <param name="Tensors">The tensors in the weights file's order, excluding device-local ones.</param>
 /// <param name="Elements">The total element count.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UpdateLayout(IReadOnlyList<ParameterSpec> Tensors, long Elements)
 {
     /// <summary>Creates a layout from tensors.</summary>

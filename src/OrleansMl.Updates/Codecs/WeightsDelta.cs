@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.IO.Compression;
 using System.Security.Cryptography;
 using static System.FormattableString;
@@ -15,7 +14,6 @@ namespace OrleansMl.Updates.Codecs;
 /// and of the data, old XOR new, in blocks of 65,536 32-bit words (the last may be shorter). Each block is split into byte planes, lowest byte
 /// first. Signs and exponents rarely change, so they become runs of zeros.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class WeightsDelta
 {
     /// <summary>The minimum file size for a delta. Smaller files take only a few packets.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -10,7 +9,6 @@ namespace OrleansMl.Updates.Images;
 /// Resizes by separable convolution. Pretrained models expect Pillow's filters, which widen with the reduction; Skia's filters do not,
 /// and would cause aliasing.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ImageResampler
 {
     /// <summary>The weights of ITU-R BT.601.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using OrleansMl.Contracts;
 using static System.FormattableString;
 
@@ -7,7 +6,6 @@ namespace OrleansMl.Updates.Images;
 /// <summary>A resize followed by a center crop. By default, the whole image is stretched to the result's size.</summary>
 /// <param name="Height">The result's height in pixels.</param>
 /// <param name="Width">The result's width in pixels.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ImageResize(int Height, int Width)
 {
     /// <summary>The upper limit of every size.</summary>

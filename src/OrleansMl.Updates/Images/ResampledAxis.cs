@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Images;
 
 /// <summary>The source pixels and their weights for each result pixel along one axis.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ResampledAxis
 {
     /// <summary>Computes the weights.</summary>

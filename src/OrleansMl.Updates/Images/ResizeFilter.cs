@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Images;
 
 /// <summary>The interpolation of a resize. The filters are antialiased, as in Pillow.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ResizeFilter
 {
     /// <summary>The triangle filter.</summary>

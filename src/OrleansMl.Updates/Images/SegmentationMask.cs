@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using static System.FormattableString;
@@ -9,7 +8,6 @@ namespace OrleansMl.Updates.Images;
 /// <param name="Values">One value per pixel, in rows from top to bottom.</param>
 /// <param name="Height">The height in pixels.</param>
 /// <param name="Width">The width in pixels.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SegmentationMask(ReadOnlyMemory<byte> Values, int Height, int Width)
 {
     private const int MaxListed = 8;

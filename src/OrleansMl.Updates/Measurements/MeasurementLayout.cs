@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Updates.Measurements;
 
 /// <summary>The positions of a measurement's sums. One example adds at most 1 to each, which bounds a device's influence.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MeasurementLayout
 {
     /// <summary>The number of examples.</summary>

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using OrleansMl.Contracts.Federated;
 using static OrleansMl.Updates.Measurements.MeasurementLayout;
 
 namespace OrleansMl.Updates.Measurements;
 
 /// <summary>Adds up one device's measurement.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MeasurementSums
 {
     private const double MaxLogit = 16;

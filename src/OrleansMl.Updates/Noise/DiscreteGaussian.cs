@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Numerics;
 
 namespace OrleansMl.Updates.Noise;
@@ -8,7 +7,6 @@ namespace OrleansMl.Updates.Noise;
 /// 3). The protected sum never passes through floating point, whose gaps could leak it (Mironov 2012). Uses the system's random generator, so
 /// it is not reproducible. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DiscreteGaussian
 {
     // |noise| stays below 2^62 except with probability e^-2000.

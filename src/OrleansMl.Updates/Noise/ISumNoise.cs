@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Noise;
 
 /// <summary>Adds noise that hides individual updates in a round's sums. Called concurrently, once per window.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ISumNoise
 {
     /// <summary>Adds noise to sums before anything is computed from them.</summary>

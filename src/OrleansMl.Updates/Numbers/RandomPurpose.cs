@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Numbers;
 
 /// <summary>Identifies a run's independent random streams. Enum values are never reused.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RandomPurpose
 {
     /// <summary>Weight initialization.</summary>

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Numbers;
 
 /// <summary>Distribution functions for statistical tests. Formula numbers refer to the NIST Digital Library of Mathematical Functions, dlmf.nist.gov.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpecialFunctions
 {
     private const int MaxTerms = 10_000;

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Numbers;
 
 /// <summary>
 /// The SplitMix64 generator (Steele, Lea and Flood 2014). Its output does not depend on a library version, so a seed gives the same row order
 /// whenever a run resumes.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public struct SplitMix64
 {
     private const ulong Increment = 0x9E3779B97F4A7C15;

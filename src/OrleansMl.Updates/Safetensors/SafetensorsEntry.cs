@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Safetensors;
 
 /// <summary>An array's entry in a safetensors header.</summary>
@@ -8,7 +6,6 @@ namespace OrleansMl.Updates.Safetensors;
 /// <param name="Shape">Dimensions, row-major; none for a scalar.</param>
 /// <param name="Begin">The start offset in bytes, relative to the end of the header.</param>
 /// <param name="End">The exclusive end offset.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SafetensorsEntry(
     string Name,
     SafetensorsType Type,

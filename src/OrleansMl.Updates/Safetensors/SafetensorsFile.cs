@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using static System.FormattableString;
 
 namespace OrleansMl.Updates.Safetensors;
@@ -7,7 +6,6 @@ namespace OrleansMl.Updates.Safetensors;
 /// A safetensors file, read and written in full: an 8-byte header length, a JSON header with each array's type, shape and offsets, then the
 /// concatenated arrays.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SafetensorsFile
 {
     private readonly Dictionary<string, SafetensorsTensor> _byName;

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Safetensors;
 
 /// <summary>A validated safetensors header, whose arrays cover the data section without gaps or overlaps.</summary>
 /// <param name="Entries">The arrays, in offset order.</param>
 /// <param name="Metadata">Arbitrary string metadata.</param>
 /// <param name="DataOffset">The file offset of the first array.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SafetensorsHeader(
     IReadOnlyList<SafetensorsEntry> Entries,
     IReadOnlyDictionary<string, string> Metadata,

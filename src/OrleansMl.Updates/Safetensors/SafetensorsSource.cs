@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Microsoft.Win32.SafeHandles;
 using static System.FormattableString;
 
 namespace OrleansMl.Updates.Safetensors;
 
 /// <summary>Random access to a safetensors file in memory or on disk. Only the header is loaded. Supports concurrent reads.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SafetensorsSource : IDisposable
 {
     private readonly SafeFileHandle? _file;

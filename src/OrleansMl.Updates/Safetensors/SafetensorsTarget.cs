@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using Microsoft.Win32.SafeHandles;
 
 namespace OrleansMl.Updates.Safetensors;
 
 /// <summary>Writes a safetensors file in slices, concurrently and in any order. Unwritten bytes are 0.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SafetensorsTarget : IDisposable
 {
     private readonly SafeFileHandle _file;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace OrleansMl.Updates.Safetensors;
@@ -8,7 +7,6 @@ namespace OrleansMl.Updates.Safetensors;
 /// <param name="Type">The element type.</param>
 /// <param name="Shape">Dimensions; none for a scalar.</param>
 /// <param name="Data">The little-endian, row-major data, whose length must match the type and shape.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SafetensorsTensor(
     string Name,
     SafetensorsType Type,

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Safetensors;
 
 /// <summary>Element types of the safetensors format that are used here.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum SafetensorsType
 {
     /// <summary>32-bit float.</summary>

@@ -1,12 +1,10 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Text.Json;
 
 namespace OrleansMl.Updates.Safetensors;
 
 /// <summary>Writes safetensors files deterministically.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SafetensorsWriter
 {
     private const int Alignment = 8;

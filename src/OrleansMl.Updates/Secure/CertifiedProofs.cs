@@ -1,16 +1,14 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using NSec.Cryptography;
+using OrleansMl.Contracts.Federated;
 
-// The namespace is kept for compatibility with the first release.
-namespace OrleansMl.Core.Federated.Secure;
+namespace OrleansMl.Updates.Secure;
 
 /// <summary>
 /// Verifies Ed25519 (RFC 8032) proofs under an authority independent of the server. A proof is the device's public key, the authority's
 /// signature over the device number and key, and the device's signature over the message.
 /// </summary>
 /// <param name="authority">The authority's 32-byte public key, shipped with the app.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public class CertifiedProofs(ReadOnlySpan<byte> authority) : IDeviceProofs
 {
     /// <summary>The size of a public key in bytes.</summary>

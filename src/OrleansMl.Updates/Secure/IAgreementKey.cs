@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>One party's private key for key agreement.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IAgreementKey : IDisposable
 {
     /// <summary>The 32-byte public key.</summary>

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>
 /// X25519 key agreement (RFC 7748). Silos use <see cref="X25519Agreement"/>. Apps on platforms without its native library can supply a
 /// byte-compatible implementation.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IKeyAgreement
 {
     /// <summary>Imports a private key.</summary>

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Numerics;
 using System.Numerics.Tensors;
 using System.Runtime.InteropServices;
@@ -12,7 +11,6 @@ namespace OrleansMl.Updates.Secure;
 /// Generates masks from the AES-256-CTR keystream (NIST SP 800-38A, 6.5; a 128-bit big-endian counter from 0), read as little-endian ring
 /// elements. Matches any AES-CTR implementation with a zero IV. The stream is seekable, so memory is independent of model size.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MaskStream
 {
     /// <summary>Elements per window, chosen so that counters, keystream and sums fit in a core's cache.</summary>

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Globalization;
 using Microsoft.Win32.SafeHandles;
 using OrleansMl.Updates.Codecs;
@@ -12,7 +11,6 @@ namespace OrleansMl.Updates.Secure;
 /// A masked update as sent by a device: safetensors with one I32 or I64 array, <c>ring</c>, and no training metadata except <c>steps</c>. Its
 /// values cannot be read, only summed.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MaskedUpdate : IDisposable
 {
     private const string Ring = "ring";

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Security.Cryptography;
 using static System.FormattableString;
 
@@ -9,7 +8,6 @@ namespace OrleansMl.Updates.Secure;
 /// The pairwise masking graph: a Harary graph over a random permutation of the devices (Bell et al. 2020, algorithm 2). Each device's
 /// neighbors are the degree/2 devices on either side in a ring. Immutable, and deterministic for given devices and seed.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NeighbourGraph
 {
     private readonly int[][] _neighbours;

@@ -1,11 +1,8 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>The neighbor count per device and the number of shares needed to reconstruct its secrets.</summary>
 /// <param name="Degree">Neighbors of each device: even, or all others.</param>
 /// <param name="Threshold">The number of shares needed to reconstruct a secret: 1 to <paramref name="Degree"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct NeighbourLimits(int Degree, int Threshold)
 {
     /// <summary>The statistical security parameter: secrecy fails with probability at most 2^−SecurityBits, whichever devices collude.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Numerics;
 using OrleansMl.Contracts.Federated;
 using static System.FormattableString;
@@ -9,7 +8,6 @@ namespace OrleansMl.Updates.Secure;
 /// Quantizes update values to integers in the secure aggregation ring. One level is 2^−<see cref="ScaleBits"/>, so a secure round's sum is an
 /// ordinary fixed-point sum. Rounds half to even, giving identical results on every machine.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RingQuantizer
 {
     private readonly double _range;

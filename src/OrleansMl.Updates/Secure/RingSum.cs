@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Numerics;
 using System.Numerics.Tensors;
 using System.Runtime.InteropServices;
@@ -10,7 +9,6 @@ namespace OrleansMl.Updates.Secure;
 /// The order-independent sum of masked updates, modulo 2^32 or 2^64. Meaningless until all masks of an <see cref="UnmaskPlan"/> are removed.
 /// Not thread-safe, except that different windows may be unmasked concurrently.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RingSum
 {
     private readonly byte[] _ring;

@@ -1,6 +1,5 @@
-using System.ComponentModel;
 using System.Security.Cryptography;
-using OrleansMl.Core.Federated.Secure;
+using OrleansMl.Contracts.Federated;
 using OrleansMl.Updates.Noise;
 using OrleansMl.Updates.Safetensors;
 using static System.FormattableString;
@@ -12,7 +11,6 @@ namespace OrleansMl.Updates.Secure;
 /// message. Persist <see cref="Save"/> before sending each message: a device that forgets its earlier messages could be tricked into revealing
 /// both kinds of share. Not thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class SecureClient : IDisposable
 {
     private readonly SecureGroup _group;

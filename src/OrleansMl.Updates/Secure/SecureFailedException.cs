@@ -1,7 +1,4 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>Secure aggregation was aborted because too few devices remain or the server made a forbidden request. Nothing was revealed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SecureFailedException(string message) : Exception(message);

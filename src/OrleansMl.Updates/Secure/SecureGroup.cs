@@ -1,13 +1,10 @@
-using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated.Secure;
 
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>The parameters that the server and one group's devices (a leaf of a round) share before the first step.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SecureGroup
 {
     /// <summary>The job and round, to which all keys and signatures are bound. Must be identical on both sides and unique per round.</summary>

@@ -1,5 +1,4 @@
-using System.ComponentModel;
-using OrleansMl.Core.Federated.Secure;
+using OrleansMl.Contracts.Federated;
 using static System.FormattableString;
 
 namespace OrleansMl.Updates.Secure;
@@ -10,7 +9,6 @@ namespace OrleansMl.Updates.Secure;
 /// message before applying it, and each step's close before revealing anything derived from it, so that the server can never request both kinds
 /// of share for one device. Not thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class SecureServer : IDisposable
 {
     private readonly SecureGroup _group;

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>The steps of secure aggregation, in order. A device may drop out before or after any step.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum SecureStep
 {
     /// <summary>Devices advertise their public keys.</summary>

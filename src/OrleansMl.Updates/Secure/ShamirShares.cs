@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.Intrinsics;
 using static System.FormattableString;
 
@@ -8,7 +7,6 @@ namespace OrleansMl.Updates.Secure;
 /// Splits a 32-byte secret into 32-byte shares, any <c>threshold</c> of which reconstruct it, while fewer reveal nothing (Shamir 1979). The
 /// secret is sixteen elements of <see cref="BinaryField16"/>, each with its own polynomial. Holder i (zero-based) gets their values at i + 1.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ShamirShares
 {
     /// <summary>Bytes of a secret, and of a share.</summary>

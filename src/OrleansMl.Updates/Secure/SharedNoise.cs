@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Updates.Noise;
@@ -9,7 +8,6 @@ namespace OrleansMl.Updates.Secure;
 /// Distributed noise for secure aggregation. The server must not see the exact sum, so each device adds part of the noise and their variances
 /// add up (Kairouz et al. 2021, arXiv 2102.06387, section 4).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SharedNoise
 {
     /// <summary>

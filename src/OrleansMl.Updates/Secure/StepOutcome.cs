@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>The outcome of a device's protocol message.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum StepOutcome
 {
     /// <summary>The message was accepted.</summary>

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using NSec.Cryptography;
 
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>X25519 implemented with libsodium. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class X25519Agreement : IKeyAgreement
 {
     /// <summary>The stateless singleton.</summary>

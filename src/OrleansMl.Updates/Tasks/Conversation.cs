@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using System.Text.Json;
 
 namespace OrleansMl.Updates.Tasks;
 
 /// <summary>Reads a chat as JSON: a list of objects with <c>role</c> and <c>content</c>, or with ShareGPT's <c>from</c> and <c>value</c>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Conversation
 {
     /// <summary>The role whose turns a model learns.</summary>

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Tasks;
 
 /// <summary>What happened to an example when it was encoded, so that a run can count it.</summary>
 [Flags]
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ExampleRemarks
 {
     /// <summary>Nothing.</summary>

@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using System.Text.Json;
 
 namespace OrleansMl.Updates.Tasks;
 
 /// <summary>Writes a <see cref="Conversation"/> as the text that a language model reads. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IChatTemplate
 {
     /// <summary>Returns the text, and the ranges that the assistant would generate.</summary>

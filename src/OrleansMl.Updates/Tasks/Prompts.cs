@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Updates.Tasks;
 
 /// <summary>Encodes the prompt of a causal language model as training does.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Prompts
 {
     /// <summary>Returns the token IDs: those of a conversation as the chat template writes it, and the start token only once.</summary>

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -7,7 +6,6 @@ using System.Text.Json;
 namespace OrleansMl.Updates.Tasks;
 
 /// <summary>Reads and writes a text's spans as JSON: a list of objects with <c>start</c>, <c>end</c> and <c>label</c>, or of such triples. It also reads the names that doccano and Label Studio give these keys.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpanText
 {
     private static readonly JsonWriterOptions Compact = new()

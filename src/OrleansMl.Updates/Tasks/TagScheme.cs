@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Tasks;
 
 /// <summary>
@@ -7,7 +5,6 @@ namespace OrleansMl.Updates.Tasks;
 /// default, also spelled as <c>B_PER</c>, <c>b-per</c>, <c>PER-B</c> or a bare <c>B</c>. Equal tags without a prefix form one entity if
 /// the scheme has the tag <c>O</c>, and otherwise label single words, as parts of speech do.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TagScheme
 {
     /// <summary>The tag of a word that belongs to no entity.</summary>

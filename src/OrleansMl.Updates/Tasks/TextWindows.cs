@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using OrleansMl.Updates.Tokenizers;
 
@@ -8,7 +7,6 @@ namespace OrleansMl.Updates.Tasks;
 /// Divides a text into windows that fit a token classifier, and joins their scores into spans. Neighboring windows overlap by a quarter,
 /// and each decides its half of the overlap, so that every word has context on both sides. Not thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TextWindows
 {
     private const int ScoreDigits = 4;

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Updates.Tasks;
 
 /// <summary>Converts an example's raw columns to a task's tokens and labels. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class TokenEncoder
 {
     private protected TokenEncoder() { }

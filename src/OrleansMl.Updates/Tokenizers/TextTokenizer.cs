@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
@@ -8,7 +7,6 @@ using static System.FormattableString;
 namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>Converts text to the token IDs that Hugging Face's <c>tokenizers</c> produces from the same <c>tokenizer.json</c>. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TextTokenizer
 {
     /// <summary>The number of characters within which a text must either end or reach its token limit.</summary>

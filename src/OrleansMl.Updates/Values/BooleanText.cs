@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Updates.Values;
 
 /// <summary>The spellings of true and false that imports, predictions and evaluations accept.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BooleanText
 {
     private static readonly (string False, string True)[] Words =

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -11,7 +10,6 @@ namespace OrleansMl.Updates.Values;
 /// The single definition of how a raw value becomes a category, key, number, boolean or date. <c>docs/reference/values.md</c> describes it,
 /// and the Python and TypeScript SDKs pass the same test vectors.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class ValueText
 {
     // A double holds every integer below this one.

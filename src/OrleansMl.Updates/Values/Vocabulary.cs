@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 
 namespace OrleansMl.Updates.Values;
 
 /// <summary>Finds the category or class that a value stands for, however either of them is spelled. Immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Vocabulary
 {
     private static readonly ConditionalWeakTable<IReadOnlyList<string>, Vocabulary> Cache = [];

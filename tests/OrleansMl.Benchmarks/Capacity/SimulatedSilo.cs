@@ -9,6 +9,7 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking.Mirroring;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.History;
+using OrleansMl.Services.Security;
 
 namespace OrleansMl.Benchmarks.Capacity;
 

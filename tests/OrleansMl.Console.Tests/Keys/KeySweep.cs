@@ -7,6 +7,7 @@ using OrleansMl.Console.Tests.Sweep;
 using OrleansMl.Contracts.Serving.Limits;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
+using OrleansMl.Services.Security;
 
 namespace OrleansMl.Console.Tests.Keys;
 

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Serving.Limits;
 using OrleansMl.Core.Limits;
+using OrleansMl.Services.Limits;
 
 namespace OrleansMl.Gateway.Tests.Limits;
 

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Tests.Serving;
+using OrleansMl.Services.Security;
 using OrleansMl.TestSupport.Operations;
 
 namespace OrleansMl.Gateway.Tests.Security;

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
+using OrleansMl.Services.Security;
 
 namespace OrleansMl.Gateway.Tests.Security;
 

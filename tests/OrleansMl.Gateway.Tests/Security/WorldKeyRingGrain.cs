@@ -1,6 +1,8 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Security.Projects;
+using OrleansMl.Services.Security;
 
 namespace OrleansMl.Gateway.Tests.Security;
 

@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
-using OrleansMl.Core.Federated.Secure;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Updates.Secure;
 

@@ -2,7 +2,6 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated.Secure;
 using OrleansMl.Core.Tests.Federated.Secure;
 using OrleansMl.Grains.Federated;
 using OrleansMl.Grains.Tests.Operations;

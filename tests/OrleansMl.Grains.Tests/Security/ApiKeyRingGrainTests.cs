@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
 using OrleansMl.Grains.Tests.Operations;
+using OrleansMl.Services.Security;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Tests.Security;

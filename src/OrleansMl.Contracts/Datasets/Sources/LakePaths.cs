@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Contracts.Datasets.Sources;
 
 /// <summary>Recognizes the tables and partition folders of data lakes in paths. Clients and silos share these rules.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class LakePaths
+internal static class LakePaths
 {
     /// <summary>The name of the only table format that can be imported.</summary>
     public const string Delta = "Delta Lake";

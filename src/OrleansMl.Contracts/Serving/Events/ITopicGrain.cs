@@ -33,9 +33,9 @@ public interface ITopicGrain : IGrainWithStringKey
     /// </summary>
     /// <exception cref="NotFoundException">No such topic.</exception>
     [Alias("Follow")]
-    Task FollowAsync(string flow, CancellationToken cancellationToken);
+    internal Task FollowAsync(string flow, CancellationToken cancellationToken);
 
     /// <summary>Stops triggering a flow for the topic's events.</summary>
     [Alias("Forget")]
-    Task ForgetAsync(string flow, CancellationToken cancellationToken);
+    internal Task ForgetAsync(string flow, CancellationToken cancellationToken);
 }

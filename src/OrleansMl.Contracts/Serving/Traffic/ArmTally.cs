@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>The counters for the requests that a traffic policy routed to a version.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ArmTally")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ArmTally
 {
     /// <summary>The version.</summary>

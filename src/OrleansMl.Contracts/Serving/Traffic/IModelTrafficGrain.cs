@@ -22,14 +22,14 @@ public interface IModelTrafficGrain : IGrainWithStringKey
     /// Returns the state that silos need to route the model's requests, or null if the serving policy has no <c>traffic</c> section.
     /// </summary>
     [Alias("GetRouting")]
-    Task<TrafficRouting?> GetRoutingAsync(CancellationToken cancellationToken);
+    internal Task<TrafficRouting?> GetRoutingAsync(CancellationToken cancellationToken);
 
     /// <summary>
     /// Adds a silo's request counters to the totals and stores them durably before returning. If a silo process sends the same sequence
     /// number twice, the second report is ignored. Counters that belong to a finished traffic experiment or canary step are ignored.
     /// </summary>
     [Alias("Report")]
-    Task ReportAsync(TrafficReport report, CancellationToken cancellationToken);
+    internal Task ReportAsync(TrafficReport report, CancellationToken cancellationToken);
 
     /// <summary>Records the reported outcomes of predictions, deduplicated by ID, and stores them durably before returning.</summary>
     /// <exception cref="InvalidInputException">At least one outcome is invalid, so no outcome in the request was counted.</exception>

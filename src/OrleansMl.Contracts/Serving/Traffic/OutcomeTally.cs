@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>The aggregated outcomes of a version's predictions.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.OutcomeTally")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OutcomeTally
 {
     /// <summary>The version.</summary>

@@ -3,7 +3,7 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 /// <summary>A silo's traffic counters for a model since its last accepted report.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrafficReport")]
-public sealed record TrafficReport
+internal sealed record TrafficReport
 {
     /// <summary>The ID of the reporting silo process, which changes each time the silo starts.</summary>
     [Id(0)]

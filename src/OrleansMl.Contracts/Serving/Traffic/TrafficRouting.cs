@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>The state that silos need, in addition to the policy, to route a model's requests.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrafficRouting")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TrafficRouting
 {
     /// <summary>

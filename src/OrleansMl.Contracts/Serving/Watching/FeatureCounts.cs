@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Serving.Watching;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace OrleansMl.Contracts.Serving.Watching;
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FeatureCounts")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FeatureCounts
 {
     /// <summary>

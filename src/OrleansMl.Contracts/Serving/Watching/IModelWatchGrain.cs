@@ -14,7 +14,10 @@ public interface IModelWatchGrain : IGrainWithStringKey
     /// closes, its counts and any changes to alerts are stored together.
     /// </summary>
     [Alias("Report")]
-    Task<WatchReceipt> ReportAsync(WatchReport report, CancellationToken cancellationToken);
+    internal Task<WatchReceipt> ReportAsync(
+        WatchReport report,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>
     /// Notifies the grain that new ground truth is available for stored predictions. Quality alerts are checked when the current time
@@ -22,7 +25,7 @@ public interface IModelWatchGrain : IGrainWithStringKey
     /// </summary>
     [AlwaysInterleave]
     [Alias("Outcomes")]
-    Task OutcomesAsync(CancellationToken cancellationToken);
+    internal Task OutcomesAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns the monitoring statistics.</summary>
     /// <exception cref="NotFoundException">The model is not monitored.</exception>
@@ -37,11 +40,13 @@ public interface IModelWatchGrain : IGrainWithStringKey
 
     /// <summary>Like <see cref="GetAlertsAsync"/>, but includes the drift and missing values that start flows without being alerts.</summary>
     [Alias("GetTriggers")]
-    Task<IReadOnlyList<AlertSnapshot>> GetTriggersAsync(CancellationToken cancellationToken);
+    internal Task<IReadOnlyList<AlertSnapshot>> GetTriggersAsync(
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Replaces the active alerts of continuous training. Those that are left out are cleared.</summary>
     [Alias("SetRetrainingAlerts")]
-    Task SetRetrainingAlertsAsync(
+    internal Task SetRetrainingAlertsAsync(
         IReadOnlyList<AlertSnapshot> alerts,
         CancellationToken cancellationToken
     );

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Serving.Watching;
 
 /// <summary>A uniform sample of monitored rows. Samples are merged by keeping the rows with the lowest priorities.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.InputSample")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InputSample
 {
     /// <summary>A random number for each row, as 32-bit integers.</summary>

@@ -3,7 +3,7 @@ namespace OrleansMl.Contracts.Serving.Watching;
 /// <summary>The response to a monitoring report.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WatchReceipt")]
-public sealed record WatchReceipt
+internal sealed record WatchReceipt
 {
     /// <summary>
     /// The number of the most recently closed time window. A closed window accepts no more counts. The silo can stop reporting counts for

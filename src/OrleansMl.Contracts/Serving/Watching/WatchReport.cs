@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Serving.Watching;
 
 /// <summary>
@@ -6,6 +8,7 @@ namespace OrleansMl.Contracts.Serving.Watching;
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WatchReport")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WatchReport
 {
     /// <summary>The silo process that sends the report. A restarted silo has a new identity, and its counts start at 0.</summary>

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Serving.Watching;
 
 /// <summary>The monitoring counts for a model version in one time window. Counts for the same version can be added together.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WindowCounts")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WindowCounts
 {
     /// <summary>The window's number: its start in Unix seconds, divided by the window length.</summary>

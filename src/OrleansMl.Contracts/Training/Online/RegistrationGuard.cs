@@ -3,7 +3,7 @@ namespace OrleansMl.Contracts.Training.Online;
 /// <summary>Makes a registration a compare-and-set, so that an online run or a federated job never replaces a version that it has not seen.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.RegistrationGuard")]
-public sealed record RegistrationGuard
+internal sealed record RegistrationGuard
 {
     /// <summary>The versions that must still be served.</summary>
     [Id(0)]

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace OrleansMl.Contracts.Trust.Tls;
 
 /// <summary>The roles that a cluster certificate can grant. A role is stored as an organizational unit (OU) in the certificate's subject.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class CertificateRoles
+internal static class CertificateRoles
 {
     /// <summary>The role of a silo, which may join the cluster and act on the cluster's behalf.</summary>
     public const string Silo = "silo";

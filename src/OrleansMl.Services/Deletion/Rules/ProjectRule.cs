@@ -1,13 +1,14 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Security.Projects;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Security;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Deletion.Rules;

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Federated.Secure;
 using OrleansMl.Services.Operations;
 using OrleansMl.Updates.Secure;
 

@@ -1,5 +1,4 @@
 using NSec.Cryptography;
-using OrleansMl.Core.Federated.Secure;
 using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Core.Tests.Federated.Secure;
@@ -11,7 +10,7 @@ internal sealed class Authority : IDisposable
 
     public byte[] PublicKey => _key.PublicKey.Export(KeyBlobFormat.RawPublicKey);
 
-    public CertifiedIdentity Certify(long device)
+    public CertifiedSigner Certify(long device)
     {
         using var key = Key.Create(
             SignatureAlgorithm.Ed25519,
@@ -21,11 +20,7 @@ internal sealed class Authority : IDisposable
             _key,
             CertifiedProofs.Statement(device, key.PublicKey.Export(KeyBlobFormat.RawPublicKey))
         );
-        return new CertifiedIdentity(
-            key.Export(KeyBlobFormat.RawPrivateKey),
-            certificate,
-            PublicKey
-        );
+        return new CertifiedSigner(key.Export(KeyBlobFormat.RawPrivateKey), certificate, PublicKey);
     }
 
     public void Dispose() => _key.Dispose();

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using OrleansMl.Core.Federated.Secure;
+using OrleansMl.Contracts.Federated;
 using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Core.Tests.Federated.Secure;

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Code;
 using OrleansMl.Gateway.Security;
+using OrleansMl.Services.Limits;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Silo.Tests.Security.Projects;

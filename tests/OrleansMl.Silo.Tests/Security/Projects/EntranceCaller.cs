@@ -4,10 +4,13 @@ using System.Reflection;
 using System.Text;
 using Orleans;
 using Orleans.Runtime;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Services.Limits;
+using OrleansMl.Services.Security;
 
 namespace OrleansMl.Silo.Tests.Security.Projects;
 
@@ -15,10 +18,16 @@ namespace OrleansMl.Silo.Tests.Security.Projects;
 internal sealed class EntranceCaller(ProjectSilo silo, string key, string token)
 {
     public static IReadOnlyDictionary<string, MethodInfo> GrainMethods { get; } =
-        typeof(IApiKeyRingGrain)
-            .Assembly.GetExportedTypes()
+        typeof(ResourceName)
+            .Assembly.GetTypes()
+            .Append(typeof(IApiKeyRingGrain))
+            .Append(typeof(ILimitGrain))
             .Where(type => type.IsInterface && type.IsAssignableTo(typeof(IAddressable)))
-            .SelectMany(type => type.GetMethods())
+            .SelectMany(type =>
+                type.GetMethods(
+                    BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic
+                )
+            )
             .ToDictionary(method => $"{method.DeclaringType!.Name}.{method.Name}");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -9,6 +9,8 @@ using Orleans.Hosting;
 using OrleansMl.Client;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Security.Projects;
+using OrleansMl.Services.Security;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Silo.Tests.Serving;
 

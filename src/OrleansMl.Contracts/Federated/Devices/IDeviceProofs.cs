@@ -1,10 +1,6 @@
-using System.ComponentModel;
-
-// The namespace is kept for compatibility with the first release.
-namespace OrleansMl.Core.Federated.Secure;
+namespace OrleansMl.Contracts.Federated;
 
 /// <summary>Verifies device signatures. Secrecy in active mode depends on it, so it must ship with the app and never come from the server.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IDeviceProofs
 {
     /// <summary>The size of each proof in bytes.</summary>

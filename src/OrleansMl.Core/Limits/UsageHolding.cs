@@ -1,4 +1,4 @@
-namespace OrleansMl.Contracts.Serving.Limits;
+namespace OrleansMl.Core.Limits;
 
 /// <summary>The part of an API key's quota that one silo has reserved, with details of the silo's last usage report.</summary>
 [GenerateSerializer, Immutable]

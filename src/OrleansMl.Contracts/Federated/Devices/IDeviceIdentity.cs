@@ -1,10 +1,6 @@
-using System.ComponentModel;
-
-// The namespace is kept for compatibility with the first release.
-namespace OrleansMl.Core.Federated.Secure;
+namespace OrleansMl.Contracts.Federated;
 
 /// <summary>A device's signing identity.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IDeviceIdentity : IDeviceProofs
 {
     /// <summary>Signs as this device.</summary>

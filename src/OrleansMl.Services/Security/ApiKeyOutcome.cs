@@ -1,4 +1,6 @@
-namespace OrleansMl.Contracts.Trust;
+using OrleansMl.Contracts.Trust;
+
+namespace OrleansMl.Services.Security;
 
 /// <summary>The result of changing an API key. The change is stored durably, and the result lists the silos that have applied it.</summary>
 [GenerateSerializer, Immutable]

@@ -1,4 +1,6 @@
-namespace OrleansMl.Contracts.Trust;
+using OrleansMl.Contracts.Trust;
+
+namespace OrleansMl.Core.Security;
 
 /// <summary>An API key's metadata together with the hashes of its secrets. Only silos can read the hashes.</summary>
 [GenerateSerializer, Immutable]

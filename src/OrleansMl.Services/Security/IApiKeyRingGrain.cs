@@ -1,4 +1,9 @@
-namespace OrleansMl.Contracts.Trust;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Security;
+using OrleansMl.Core.Security.Projects;
+
+namespace OrleansMl.Services.Security;
 
 /// <summary>
 /// The single grain that stores the cluster's API keys. Orleans clients cannot call this grain and must manage keys through the gateway's

@@ -1,4 +1,4 @@
-namespace OrleansMl.Contracts.Serving.Limits;
+namespace OrleansMl.Core.Limits;
 
 /// <summary>A lease that gives one silo a share of a cluster-wide rate limit for a limited time.</summary>
 [GenerateSerializer, Immutable]

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 
-namespace OrleansMl.Contracts.Serving.Jobs;
+namespace OrleansMl.Services.Scoring;
 
 /// <summary>The result that a scoring job reports once it has scored all rows.</summary>
 [GenerateSerializer, Immutable]

@@ -1,4 +1,4 @@
-namespace OrleansMl.Contracts.Trust;
+namespace OrleansMl.Core.Security.Projects;
 
 /// <summary>The changes that can be made to a project.</summary>
 public enum ProjectChangeKind

@@ -1,4 +1,4 @@
-namespace OrleansMl.Contracts.Serving.Limits;
+namespace OrleansMl.Core.Limits;
 
 /// <summary>The portion of an API key's daily and monthly quotas that is reserved for one silo to use.</summary>
 [GenerateSerializer, Immutable]

@@ -1,4 +1,6 @@
-namespace OrleansMl.Contracts.Serving.Limits;
+using OrleansMl.Contracts.Serving.Limits;
+
+namespace OrleansMl.Core.Limits;
 
 /// <summary>A silo's request to obtain or renew its share of a cluster-wide rate limit.</summary>
 [GenerateSerializer, Immutable]

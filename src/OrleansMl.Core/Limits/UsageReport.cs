@@ -1,4 +1,6 @@
-namespace OrleansMl.Contracts.Serving.Limits;
+using OrleansMl.Contracts.Serving.Limits;
+
+namespace OrleansMl.Core.Limits;
 
 /// <summary>A silo's usage since its last report, and the quota that it needs.</summary>
 [GenerateSerializer, Immutable]

@@ -1,4 +1,6 @@
-namespace OrleansMl.Contracts.Trust;
+using OrleansMl.Contracts.Trust;
+
+namespace OrleansMl.Core.Security;
 
 /// <summary>A snapshot of all API keys.</summary>
 [GenerateSerializer, Immutable]

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 
-namespace OrleansMl.Core.Security;
+namespace OrleansMl.Core.Security.Projects;
 
 /// <summary>Validates and applies changes to the list of projects.</summary>
 public static class ProjectChanges

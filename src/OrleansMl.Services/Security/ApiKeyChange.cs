@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Serving.Limits;
+using OrleansMl.Contracts.Trust;
 
-namespace OrleansMl.Contracts.Trust;
+namespace OrleansMl.Services.Security;
 
 /// <summary>An API key change, as sent from the gateway to the cluster. The gateway sends only a hash of the key's secret, never the secret itself.</summary>
 [GenerateSerializer, Immutable]

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using NSec.Cryptography;
+using OrleansMl.Contracts.Federated;
 
-// The namespace is kept for compatibility with the first release.
-namespace OrleansMl.Core.Federated.Secure;
+namespace OrleansMl.Updates.Secure;
 
-/// <summary>A device identity: a signing key and the authority's certificate for it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CertifiedIdentity : CertifiedProofs, IDeviceIdentity, IDisposable
+/// <summary>Signs as a device, with its key and the authority's certificate for it.</summary>
+public sealed class CertifiedSigner : CertifiedProofs, IDeviceIdentity, IDisposable
 {
     private readonly Key _key;
     private readonly byte[] _head;
@@ -15,7 +13,7 @@ public sealed class CertifiedIdentity : CertifiedProofs, IDeviceIdentity, IDispo
     /// <param name="privateKey">The 32-byte Ed25519 private key, which never leaves the device.</param>
     /// <param name="certificate">The authority's signature over <see cref="CertifiedProofs.Statement"/>, 64 bytes.</param>
     /// <param name="authority">The authority's 32-byte public key.</param>
-    public CertifiedIdentity(
+    public CertifiedSigner(
         ReadOnlySpan<byte> privateKey,
         ReadOnlySpan<byte> certificate,
         ReadOnlySpan<byte> authority

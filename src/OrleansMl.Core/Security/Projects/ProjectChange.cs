@@ -1,4 +1,6 @@
-namespace OrleansMl.Contracts.Trust;
+using OrleansMl.Contracts.Trust;
+
+namespace OrleansMl.Core.Security.Projects;
 
 /// <summary>A change to a project, as sent from the gateway to the cluster.</summary>
 [GenerateSerializer, Immutable]

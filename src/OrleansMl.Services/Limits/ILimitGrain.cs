@@ -1,6 +1,8 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Limits;
 
-namespace OrleansMl.Contracts.Serving.Limits;
+namespace OrleansMl.Services.Limits;
 
 /// <summary>
 /// Manages the cluster-wide rate limits and quotas of one API key, one token-authenticated caller or one model. The grain's key has

@@ -1,4 +1,6 @@
-namespace OrleansMl.Contracts.Serving.Limits;
+using OrleansMl.Contracts.Serving.Limits;
+
+namespace OrleansMl.Core.Limits;
 
 /// <summary>The usage of an API key or model in the current day and month, together with the quota that silos have reserved.</summary>
 [GenerateSerializer, Immutable]
