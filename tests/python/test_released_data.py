@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import re
 import tarfile
 import time
 import urllib.error
@@ -14,9 +15,31 @@ from silos import ROOT, Silo
 ARCHIVES = sorted((ROOT / "tests/released").glob("*.tar.xz"))
 PATIENCE_SECONDS = 60
 
+# The storage respells these keys of the recorded documents, and nothing else.
+DOCUMENTS = (".document", ".config", ".expectations")
+RESPELLED = {
+    r"\btake(?=: (?!trunk|all))": "aggregation",
+    r"\bover(?=: \d)": "window",
+    r"\bvalid(?=: \d)": "ttl",
+    r"\bknown(?=: \w)": "available_at",
+    r"(?<=type: quantile, )share": "quantile",
+    r"\bleast_rows(?=:)": "min_rows",
+    r"\bmoves(?=:)": "ignore_drift",
+    r"values(?=: \{)|(?<=\$\{)values": "parameters",
+}
+
+
+def respelled(document):
+    for earlier, current in RESPELLED.items():
+        document = re.sub(earlier, current, document)
+    return document
+
 
 def differences(expected, actual, tolerance, at=""):
     """Yields what is missing or different. New members are no difference."""
+    if isinstance(expected, str) and at.endswith(DOCUMENTS):
+        expected = respelled(expected)
+
     if isinstance(expected, dict) and isinstance(actual, dict):
         for name, value in expected.items():
             yield from differences(value, actual.get(name), tolerance, f"{at}.{name}")
