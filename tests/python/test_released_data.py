@@ -13,7 +13,7 @@ import pytest
 from silos import ROOT, Silo
 
 ARCHIVES = sorted((ROOT / "tests/released").glob("*.tar.xz"))
-PATIENCE_SECONDS = 60
+RETRIES = 120
 
 # The storage respells these keys of the recorded documents, and nothing else.
 DOCUMENTS = (".document", ".config", ".expectations")
@@ -117,10 +117,11 @@ class Replay:
 
     def compare_all(self, questions):
         """Keeps the order, because later questions change the data. Models load and consumers catch up meanwhile."""
-        deadline = time.monotonic() + PATIENCE_SECONDS
+        retries = RETRIES
         wrong = []
         for question in questions:
-            while (found := self.compare(question)) and time.monotonic() < deadline:
+            while (found := self.compare(question)) and retries:
+                retries -= 1
                 time.sleep(0.5)
             wrong += found
         return wrong
