@@ -106,10 +106,7 @@ public sealed class GradientClipperTests
     private static (ModelPlan Plan, SplitTable Train) Load(MemoryDataset dataset, string features)
     {
         var plan = TrainingPlanner
-            .Plan(
-                $"model: m\ndataset: memory\n{features}\ntrainer: {{ epochs: 1 }}",
-                dataset.Manifest
-            )
+            .Plan($"model: m\ndataset: memory\n{features}", dataset.Manifest)
             .Model;
         return (
             plan,
