@@ -39,6 +39,9 @@ def differences(expected, actual, tolerance, at=""):
     """Yields what is missing or different. New members are no difference."""
     if isinstance(expected, str) and at.endswith(DOCUMENTS):
         expected = respelled(expected)
+        if expected.startswith('{"flow":') and isinstance(actual, str):
+            # A flow's run is written again as JSON, with other escapes.
+            expected, actual = json.loads(expected), json.loads(actual)
 
     if isinstance(expected, dict) and isinstance(actual, dict):
         for name, value in expected.items():
