@@ -7,9 +7,6 @@ namespace OrleansMl.Architecture.Tests;
 
 public sealed class ClientAccessTests
 {
-    private const BindingFlags All =
-        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
-
     private static readonly Type[] Interfaces =
     [
         .. House
@@ -35,7 +32,7 @@ public sealed class ClientAccessTests
     public void Every_change_by_a_client_is_audited(Type @interface) =>
         Assert.Empty(
             @interface
-                .GetMethods(All)
+                .GetMethods()
                 .Where(method =>
                     method.GetCustomAttribute<ClientAccessAttribute>() is { } access
                     && access.Any != Permission.None
@@ -60,7 +57,7 @@ public sealed class ClientAccessTests
             .GetTypes()
             .Where(type => type.IsInterface && typeof(IAddressable).IsAssignableFrom(type))
             .Where(type =>
-                type.GetMethods(All)
+                type.GetMethods()
                     .Append((MemberInfo)type)
                     .Any(member =>
                         member.GetCustomAttribute<ClientAccessAttribute>() is { } access
@@ -74,7 +71,7 @@ public sealed class ClientAccessTests
     private static List<string> Undeclared(Type @interface) =>
         [
             .. @interface
-                .GetMethods(All)
+                .GetMethods()
                 .Where(method =>
                     method.GetCustomAttribute<ClientAccessAttribute>() is null
                     && @interface.GetCustomAttribute<ClientAccessAttribute>() is null

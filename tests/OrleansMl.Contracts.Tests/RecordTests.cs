@@ -108,11 +108,7 @@ public sealed class RecordTests
     [MemberData(nameof(GrainInterfaces))]
     public void Every_grain_method_has_an_alias_and_ends_in_a_cancellation_token(Type grain)
     {
-        foreach (
-            var method in grain.GetMethods(
-                BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic
-            )
-        )
+        foreach (var method in grain.GetMethods().Where(m => !m.IsStatic))
         {
             Assert.True(
                 method.GetCustomAttribute<AliasAttribute>() is not null,

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Contracts.Privacy;
 using OrleansMl.Contracts.Trust;
 
@@ -10,11 +12,10 @@ namespace OrleansMl.Contracts.Datasets;
 public interface IDatasetGrain : IGrainWithStringKey
 {
     /// <summary>Creates the next dataset version, and returns its manifest after the version has been stored durably.</summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Commit")]
-    internal Task<DatasetManifest> CommitAsync(
-        DatasetCommit commit,
-        CancellationToken cancellationToken
-    );
+    Task<DatasetManifest> CommitAsync(DatasetCommit commit, CancellationToken cancellationToken);
 
     /// <summary>Returns the dataset, or null if it does not exist.</summary>
     [ClientAccess(Permission.Read, ClientScope.None)]
@@ -36,31 +37,33 @@ public interface IDatasetGrain : IGrainWithStringKey
     /// </summary>
     /// <exception cref="InvalidInputException">The document is invalid; the details give each error's location.</exception>
     /// <exception cref="NotFoundException">The dataset does not exist.</exception>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Expect")]
-    internal Task<DatasetSnapshot> ExpectAsync(
-        string? document,
-        CancellationToken cancellationToken
-    );
+    Task<DatasetSnapshot> ExpectAsync(string? document, CancellationToken cancellationToken);
 
     /// <summary>
     /// Blocks or unblocks a version. A blocked version stays in storage. It is skipped when you append rows or ask for the latest version.
     /// </summary>
     /// <exception cref="NotFoundException">The dataset version does not exist.</exception>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Judge")]
-    internal Task<DatasetSnapshot> JudgeAsync(
-        DatasetVerdict verdict,
-        CancellationToken cancellationToken
-    );
+    Task<DatasetSnapshot> JudgeAsync(DatasetVerdict verdict, CancellationToken cancellationToken);
 
     /// <summary>Protects a dataset version from deletion, by recording that a run or a model depends on it.</summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Hold")]
-    internal Task HoldAsync(DatasetHold hold, CancellationToken cancellationToken);
+    Task HoldAsync(DatasetHold hold, CancellationToken cancellationToken);
 
     /// <summary>
     /// Records that a run or model version no longer depends on this dataset. The call has no effect if there was no such dependency.
     /// </summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Release")]
-    internal Task ReleaseAsync(string holder, CancellationToken cancellationToken);
+    Task ReleaseAsync(string holder, CancellationToken cancellationToken);
 
     /// <summary>Deletes a version, or all versions if the version is null.</summary>
     /// <exception cref="ConflictException">The data is still in use. The error message names the runs and model versions that use it.</exception>
@@ -104,16 +107,20 @@ public interface IDatasetGrain : IGrainWithStringKey
     /// spend any more of the budget.
     /// </summary>
     /// <exception cref="ConflictException">The remaining budget is too small.</exception>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Charge")]
-    internal Task ChargeAsync(BudgetCharge charge, CancellationToken cancellationToken);
+    Task ChargeAsync(BudgetCharge charge, CancellationToken cancellationToken);
 
     /// <summary>
     /// Gives a training run the complete manifest of a private dataset. The run's privacy cost must already have been deducted from the
     /// dataset's budget. Returns null if the version does not exist.
     /// </summary>
     /// <exception cref="AccessRefusedException">No privacy budget was charged for this run and version.</exception>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("GetChargedVersion")]
-    internal Task<DatasetManifest?> GetChargedVersionAsync(
+    Task<DatasetManifest?> GetChargedVersionAsync(
         int version,
         string run,
         CancellationToken cancellationToken
@@ -123,6 +130,8 @@ public interface IDatasetGrain : IGrainWithStringKey
     /// Returns the complete manifest of the latest version, even if the dataset is private. Only the importer may call this method, because
     /// it needs the complete manifest to append rows.
     /// </summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("GetAppendParent")]
-    internal Task<DatasetManifest?> GetAppendParentAsync(CancellationToken cancellationToken);
+    Task<DatasetManifest?> GetAppendParentAsync(CancellationToken cancellationToken);
 }

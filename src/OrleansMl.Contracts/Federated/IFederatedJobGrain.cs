@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using Orleans.Concurrency;
 using OrleansMl.Contracts.Trust;
 
@@ -16,11 +18,10 @@ public interface IFederatedJobGrain : IGrainWithStringKey
     /// <exception cref="InvalidInputException">The spec is invalid, or its model cannot be trained with the given federated settings.</exception>
     /// <exception cref="NotFoundException">A model version or dataset version that the spec refers to does not exist.</exception>
     /// <exception cref="ConflictException">Another job has this name.</exception>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Submit")]
-    internal Task<FederatedJobSnapshot> SubmitAsync(
-        FederatedSpec spec,
-        CancellationToken cancellationToken
-    );
+    Task<FederatedJobSnapshot> SubmitAsync(FederatedSpec spec, CancellationToken cancellationToken);
 
     /// <summary>Returns the job, or null if it does not exist.</summary>
     [ClientAccess(Permission.Read, ClientScope.Checked)]

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using Orleans.Concurrency;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Contracts.Trust;
@@ -74,9 +76,11 @@ public interface IFlowGrain : IGrainWithStringKey
     /// Asks the flow to check whether any of its triggers has fired. The check runs shortly afterwards, and is not lost if the silo crashes. To
     /// prevent deadlocks, this method can run while the grain is busy with other calls.
     /// </summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [AlwaysInterleave]
     [Alias("Notice")]
-    internal Task NoticeAsync(CancellationToken cancellationToken);
+    Task NoticeAsync(CancellationToken cancellationToken);
 
     /// <summary>
     /// Runs the flow for an event from a topic, if the event matches one of the flow's triggers. Delivering the same event again does not
@@ -87,18 +91,17 @@ public interface IFlowGrain : IGrainWithStringKey
     /// <param name="ask">A <see cref="FlowRunRequest"/> in JSON that contains the event.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="UnavailableException">The flow is paused, or another run is already waiting. Deliver the event again later.</exception>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Take")]
-    internal Task TakeAsync(
-        string topic,
-        string cause,
-        string ask,
-        CancellationToken cancellationToken
-    );
+    Task TakeAsync(string topic, string cause, string ask, CancellationToken cancellationToken);
 
     /// <summary>Records that a run of this flow has ended. If the run completed all its steps, any downstream flows are notified.</summary>
     /// <param name="run">The run.</param>
     /// <param name="error">The reason for the failure; null if the run did not fail.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("End")]
-    internal Task EndAsync(string run, string? error, CancellationToken cancellationToken);
+    Task EndAsync(string run, string? error, CancellationToken cancellationToken);
 }

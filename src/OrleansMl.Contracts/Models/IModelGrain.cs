@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Models;
@@ -9,8 +11,10 @@ namespace OrleansMl.Contracts.Models;
 public interface IModelGrain : IGrainWithStringKey
 {
     /// <summary>Registers the model's next version and applies that version's promotion rules. The registration is durable when the call returns.</summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("RegisterVersion")]
-    internal Task<ModelVersionSnapshot> RegisterVersionAsync(
+    Task<ModelVersionSnapshot> RegisterVersionAsync(
         ModelRegistration registration,
         CancellationToken cancellationToken
     );
@@ -19,16 +23,20 @@ public interface IModelGrain : IGrainWithStringKey
     /// Registers a model version for storage only, and returns its number. Such a version cannot be served. The registration is durable
     /// when the call returns.
     /// </summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("RegisterStoredVersion")]
-    internal Task<int> RegisterStoredVersionAsync(
+    Task<int> RegisterStoredVersionAsync(
         string commandId,
         string format,
         CancellationToken cancellationToken
     );
 
     /// <summary>Returns the number that the model's next version will get. The number is 1 if the model name has never been used.</summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("GetNextVersion")]
-    internal Task<int> GetNextVersionAsync(CancellationToken cancellationToken);
+    Task<int> GetNextVersionAsync(CancellationToken cancellationToken);
 
     /// <summary>
     /// Deletes a model version and the aliases that point to it. Pass null as the version to delete all versions. Repeating the call has no
@@ -68,8 +76,10 @@ public interface IModelGrain : IGrainWithStringKey
     /// Gives the alias <c>champion</c> to the version that is currently served by default. After this call, newer versions no longer take
     /// over the traffic automatically. An existing champion keeps the alias. The call does nothing if the model has no versions.
     /// </summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("KeepChampion")]
-    internal Task KeepChampionAsync(string reason, string by, CancellationToken cancellationToken);
+    Task KeepChampionAsync(string reason, string by, CancellationToken cancellationToken);
 
     /// <summary>Sets whether the model's versions require approval, and who may approve them.</summary>
     /// <exception cref="NotFoundException">No such model.</exception>

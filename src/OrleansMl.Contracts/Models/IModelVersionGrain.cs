@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Models;
@@ -12,12 +14,16 @@ namespace OrleansMl.Contracts.Models;
 public interface IModelVersionGrain : IGrainWithStringKey
 {
     /// <summary>Stores the model version's record. Repeating the call has no effect.</summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Create")]
-    internal Task CreateAsync(ModelVersionSnapshot version, CancellationToken cancellationToken);
+    Task CreateAsync(ModelVersionSnapshot version, CancellationToken cancellationToken);
 
     /// <summary>Deletes the model version's record. Repeating the call has no effect.</summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Delete")]
-    internal Task DeleteAsync(CancellationToken cancellationToken);
+    Task DeleteAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns the model version's record, or null if it does not exist.</summary>
     [ClientAccess(Permission.Read, ClientScope.Key)]

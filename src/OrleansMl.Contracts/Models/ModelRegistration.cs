@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Models;
@@ -5,7 +6,8 @@ namespace OrleansMl.Contracts.Models;
 /// <summary>A request to register a version whose files are already in the artifact store.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ModelRegistration")]
-internal sealed record ModelRegistration
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record ModelRegistration
 {
     /// <summary>An idempotency key chosen by the caller. A repeated request with the same key returns the original response.</summary>
     [Id(0)]

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Reports;
@@ -21,14 +23,14 @@ public interface IModelReportGrain : IGrainWithStringKey
     /// <param name="replace">Whether to replace an existing report of the same kind (short or full). If false, the existing report is kept.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="NotFoundException">The version was deleted.</exception>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Store")]
-    internal Task StoreAsync(
-        ReportSummary report,
-        bool replace,
-        CancellationToken cancellationToken
-    );
+    Task StoreAsync(ReportSummary report, bool replace, CancellationToken cancellationToken);
 
     /// <summary>Deletes the reports; repeating the call has no effect.</summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Delete")]
-    internal Task DeleteAsync(CancellationToken cancellationToken);
+    Task DeleteAsync(CancellationToken cancellationToken);
 }

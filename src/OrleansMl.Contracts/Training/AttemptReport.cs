@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>Progress of an attempt.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AttemptReport")]
-internal sealed record AttemptReport
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record AttemptReport
 {
     /// <summary>The attempt's number, which serves as a fencing token: the run rejects reports from earlier attempts.</summary>
     [Id(0)]

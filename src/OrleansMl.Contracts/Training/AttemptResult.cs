@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Training;
@@ -5,7 +6,8 @@ namespace OrleansMl.Contracts.Training;
 /// <summary>The model that a training attempt produced. The model's files must be in the artifact store before the result is reported.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AttemptResult")]
-internal sealed record AttemptResult
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record AttemptResult
 {
     /// <summary>The attempt's number, which serves as a fencing token: the run rejects reports from earlier attempts.</summary>
     [Id(0)]

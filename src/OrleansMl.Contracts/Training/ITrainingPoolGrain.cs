@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Training;
@@ -19,8 +21,10 @@ public interface ITrainingPoolGrain : IGrainWithStringKey
     /// left unchanged.
     /// </summary>
     /// <exception cref="OverloadedException">The queue is full.</exception>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Enqueue")]
-    internal Task EnqueueAsync(
+    Task EnqueueAsync(
         TrainingRunId run,
         string accelerator,
         IReadOnlyDictionary<string, string> requiredLabels,
@@ -28,8 +32,10 @@ public interface ITrainingPoolGrain : IGrainWithStringKey
     );
 
     /// <summary>Removes a run from the queue, and releases the run's compute slot if it has one.</summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Remove")]
-    internal Task RemoveAsync(TrainingRunId run, CancellationToken cancellationToken);
+    Task RemoveAsync(TrainingRunId run, CancellationToken cancellationToken);
 
     /// <summary>Returns the run's position in the queue, where 1 is next; null if it is not queued.</summary>
     [ClientAccess(Permission.Read)]
@@ -38,8 +44,10 @@ public interface ITrainingPoolGrain : IGrainWithStringKey
     Task<int?> GetPositionAsync(TrainingRunId run, CancellationToken cancellationToken);
 
     /// <summary>Receives the heartbeat that each training silo sends every few seconds.</summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("ReportSlots")]
-    internal Task ReportSlotsAsync(SiloSlotsReport report, CancellationToken cancellationToken);
+    Task ReportSlotsAsync(SiloSlotsReport report, CancellationToken cancellationToken);
 
     /// <summary>Returns the slots and the queue.</summary>
     [ClientAccess(Permission.Read, ClientScope.None)]

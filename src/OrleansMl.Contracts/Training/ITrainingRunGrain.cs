@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Training;
@@ -48,46 +50,49 @@ public interface ITrainingRunGrain : IGrainWithStringKey
     /// Begins the run's next attempt after the pool has leased a compute slot to the run. Returns the attempt's assignment, or null if the
     /// run no longer needs a compute slot. Calling this method again with the same slot lease returns the same attempt.
     /// </summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("BeginAttempt")]
-    internal Task<AttemptAssignment?> BeginAttemptAsync(
+    Task<AttemptAssignment?> BeginAttemptAsync(
         string slot,
         string leaseId,
         CancellationToken cancellationToken
     );
 
     /// <summary>Reports an attempt's progress.</summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Report")]
-    internal Task<AttemptDirective> ReportAsync(
-        AttemptReport report,
-        CancellationToken cancellationToken
-    );
+    Task<AttemptDirective> ReportAsync(AttemptReport report, CancellationToken cancellationToken);
 
     /// <summary>Reports a checkpoint that is already in the artifact store. A result of <c>Continue</c> or <c>Cancel</c> means that the checkpoint was accepted.</summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("ReportCheckpoint")]
-    internal Task<AttemptDirective> ReportCheckpointAsync(
+    Task<AttemptDirective> ReportCheckpointAsync(
         int attempt,
         CheckpointReference checkpoint,
         CancellationToken cancellationToken
     );
 
     /// <summary>Registers the attempt's final model. Sending the same result again has no effect.</summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Complete")]
-    internal Task<AttemptDirective> CompleteAsync(
-        AttemptResult result,
-        CancellationToken cancellationToken
-    );
+    Task<AttemptDirective> CompleteAsync(AttemptResult result, CancellationToken cancellationToken);
 
     /// <summary>
     /// Registers an intermediate model version while the training attempt continues. Sending the same result again does not create another
     /// model version.
     /// </summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Publish")]
-    internal Task<AttemptDirective> PublishAsync(
-        AttemptResult result,
-        CancellationToken cancellationToken
-    );
+    Task<AttemptDirective> PublishAsync(AttemptResult result, CancellationToken cancellationToken);
 
     /// <summary>Reports that an attempt ended without a model. Depending on the outcome, the run is requeued, fails or is cancelled.</summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("EndAttempt")]
-    internal Task EndAttemptAsync(AttemptEnd end, CancellationToken cancellationToken);
+    Task EndAttemptAsync(AttemptEnd end, CancellationToken cancellationToken);
 }

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving.Events;
@@ -32,10 +34,14 @@ public interface ITopicGrain : IGrainWithStringKey
     /// returns. The call has no effect if the flow is already subscribed.
     /// </summary>
     /// <exception cref="NotFoundException">No such topic.</exception>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Follow")]
-    internal Task FollowAsync(string flow, CancellationToken cancellationToken);
+    Task FollowAsync(string flow, CancellationToken cancellationToken);
 
     /// <summary>Stops triggering a flow for the topic's events.</summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Forget")]
-    internal Task ForgetAsync(string flow, CancellationToken cancellationToken);
+    Task ForgetAsync(string flow, CancellationToken cancellationToken);
 }

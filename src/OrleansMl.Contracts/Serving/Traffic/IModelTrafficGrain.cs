@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving.Traffic;
@@ -21,15 +23,19 @@ public interface IModelTrafficGrain : IGrainWithStringKey
     /// <summary>
     /// Returns the state that silos need to route the model's requests, or null if the serving policy has no <c>traffic</c> section.
     /// </summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("GetRouting")]
-    internal Task<TrafficRouting?> GetRoutingAsync(CancellationToken cancellationToken);
+    Task<TrafficRouting?> GetRoutingAsync(CancellationToken cancellationToken);
 
     /// <summary>
     /// Adds a silo's request counters to the totals and stores them durably before returning. If a silo process sends the same sequence
     /// number twice, the second report is ignored. Counters that belong to a finished traffic experiment or canary step are ignored.
     /// </summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Report")]
-    internal Task ReportAsync(TrafficReport report, CancellationToken cancellationToken);
+    Task ReportAsync(TrafficReport report, CancellationToken cancellationToken);
 
     /// <summary>Records the reported outcomes of predictions, deduplicated by ID, and stores them durably before returning.</summary>
     /// <exception cref="InvalidInputException">At least one outcome is invalid, so no outcome in the request was counted.</exception>

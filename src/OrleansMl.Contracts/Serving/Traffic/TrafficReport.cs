@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>A silo's traffic counters for a model since its last accepted report.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrafficReport")]
-internal sealed record TrafficReport
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record TrafficReport
 {
     /// <summary>The ID of the reporting silo process, which changes each time the silo starts.</summary>
     [Id(0)]

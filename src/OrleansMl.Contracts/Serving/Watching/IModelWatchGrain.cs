@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using Orleans.Concurrency;
 using OrleansMl.Contracts.Trust;
 
@@ -13,19 +15,20 @@ public interface IModelWatchGrain : IGrainWithStringKey
     /// Accepts a silo's monitoring counts. The reported counts stay in memory until their time window closes. When a time window
     /// closes, its counts and any changes to alerts are stored together.
     /// </summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Report")]
-    internal Task<WatchReceipt> ReportAsync(
-        WatchReport report,
-        CancellationToken cancellationToken
-    );
+    Task<WatchReceipt> ReportAsync(WatchReport report, CancellationToken cancellationToken);
 
     /// <summary>
     /// Notifies the grain that new ground truth is available for stored predictions. Quality alerts are checked when the current time
     /// window closes.
     /// </summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [AlwaysInterleave]
     [Alias("Outcomes")]
-    internal Task OutcomesAsync(CancellationToken cancellationToken);
+    Task OutcomesAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns the monitoring statistics.</summary>
     /// <exception cref="NotFoundException">The model is not monitored.</exception>
@@ -39,14 +42,16 @@ public interface IModelWatchGrain : IGrainWithStringKey
     Task<IReadOnlyList<AlertSnapshot>> GetAlertsAsync(CancellationToken cancellationToken);
 
     /// <summary>Like <see cref="GetAlertsAsync"/>, but includes the drift and missing values that start flows without being alerts.</summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("GetTriggers")]
-    internal Task<IReadOnlyList<AlertSnapshot>> GetTriggersAsync(
-        CancellationToken cancellationToken
-    );
+    Task<IReadOnlyList<AlertSnapshot>> GetTriggersAsync(CancellationToken cancellationToken);
 
     /// <summary>Replaces the active alerts of continuous training. Those that are left out are cleared.</summary>
+    [Experimental(SiloOnly.Id, Message = SiloOnly.Message)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("SetRetrainingAlerts")]
-    internal Task SetRetrainingAlertsAsync(
+    Task SetRetrainingAlertsAsync(
         IReadOnlyList<AlertSnapshot> alerts,
         CancellationToken cancellationToken
     );

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Serving.Watching;
 
 /// <summary>The response to a monitoring report.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WatchReceipt")]
-internal sealed record WatchReceipt
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record WatchReceipt
 {
     /// <summary>
     /// The number of the most recently closed time window. A closed window accepts no more counts. The silo can stop reporting counts for

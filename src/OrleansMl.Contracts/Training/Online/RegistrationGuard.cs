@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Training.Online;
 
 /// <summary>Makes a registration a compare-and-set, so that an online run or a federated job never replaces a version that it has not seen.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.RegistrationGuard")]
-internal sealed record RegistrationGuard
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record RegistrationGuard
 {
     /// <summary>The versions that must still be served.</summary>
     [Id(0)]

@@ -23,11 +23,7 @@ internal sealed class EntranceCaller(ProjectSilo silo, string key, string token)
             .Append(typeof(IApiKeyRingGrain))
             .Append(typeof(ILimitGrain))
             .Where(type => type.IsInterface && type.IsAssignableTo(typeof(IAddressable)))
-            .SelectMany(type =>
-                type.GetMethods(
-                    BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic
-                )
-            )
+            .SelectMany(type => type.GetMethods())
             .ToDictionary(method => $"{method.DeclaringType!.Name}.{method.Name}");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
