@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Datasets;
 
 /// <summary>The HTTP request to block or unblock a dataset version.</summary>
-internal sealed record VerdictRequest
+public sealed record VerdictRequest
 {
     /// <summary>True to block the version, false to unblock it.</summary>
     public required bool IsBlocked { get; init; }

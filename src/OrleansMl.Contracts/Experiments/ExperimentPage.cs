@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Experiments;
 
 /// <summary>A page of experiments, newest first.</summary>
-internal sealed record ExperimentPage
+public sealed record ExperimentPage
 {
     /// <summary>The experiments.</summary>
     public required IReadOnlyList<ExperimentSummary> Items { get; init; }

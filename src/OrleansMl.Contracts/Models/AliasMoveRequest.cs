@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Models;
 
 /// <summary>The HTTP request to point an alias at a version.</summary>
-internal sealed record AliasMoveRequest
+public sealed record AliasMoveRequest
 {
     /// <summary>The version's number.</summary>
     public required int Version { get; init; }

@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Models;
 
 /// <summary>The HTTP request to propose, approve or decline a version.</summary>
-internal sealed record ProposalRequest
+public sealed record ProposalRequest
 {
     /// <summary>The reason for the proposal or decision.</summary>
     public string? Reason { get; init; }

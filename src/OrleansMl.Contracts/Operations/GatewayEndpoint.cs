@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Operations;
 
 /// <summary>A gateway that currently accepts requests.</summary>
-internal sealed record GatewayEndpoint
+public sealed record GatewayEndpoint
 {
     /// <summary>The name of the silo that hosts the gateway.</summary>
     public required string Silo { get; init; }

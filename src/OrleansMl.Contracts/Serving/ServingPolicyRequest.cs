@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>An HTTP request to replace a model's serving policy.</summary>
-internal sealed record ServingPolicyRequest
+public sealed record ServingPolicyRequest
 {
     /// <summary>The whole new policy.</summary>
     public required ServingPolicy Policy { get; init; }

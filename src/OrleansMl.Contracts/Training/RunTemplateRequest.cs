@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>A request to generate a training configuration for a dataset.</summary>
-internal sealed record RunTemplateRequest
+public sealed record RunTemplateRequest
 {
     /// <summary>The dataset's name, optionally with a version: <c>iris</c>, <c>iris@3</c>.</summary>
     public required string Dataset { get; init; }

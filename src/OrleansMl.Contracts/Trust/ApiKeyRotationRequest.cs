@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Trust;
 
 /// <summary>The HTTP request to rotate a key's secret.</summary>
-internal sealed record ApiKeyRotationRequest
+public sealed record ApiKeyRotationRequest
 {
     /// <summary>The number of seconds for which the old secret remains valid, 0 to 2,592,000 (30 days). Default: 86,400 (one day).</summary>
     public double? GraceSeconds { get; init; }

@@ -34,7 +34,7 @@ public sealed class ApiPagesTests
         var page = ApiPages.Write("OrleansMl.Contracts")["OrleansMl.Contracts.Models.md"];
         Assert.Contains("## IModelGrain\n\n*Interface.*", page, StringComparison.Ordinal);
         Assert.Contains(
-            "### `Task<ModelVersionSnapshot> RegisterVersionAsync(",
+            "### `Task<ModelSnapshot> MoveAliasAsync(",
             page,
             StringComparison.Ordinal
         );

@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Datasets.Sources;
 
 /// <summary>A request to import everything that a query returns or a prefix holds.</summary>
-internal sealed record SourceImportRequest
+public sealed record SourceImportRequest
 {
     /// <summary>The connection, and the query or prefix.</summary>
     public required DatasetSource Source { get; init; }

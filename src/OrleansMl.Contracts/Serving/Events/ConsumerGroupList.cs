@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
 /// <summary>The consumer groups of a topic, by name.</summary>
-internal sealed record ConsumerGroupList
+public sealed record ConsumerGroupList
 {
     /// <summary>The groups.</summary>
     public required IReadOnlyList<ConsumerGroupSnapshot> Groups { get; init; }

@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
 /// <summary>The number of dead letters (failed events) that were discarded or queued for retry.</summary>
-internal sealed record DeadLetterCount
+public sealed record DeadLetterCount
 {
     /// <summary>The number of dead letters.</summary>
     public required long Letters { get; init; }

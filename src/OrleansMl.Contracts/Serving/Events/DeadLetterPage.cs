@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
 /// <summary>One page of a consumer group's dead letters, oldest first.</summary>
-internal sealed record DeadLetterPage
+public sealed record DeadLetterPage
 {
     /// <summary>The dead letters.</summary>
     public required IReadOnlyList<DeadLetter> Letters { get; init; }

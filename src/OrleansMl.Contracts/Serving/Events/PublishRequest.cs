@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
 /// <summary>A request to publish events atomically.</summary>
-internal sealed record PublishRequest
+public sealed record PublishRequest
 {
     /// <summary>The events to publish, 1 to 1,000.</summary>
     public required IReadOnlyList<EventRequest> Events { get; init; }

@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
 /// <summary>A request to move a consumer group to another position in its topic, to replay or skip events.</summary>
-internal sealed record SeekRequest
+public sealed record SeekRequest
 {
     /// <summary>
     /// The position to move to: <c>earliest</c>, <c>latest</c>, a time (ISO 8601) or a comma-separated list with one position per

@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
 /// <summary>All topics, by name.</summary>
-internal sealed record TopicList
+public sealed record TopicList
 {
     /// <summary>The topics.</summary>
     public required IReadOnlyList<TopicSnapshot> Topics { get; init; }

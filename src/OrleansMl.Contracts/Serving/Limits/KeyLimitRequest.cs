@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
 /// <summary>An HTTP request to replace an API key's rate limits and quotas.</summary>
-internal sealed record KeyLimitRequest
+public sealed record KeyLimitRequest
 {
     /// <summary>The API key's new limits, or null to use the cluster's default limits.</summary>
     public LimitPolicy? Limits { get; init; }

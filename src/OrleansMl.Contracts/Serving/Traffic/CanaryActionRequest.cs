@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>An HTTP request to perform an action on a canary.</summary>
-internal sealed record CanaryActionRequest
+public sealed record CanaryActionRequest
 {
     /// <summary>The action: <c>advance</c>, <c>promote</c> or <c>rollBack</c>.</summary>
     public required CanaryAction Action { get; init; }
