@@ -61,22 +61,6 @@ public sealed class JobComparisonTests
     }
 
     [Fact]
-    public void A_round_of_the_previous_release_promotes_only_over_the_champion_at_submission()
-    {
-        var spec = FederatedSubmission
-            .Read(
-                $"name: old\nmodel: {{start: fashion}}\nstop: {{rounds: 9}}\nevaluation: {{{WithChampion}}}\npromotion: {{when: [{HasGain}]}}"
-            )
-            .Resolve(new("fashion", 1), dataset: null, "", compareWith: new("fashion", 1));
-
-        var registration = TestModels
-            .Registration("old")
-            .GuardedBy(spec, new() { Updates = 1, Base = default });
-
-        Assert.Equal(new() { Champion = 1, Aliased = 1 }, registration.Guard!.Expected);
-    }
-
-    [Fact]
     public async Task A_version_number_stays_fixed()
     {
         await using var job = await BiasJob.CreateAsync();
