@@ -1,8 +1,5 @@
 using OrleansMl.Contracts;
-using OrleansMl.Grains.Federated.Evaluations;
 using OrleansMl.Grains.Tests.Operations;
-using OrleansMl.Grains.Tests.Serving;
-using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Publishing;
 
 namespace OrleansMl.Grains.Tests.Federated.Evaluations;
