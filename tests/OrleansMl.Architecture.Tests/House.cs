@@ -150,7 +150,7 @@ internal static class House
             ["AWSSDK"] = ["OrleansMl.Storage"],
             ["SkiaSharp"] = ["OrleansMl.Core"],
             ["Microsoft.ML.Tokenizers"] = ["OrleansMl.Updates"],
-            ["YamlDotNet"] = ["OrleansMl.Core"],
+            ["YamlDotNet"] = ["OrleansMl.Core", "OrleansMl.Storage"],
             ["Orleans.Runtime"] =
             [
                 "OrleansMl.Services",

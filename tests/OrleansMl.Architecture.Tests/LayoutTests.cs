@@ -91,6 +91,7 @@ public sealed partial class LayoutTests
             "OrleansMl.LifecycleApp",
             "OrleansMl.TestSupport",
             "OrleansMl.WarmCli",
+            "released",
         ];
         var orphans = Directory
             .EnumerateDirectories(Path.Combine(SourceTree.Root, "tests"))

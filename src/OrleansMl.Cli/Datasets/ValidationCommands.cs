@@ -135,7 +135,8 @@ internal static class ValidationCommands
                 ?? throw new InvalidInputException(
                     $"'{reference.Name}' does not specify a version. Use {reference.Name}@VERSION."
                 );
-            var (datasets, why) = (session.Client.Datasets, session.Get(reason));
+            var datasets = session.Client.Datasets;
+            var why = session.Get(reason);
             var updated = isBlocked
                 ? await datasets.BlockAsync(reference.Name, version, why, session.Stopping)
                 : await datasets.UnblockAsync(reference.Name, version, why, session.Stopping);

@@ -116,7 +116,11 @@ internal sealed partial class HubConnection : IDisposable
         bool MayRetry()
         {
             if (progress() > reached)
-                (reached, retries) = (progress(), 0);
+            {
+                reached = progress();
+                retries = 0;
+            }
+
             return retries < options.MaxRetries && !(_requestedDelay > MaxRequestedDelay);
         }
 

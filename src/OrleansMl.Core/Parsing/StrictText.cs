@@ -31,10 +31,8 @@ public static class StrictText
     /// <exception cref="InvalidInputException">The name is unknown.</exception>
     public static Encoding Find(string name)
     {
-        var (encoder, decoder) = (
-            EncoderFallback.ExceptionFallback,
-            DecoderFallback.ExceptionFallback
-        );
+        var encoder = EncoderFallback.ExceptionFallback;
+        var decoder = DecoderFallback.ExceptionFallback;
         try
         {
             return CodePagesEncodingProvider.Instance.GetEncoding(name.Trim(), encoder, decoder)
@@ -127,7 +125,8 @@ public static class StrictText
         }
         catch (DecoderFallbackException e)
         {
-            (error, index) = (e, e.Index);
+            error = e;
+            index = e.Index;
         }
 
         var offset = Math.Clamp(markLength + index, 0, bytes.Length);

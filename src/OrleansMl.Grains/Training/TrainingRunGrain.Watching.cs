@@ -6,12 +6,9 @@ namespace OrleansMl.Grains.Training;
 
 internal sealed partial class TrainingRunGrain
 {
-    // A watcher that falls further behind loses its oldest events.
-    private const int WatchBuffer = 16;
-
     // How often watchers of a queued run receive its queue position.
     private static readonly TimeSpan PositionPeriod = TimeSpan.FromSeconds(2);
-    private readonly RunWatchers _watchers = new(options.Value.WatcherLimit, WatchBuffer);
+    private readonly RunWatchers _watchers = new(options.Value.WatcherLimit, buffer: 16);
     private IReadOnlyList<MetricPoint> _unpublishedPoints = [];
     private int? _position;
     private string? _waitingReason;

@@ -37,7 +37,7 @@ public sealed partial class DocumentationTests
     [Fact]
     public void Every_documented_configuration_key_exists()
     {
-        Assert.Empty(Pages.SelectMany(page => UnknownKeys(page.Path, page.Text)));
+        Assert.Empty(Pages.SelectMany(page => UnknownKeys(page.Path, CurrentText(page))));
         Assert.Single(UnknownKeys("docs/page.md", "Set `Silo:Url`, `Silo:` or `Silo:Uri`."));
     }
 
@@ -124,12 +124,14 @@ public sealed partial class DocumentationTests
         || known.StartsWith($"{key}:", StringComparison.Ordinal)
         || key.StartsWith($"{known}:", StringComparison.Ordinal);
 
-    // The changelog's sections on released versions keep the spellings of those versions.
+    // The changelog's sections on released versions keep the spellings of those versions, and its table's first column names what is gone.
     private static string CurrentText((string Path, string Text) page) =>
         page.Path == "CHANGELOG.md"
             ? string.Concat(
                 page.Text.Split("\n## ")
                     .Where(section => section.StartsWith("Unreleased", StringComparison.Ordinal))
+                    .SelectMany(section => section.Split('\n'))
+                    .Select(line => (line.StartsWith('|') ? line.Split('|')[2] : line) + "\n")
             )
             : page.Text;
 
