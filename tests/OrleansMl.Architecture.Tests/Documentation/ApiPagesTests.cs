@@ -33,11 +33,7 @@ public sealed class ApiPagesTests
     {
         var page = ApiPages.Write("OrleansMl.Contracts")["OrleansMl.Contracts.Models.md"];
         Assert.Contains("## IModelGrain\n\n*Interface.*", page, StringComparison.Ordinal);
-        Assert.Contains(
-            "### `Task<ModelSnapshot> MoveAliasAsync(",
-            page,
-            StringComparison.Ordinal
-        );
+        Assert.Contains("### `Task<ModelSnapshot> MoveAliasAsync(", page, StringComparison.Ordinal);
         Assert.Contains("- Throws `", page, StringComparison.Ordinal);
         Assert.DoesNotContain("GetHashCode", page, StringComparison.Ordinal);
     }
