@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using OrleansMl.Updates.Transfers;
 
 namespace OrleansMl.Client;
 

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Operations;
+using OrleansMl.Updates.Transfers;
 
 namespace OrleansMl.Client;
 

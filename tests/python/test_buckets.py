@@ -64,9 +64,9 @@ def test_later_syncs_and_appends_use_the_encoding_that_was_given_once(source_sil
     store.put("cafes/a.csv", "city,n\nKöln,1\n".encode("cp1252"))
     with pytest.raises(orleansml.InvalidInputError, match="pass `encoding=`"):
         client.sync_dataset(name, source)
+    store.put("cafes/b.csv", "city,n\nŁódź,2\n".encode())
     client.sync_dataset(name, source, encoding="windows-1252")
 
-    store.put("cafes/b.csv", "city,n\nŁódź,2\n".encode())
     store.put("cafes/c.csv", "city,n\nMálaga,3\n".encode("cp1252"))
     client.sync_dataset(name)
     assert [row["city"] for row in rows("cafes")] == ["Köln", "Łódź", "Málaga"]

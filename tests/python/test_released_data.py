@@ -30,6 +30,10 @@ RESPELLED = {
 
 
 def respelled(document):
+    # The recorded runs of flows succeeded, so they keep the text that they ran.
+    if document.startswith('{"flow":'):
+        return document
+
     for earlier, current in RESPELLED.items():
         document = re.sub(earlier, current, document)
     return document

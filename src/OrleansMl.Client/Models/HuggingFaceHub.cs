@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
+using OrleansMl.Updates.Transfers;
 using static System.FormattableString;
 
 namespace OrleansMl.Client.Models;

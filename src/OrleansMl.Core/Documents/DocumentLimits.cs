@@ -14,4 +14,8 @@ public record DocumentLimits
 
     /// <summary>The maximum number of errors listed; a note indicates if there are more. Default 50.</summary>
     public int MaxErrors { get; init; } = 50;
+
+    /// <summary>Returns whether a text is one YAML document within these limits.</summary>
+    public bool Admit(string yaml) =>
+        DocumentReader.Read(yaml, this, new DocumentParseContext(this)) is not null;
 }

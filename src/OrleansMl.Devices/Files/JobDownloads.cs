@@ -2,6 +2,7 @@ using System.Net;
 using OrleansMl.Client;
 using OrleansMl.Client.Federated;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Updates.Transfers;
 
 namespace OrleansMl.Devices.Files;
 

@@ -1,3 +1,4 @@
+using OrleansMl.Hosting.Upgrades;
 using Orleans.Metadata;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 using Orleans.Serialization;
@@ -109,6 +110,7 @@ internal static class AppServices
         silo.AddIncomingGrainCallFilter<AppGrainCalls>();
         silo.AddOutgoingGrainCallFilter<AppProofFilter>();
         silo.AddOutgoingGrainCallFilter<StreamRedelivery>();
+        MessageUpgradeFilter.AddTo(silo);
     }
 
     private static void AddMetadata(ISiloBuilder silo)

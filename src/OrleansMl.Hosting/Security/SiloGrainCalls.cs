@@ -1,3 +1,4 @@
+using OrleansMl.Hosting.Upgrades;
 using OrleansMl.Core.Security;
 using OrleansMl.Grains.Security;
 using OrleansMl.Hosting.Operations;
@@ -7,7 +8,7 @@ namespace OrleansMl.Hosting.Security;
 /// <summary>Configures authorization of incoming grain calls.</summary>
 internal static class SiloGrainCalls
 {
-    /// <summary>Adds the cluster's keys and the grain call guard.</summary>
+    /// <summary>Adds the cluster's keys, the grain call guard and the filter that must follow it.</summary>
     public static void UseGrainCallGuard(this ISiloBuilder silo, SiloConfiguration configuration)
     {
         var options = new ClusterTokenOptions();
@@ -15,6 +16,7 @@ internal static class SiloGrainCalls
         silo.Services.AddOptions<ClusterTokenOptions>()
             .Configure(bound => configuration.Fill(ClusterTokenOptions.Section, bound));
         silo.Services.AddGrainCallGuard(Decide(options.GrainCalls, configuration));
+        MessageUpgradeFilter.AddTo(silo);
     }
 
     /// <summary>Resolves <see cref="GrainCallCheck.Auto"/>. Checks are off on a single development machine, where nothing else requires credentials either.</summary>

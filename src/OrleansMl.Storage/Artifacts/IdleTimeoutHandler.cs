@@ -56,7 +56,7 @@ internal sealed class IdleTimeoutHandler(
     )
     {
         var responseContent = response.Content;
-        Stream guarded = new IdleTimeoutStream(
+        Stream guarded = RemoteStreams.Guard(
             await responseContent.ReadAsStreamAsync(cancellationToken),
             limit,
             time

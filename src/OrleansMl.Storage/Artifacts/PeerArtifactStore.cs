@@ -161,7 +161,7 @@ internal sealed partial class PeerArtifactStore(
                 async (peer, response, token) =>
                 {
                     await using var content = await response.Content.ReadAsStreamAsync(token);
-                    await using var guarded = new IdleTimeoutStream(
+                    await using var guarded = RemoteStreams.Guard(
                         content,
                         TimeSpan.FromSeconds(options.IdleTimeoutSeconds),
                         time
@@ -264,7 +264,7 @@ internal sealed partial class PeerArtifactStore(
     )
     {
         await using var content = await response.Content.ReadAsStreamAsync(token);
-        await using var guarded = new IdleTimeoutStream(
+        await using var guarded = RemoteStreams.Guard(
             content,
             TimeSpan.FromSeconds(options.IdleTimeoutSeconds),
             time

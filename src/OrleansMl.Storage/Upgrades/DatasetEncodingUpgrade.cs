@@ -36,8 +36,12 @@ internal static partial class DatasetEncodingUpgrade
         var summaries = FindSummaries(JsonNode.Parse(json)!["reading"]!["added"]);
         SetEncoding(header, summaries);
 
-        // A delta omits the notes that its base has too, as after two files with the same number of rows.
-        if (summaries.Count == 0 && packed["base"] is not null)
+        // An append keeps the dataset's encoding, although its own files may be ASCII. And a delta omits the notes that its base has too.
+        if (
+            (summaries.Count == 0 || header["parent"] is not null)
+            && header["form"]?["encoding"] is null
+            && packed["base"] is not null
+        )
             packed["hasBaseEncoding"] = true;
     }
 

@@ -62,7 +62,8 @@ internal static class DocumentStateUpgrades
             var spec = task["spec"];
             switch ((string?)spec?["kind"])
             {
-                case FlowRunDocument.Kind:
+                // A run that succeeded is never parsed again, and keeps the text that it ran.
+                case FlowRunDocument.Kind when !HasSucceeded(task):
                     RewriteJson(spec, "document", run => UpgradeFlowRun(run));
                     break;
                 case BackfillDocument.Kind:
@@ -108,8 +109,11 @@ internal static class DocumentStateUpgrades
         }
     }
 
+    private static bool HasSucceeded(JsonObject task) =>
+        (string?)task["course"]?["phase"] == "succeeded";
+
     private static bool UpgradeFlowRun(JsonNode? run) =>
-        Rewrite(run, "text", DocumentUpgrade.OfFlow) is not null;
+        Rewrite(run, "text", DocumentUpgrade.OfFlowKeys) is not null;
 
     private static bool UpgradeTrial(JsonObject trial)
     {

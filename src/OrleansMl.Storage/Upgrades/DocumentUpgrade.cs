@@ -17,6 +17,8 @@ internal static class DocumentUpgrade
 
     public static string OfFlow(string text) => YamlEditor.Edit(text, EarlierFlows.Upgrade);
 
+    public static string OfFlowKeys(string text) => YamlEditor.Edit(text, EarlierFlows.RenameKeys);
+
     public static string OfTask(string kind, string text) =>
         YamlEditor.Edit(text, (editor, root) => new EarlierKeys(editor).InStep(kind, root));
 

@@ -16,7 +16,7 @@ internal static partial class EarlierFlows
 
     public static void Upgrade(YamlEditor editor, YamlNode flow)
     {
-        editor.RenameKey(flow, Values, Parameters);
+        RenameKeys(editor, flow);
 
         foreach (var trigger in YamlEditor.ChildrenOf(YamlEditor.Find(flow, "triggers")))
             if (
@@ -24,6 +24,12 @@ internal static partial class EarlierFlows
                 && YamlEditor.Find(trigger, "kinds") is null
             )
                 editor.AddList((YamlMappingNode)trigger, after: "alert", "kinds", "rule", "drift");
+    }
+
+    /// <summary>Leaves the triggers as they are, so it is also right for a flow that this release accepted.</summary>
+    public static void RenameKeys(YamlEditor editor, YamlNode flow)
+    {
+        editor.RenameKey(flow, Values, Parameters);
 
         var steps = YamlEditor.Find(flow, "steps");
         foreach (var step in YamlEditor.ChildrenOf(steps))

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using OrleansMl.Core.Documents;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
@@ -99,6 +100,10 @@ internal sealed class YamlEditor
 
     private static List<Change> FindChanges(string text, Action<YamlEditor, YamlNode> edit)
     {
+        // Bundles and messages bring untrusted text, and YamlStream limits neither depth nor aliases.
+        if (!new DocumentLimits().Admit(text))
+            return [];
+
         var stream = new YamlStream();
         try
         {

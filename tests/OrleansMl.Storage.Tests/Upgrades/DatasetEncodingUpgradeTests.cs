@@ -43,6 +43,16 @@ public sealed class DatasetEncodingUpgradeTests
         Assert.Equal(expected, (bool?)packed["hasBaseEncoding"]);
     }
 
+    [Theory]
+    [InlineData("2 rows", true)]
+    [InlineData("2 rows; encoded as utf-16", null)]
+    public void An_append_that_names_no_encoding_keeps_that_of_its_base(string note, bool? expected)
+    {
+        var packed = UpgradePacked(Manifest(note) with { Parent = 1 }, basis: Manifest(Western));
+
+        Assert.Equal(expected, (bool?)packed["hasBaseEncoding"]);
+    }
+
     private static DatasetManifest Manifest(params string[] notes) =>
         new()
         {

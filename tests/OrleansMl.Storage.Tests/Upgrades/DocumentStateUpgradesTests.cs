@@ -121,6 +121,22 @@ public sealed class DocumentStateUpgradesTests
             current
         );
 
+    [Theory]
+    [InlineData("succeeded", "values")]
+    [InlineData("failed", "parameters")]
+    public void A_flow_s_run_is_upgraded_only_if_it_can_continue(string phase, string key) =>
+        Check(
+            "WorkState",
+            DocumentStateUpgrades.OfTask,
+            new
+            {
+                spec = new { kind = "flow", document = """{"text":"values: {}"}""" },
+                course = new { phase },
+            },
+            "values",
+            key
+        );
+
     [Fact]
     public void A_search_keeps_its_trials_but_not_their_checkpoints()
     {

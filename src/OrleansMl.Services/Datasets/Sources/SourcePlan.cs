@@ -20,7 +20,7 @@ internal sealed record SourcePlan(
     DatasetSync? Previous
 )
 {
-    /// <summary>The remembered encoding of a sync that names none. Unlike a given one, it does not apply to files that are UTF-8.</summary>
+    /// <summary>The encoding of a sync. It does not apply to files that are UTF-8, because the caller does not choose the files.</summary>
     public string? DatasetEncoding { get; private init; }
 
     /// <summary>The dataset itself remembers how it treats personal data.</summary>
@@ -72,9 +72,7 @@ internal sealed record SourcePlan(
         var recorded = SourceEraser.Redact(erased, source);
         var last = start.Sync is null ? null : SourceEraser.Redact(erased, start.Sync);
         var options = Merge(import.Options, recorded, last);
-        var encoding = import.Options.Table?.Encoding is null
-            ? options.Table?.Encoding ?? start.Latest?.Form?.Encoding
-            : null;
+        var encoding = options.Table?.Encoding ?? start.Latest?.Form?.Encoding;
         if (import.Sync is SyncMode.Full || start.Latest is null)
             return new SourcePlan(
                 source,

@@ -128,7 +128,7 @@ public sealed class FederatedSubmission(
 
         spec = DefaultStrategies.Apply(document, spec, known);
         if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
-            spec = spec with { Stop = ForPreviousRelease(spec.Stop) };
+            spec = spec with { Stop = ForPreviousRelease(spec) };
         if (strategies is not null)
             spec = spec with { Strategy = strategies.Resolve(spec.Strategy) };
         foreach (var model in ClusterNames.Of(spec.Model))
@@ -140,14 +140,14 @@ public sealed class FederatedSubmission(
     }
 
     /// <summary>The previous release lacks the key <c>fail_without_devices</c>, and infers it from the limit.</summary>
-    private static StoppingSpec ForPreviousRelease(StoppingSpec stop) =>
-        stop.FailWithoutDevices
+    private static StoppingSpec ForPreviousRelease(FederatedSpec spec) =>
+        spec.Config.Contains("fail_without_devices", StringComparison.Ordinal)
             ? throw new ConflictException(
                 "stop.fail_without_devices: silos of the previous release cannot read this key. Upgrade every silo, and then run 'oml upgrade finish'."
             )
-            : stop with
+            : spec.Stop with
             {
-                FailWithoutDevices = stop.FailedRounds != StoppingSpec.DefaultFailedRounds,
+                FailWithoutDevices = spec.Stop.FailedRounds != StoppingSpec.DefaultFailedRounds,
             };
 
     /// <summary>Returns null for an alias that does not exist yet, if the job's own promotions will create it.</summary>

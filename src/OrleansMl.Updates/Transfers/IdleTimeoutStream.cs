@@ -1,13 +1,18 @@
 using static System.FormattableString;
 
-namespace OrleansMl.Client;
+namespace OrleansMl.Updates.Transfers;
 
-/// <summary>
-/// A read-only stream that fails when nothing arrives within a time limit. The limit is needed because the sender of an event stream may
-/// fail without closing its connection.
-/// </summary>
-internal sealed class IdleTimeoutStream(Stream inner, TimeSpan limit, TimeProvider timeProvider)
-    : Stream
+/// <summary>A read-only stream that fails when nothing arrives within a time limit, because a sender may fail without closing its connection.</summary>
+/// <param name="inner">The remote stream.</param>
+/// <param name="limit">The longest wait of one read.</param>
+/// <param name="timeProvider">The clock.</param>
+/// <param name="translate">Replaces a failed read's error. That of a timeout has a <see cref="TimeoutException"/> as its inner exception.</param>
+public sealed class IdleTimeoutStream(
+    Stream inner,
+    TimeSpan limit,
+    TimeProvider timeProvider,
+    Func<IOException, Exception>? translate = null
+) : Stream
 {
     public override bool CanRead => true;
 
@@ -39,10 +44,13 @@ internal sealed class IdleTimeoutStream(Stream inner, TimeSpan limit, TimeProvid
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new IOException(
-                Invariant($"no data was received for {limit.TotalSeconds:0.#} s"),
-                e
-            );
+            var message = Invariant($"no data was received for {limit.TotalSeconds:0.#} s");
+            var error = new IOException(message, new TimeoutException(message, e));
+            throw translate?.Invoke(error) ?? error;
+        }
+        catch (IOException e) when (translate is not null)
+        {
+            throw translate(e);
         }
     }
 
