@@ -77,11 +77,7 @@ internal sealed class GatewayTransport : IDisposable
     /// <summary>Sends a call and reads the JSON of its response.</summary>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public Task<T> SendAsync<T>(GatewayCall call, CancellationToken cancellationToken) =>
-        SendAsync(
-            call,
-            (JsonTypeInfo<T>)ResponseJson.Options.GetTypeInfo(typeof(T)),
-            cancellationToken
-        );
+        SendAsync(call, ResponseJson.Options.GetTypeInfo<T>(), cancellationToken);
 
     /// <summary>Sends a call and reads the JSON of its response without reflection.</summary>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
@@ -95,10 +91,10 @@ internal sealed class GatewayTransport : IDisposable
         try
         {
             return await JsonSerializer.DeserializeAsync<T>(
-                    await response.Content.ReadAsStreamAsync(cancellationToken),
-                    type,
-                    cancellationToken
-                ) ?? throw new JsonException("the body is null");
+                await response.Content.ReadAsStreamAsync(cancellationToken),
+                type,
+                cancellationToken
+            ) ?? throw new JsonException("the body is null");
         }
         catch (JsonException e)
         {

@@ -28,7 +28,7 @@ public sealed partial class AspireTemplateTests(Packages packages) : IAsyncLifet
                 2
             ]}} ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL=http://127.0.0.1:{{ports[3]}}
             export DOTNET_ENVIRONMENT=Development ASPIRE_ALLOW_UNSECURED_TRANSPORT=true DcpPublisher__WaitForResourceCleanup=true
-            dotnet Shop/AppHost/bin/Debug/net10.0/AppHost.dll >host.log 2>&1 &
+            dotnet Shop/AppHost/bin/Debug/net11.0/AppHost.dll >host.log 2>&1 &
             host=$!
             trap 'set +e; kill $host; wait $host; cat host.log' EXIT
 

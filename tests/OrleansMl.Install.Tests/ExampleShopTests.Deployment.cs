@@ -175,7 +175,7 @@ public sealed partial class ExampleShopTests
             mkdir renamed && cp -r Shop renamed && sed -i s/{OldName}/{NewName}/g renamed/Shop/*.cs
             for app in Shop renamed/Shop; do
               RestoreAdditionalProjectSources=$PACKAGES dotnet build $app
-              ln -s bin/Debug/net10.0/linux-x64 $app/out
+              ln -s bin/Debug/net11.0/linux-x64 $app/out
             done
             """
         );

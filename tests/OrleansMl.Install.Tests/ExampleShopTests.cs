@@ -159,7 +159,7 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
             $"OML_URL={silo.Url}/ml",
             $"OML_API_KEY={ShopSilo.Key}",
             "dotnet",
-            "src/OrleansMl.Cli/bin/Release/net10.0/oml.dll",
+            "src/OrleansMl.Cli/bin/Release/net11.0/oml.dll",
             "dataset",
             "import",
             "sheet",
@@ -372,12 +372,8 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
             .Select(library => library.Name)
             .ToList();
 
-        Assert.DoesNotContain(
-            restored,
-            name =>
-                Integrations.Any(prefix =>
-                    name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)
-                )
+        Assert.DoesNotContain(restored, name =>
+            Integrations.Any(prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase))
         );
         output.WriteLine($"The shop restored {restored.Count} packages");
         Assert.Empty(Directory.GetFileSystemEntries(Path.Combine(_folder, "temp"), "oml-*"));
@@ -387,7 +383,7 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
         RunInCopyAsync(
             """
             eval "$(sed -n '/^```sh/,/^```$/{/```/!p}' README.md | sed 's:^dotnet:TMPDIR=$PWD/temp &:')"
-            ln -s bin/Debug/net10.0/linux-x64 Shop/out
+            ln -s bin/Debug/net11.0/linux-x64 Shop/out
             """
         );
 

@@ -178,7 +178,7 @@ public sealed partial class MobileBackendTests(Packages packages) : IAsyncLifeti
             $"--chdir={_folder}",
             $"PACKAGES={packages.Folder}",
             $"EXAMPLES={SourceTree.Root}/examples",
-            $"PATH={SourceTree.Root}/src/OrleansMl.Cli/bin/Release/net10.0:{Environment.GetEnvironmentVariable("PATH")}",
+            $"PATH={SourceTree.Root}/src/OrleansMl.Cli/bin/Release/net11.0:{Environment.GetEnvironmentVariable("PATH")}",
             $"OML_URL={silo?.Url}/ml",
             $"OML_API_KEY={ShopSilo.Key}",
             $"PhoneSecret={Secret}",

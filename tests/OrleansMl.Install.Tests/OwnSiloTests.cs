@@ -92,7 +92,7 @@ public sealed partial class OwnSiloTests(Packages packages) : IAsyncLifetime
             $"OML_URL={silo.Url}/team/ml",
             $"OML_API_KEY={ShopSilo.Key}",
             "dotnet",
-            "src/OrleansMl.Cli/bin/Release/net10.0/oml.dll",
+            "src/OrleansMl.Cli/bin/Release/net11.0/oml.dll",
             "model",
             "list"
         );

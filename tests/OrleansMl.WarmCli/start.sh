@@ -7,6 +7,6 @@ for host in "$OML_WARM_HOSTS"/{1,2,3}; do
     mkdir -p "$host"
     mkfifo "$host"/{requests,codes}
     # Opened for both reading and writing, the pipes stay open between callers.
-    tests/OrleansMl.WarmCli/bin/Release/net10.0/OrleansMl.WarmCli "$host/busy" <>"$host/requests" 1<>"$host/codes" 2>"$host/log" &
+    tests/OrleansMl.WarmCli/bin/Release/net11.0/OrleansMl.WarmCli "$host/busy" <>"$host/requests" 1<>"$host/codes" 2>"$host/log" &
     echo $! >"$host/pid"
 done

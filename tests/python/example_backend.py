@@ -11,11 +11,11 @@ from script_tasks import until
 from silos import ROOT, Silo
 
 KEY, SECRET = "the-backends-administrator-key", "the-backends-secret"
-LIBRARIES = ROOT / "src/OrleansMl.Silo/bin/Release/net10.0"
-WORKER = ROOT / "src/OrleansMl.Worker/bin/Release/net10.0/OrleansMl.Worker.dll"
+LIBRARIES = ROOT / "src/OrleansMl.Silo/bin/Release/net11.0"
+WORKER = ROOT / "src/OrleansMl.Worker/bin/Release/net11.0/OrleansMl.Worker.dll"
 PROJECT = f"""<Project Sdk="Microsoft.NET.Sdk.Web">
   <PropertyGroup>
-    <TargetFramework>net10.0</TargetFramework>
+    <TargetFramework>net11.0</TargetFramework>
     <ImplicitUsings>enable</ImplicitUsings>
     <Nullable>enable</Nullable>
     <ServerGarbageCollection>false</ServerGarbageCollection>

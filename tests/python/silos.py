@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-OML = ROOT / "src/OrleansMl.Cli/bin/Release/net10.0/oml"
+OML = ROOT / "src/OrleansMl.Cli/bin/Release/net11.0/oml"
 
 # The settings of every silo that the tests start. Add what your feature needs here.
 SETTINGS = {

@@ -21,7 +21,7 @@ import orleansml
 
 JOB, BASE, ROUNDS = "ward.assistant", "ward.base", 3
 WORK = {"steps": 5, "batch": 0, "learning_rate": 0.1, "max_examples": 100}
-DOTNET_APP = ROOT / "examples/federated-dotnet/bin/Release/net10.0/OrleansMl.Examples.FederatedDotnet.dll"
+DOTNET_APP = ROOT / "examples/federated-dotnet/bin/Release/net11.0/OrleansMl.Examples.FederatedDotnet.dll"
 
 
 def adapter_of(model):

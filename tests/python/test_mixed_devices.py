@@ -47,7 +47,7 @@ def install_dotnet(app):
     restored = os.environ.get("NUGET_PACKAGES", Path.home() / ".nuget/packages")
     (app / "app.csproj").write_text(f"""<Project Sdk="Microsoft.NET.Sdk">
       <PropertyGroup>
-        <OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework><ImplicitUsings>true</ImplicitUsings>
+        <OutputType>Exe</OutputType><TargetFramework>net11.0</TargetFramework><ImplicitUsings>true</ImplicitUsings>
         <RestoreSources>feed</RestoreSources><RestorePackagesPath>packages</RestorePackagesPath>
         <RestoreFallbackFolders>{restored}</RestoreFallbackFolders>
       </PropertyGroup>

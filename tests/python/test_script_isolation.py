@@ -209,7 +209,7 @@ def test_the_doctor_recommends_a_restricted_network_on_a_cluster_with_keys(local
 
 
 def test_a_restricted_network_without_a_sandbox_is_rejected():
-    silo = ROOT / "src/OrleansMl.Silo/bin/Release/net10.0/OrleansMl.Silo"
+    silo = ROOT / "src/OrleansMl.Silo/bin/Release/net11.0/OrleansMl.Silo"
     arguments = [silo, "--check", "--Code:Environments:default:Network=Restricted"]
 
     done = subprocess.run(arguments, capture_output=True, text=True, check=False)

@@ -22,7 +22,7 @@ UNNAMED = {"number", "category", "binary", "ordinal", "tags", "vector", "represe
 OUTPUTS = SCHEMA["properties"]["output_features"]["items"]["oneOf"]
 TASKS = [key for output in OUTPUTS for key in output["properties"]["type"]["enum"] if key not in UNNAMED]
 PROBES = {"federated": FederatedProbes, "learner": LearnerProbes, "recommendation": RecommenderProbes}
-DOTNET_TESTS = ROOT / "tests/OrleansMl.Client.Tests/bin/Release/net10.0/OrleansMl.Client.Tests"
+DOTNET_TESTS = ROOT / "tests/OrleansMl.Client.Tests/bin/Release/net11.0/OrleansMl.Client.Tests"
 
 
 @pytest.fixture(scope="module")

@@ -42,7 +42,7 @@ internal static class CodeFollower
         var target = session.Json ? session.Environment.Error : session.Environment.Out;
         await foreach (var page in pages)
         {
-            await target.WriteAsync(page.Text);
+            await target.WriteAsync(page.Text, CancellationToken.None);
             await target.FlushAsync(session.Stopping);
         }
     }

@@ -18,8 +18,8 @@ internal static class SerializerWarmUp
 
         _ = Task.Run(() =>
         {
-            ResponseJson.Options.GetTypeInfo(typeof(CodeUpload));
-            ResponseJson.Options.GetTypeInfo(typeof(WorkSnapshot));
+            ResponseJson.Options.GetTypeInfo<CodeUpload>();
+            ResponseJson.Options.GetTypeInfo<WorkSnapshot>();
         });
     }
 }

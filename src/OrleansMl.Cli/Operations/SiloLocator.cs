@@ -46,7 +46,7 @@ internal static class SiloLocator
             );
             yield return Path.GetFullPath(Path.Combine(baseDirectory, folder, $"{Name}.dll"));
         }
-        // …/src/OrleansMl.Cli/bin/Release/net10.0: prefer the silo built with the same configuration.
+        // …/src/OrleansMl.Cli/bin/Release/net11.0: prefer the silo built with the same configuration.
         var framework = new DirectoryInfo(baseDirectory.TrimEnd(Path.DirectorySeparatorChar));
         var root = framework.Parent?.Parent?.Parent?.Parent?.Parent;
         if (root is null || !File.Exists(Path.Combine(root.FullName, "OrleansMl.sln")))

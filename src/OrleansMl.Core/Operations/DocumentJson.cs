@@ -38,7 +38,7 @@ public static class DocumentJson
         {
             var reader = new Utf8JsonReader(utf8);
             using var document = JsonDocument.ParseValue(ref reader);
-            return UnknownKey(document.RootElement, Strict.GetTypeInfo(typeof(T)), "");
+            return UnknownKey(document.RootElement, Strict.GetTypeInfo<T>(), "");
         }
         catch (JsonException)
         {

@@ -35,6 +35,8 @@ internal static class OpenApiDescription
 
     public static void Configure(OpenApiOptions options)
     {
+        // Users generate clients from the document, and not every generator reads the default, 3.2.
+        options.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1;
         options.AddSchemaTransformer(
             (schema, context, _) =>
             {

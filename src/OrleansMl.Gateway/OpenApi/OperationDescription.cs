@@ -32,7 +32,7 @@ internal static class OperationDescription
             operation.RequestBody ??= new OpenApiRequestBody
             {
                 Required = true,
-                Content = new Dictionary<string, OpenApiMediaType>(),
+                Content = new Dictionary<string, IOpenApiMediaType>(),
             };
             operation.RequestBody.Content![body.ContentType] = new OpenApiMediaType
             {
@@ -43,19 +43,19 @@ internal static class OperationDescription
                 ),
             };
         }
-        foreach (var (type, media) in operation.RequestBody?.Content ?? Empty)
-            media.Schema = FixSchema(type, media.Schema);
+        FixSchemas(operation.RequestBody?.Content);
         operation.Responses ??= [];
         foreach (var response in operation.Responses.Values)
-        {
-            foreach (var (type, media) in response.Content ?? Empty)
-                media.Schema = FixSchema(type, media.Schema);
-        }
+            FixSchemas(response.Content);
         await AddErrorAsync(operation, context, cancellationToken);
         Secure(operation, metadata.OfType<AccessRequirement>().LastOrDefault(), context.Document!);
     }
 
-    private static Dictionary<string, OpenApiMediaType> Empty { get; } = [];
+    private static void FixSchemas(IDictionary<string, IOpenApiMediaType>? content)
+    {
+        foreach (var (type, media) in content?.AsEnumerable() ?? [])
+            ((OpenApiMediaType)media).Schema = FixSchema(type, media.Schema);
+    }
 
     // A HEAD operation is named after its GET operation.
     private static void Name(OpenApiOperation operation, string method, string path)
@@ -124,9 +124,9 @@ internal static class OperationDescription
             new OpenApiResponse
             {
                 Description = "An error; the code field identifies its type",
-                Content = new Dictionary<string, OpenApiMediaType>
+                Content = new Dictionary<string, IOpenApiMediaType>
                 {
-                    [Json] = new()
+                    [Json] = new OpenApiMediaType
                     {
                         Schema = new OpenApiSchemaReference(nameof(ApiError), document),
                     },

@@ -1,4 +1,3 @@
-using OrleansMl.Hosting.Upgrades;
 using Orleans.Metadata;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 using Orleans.Serialization;
@@ -10,6 +9,7 @@ using OrleansMl.Grains;
 using OrleansMl.Grains.Security;
 using OrleansMl.Hosting.Events;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Hosting.Upgrades;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Security;
 using OrleansMl.Services.Serving.Prediction;

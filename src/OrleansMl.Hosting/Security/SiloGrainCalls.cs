@@ -1,7 +1,7 @@
-using OrleansMl.Hosting.Upgrades;
 using OrleansMl.Core.Security;
 using OrleansMl.Grains.Security;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Hosting.Upgrades;
 
 namespace OrleansMl.Hosting.Security;
 

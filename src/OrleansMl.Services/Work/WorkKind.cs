@@ -92,7 +92,7 @@ internal sealed class WorkKind<TWork, TDocument, TResult>(string name, WorkKindR
     public override IReadOnlyList<string> ResultFields =>
         [
             .. ContractsJson
-                .Options.GetTypeInfo(typeof(TResult))
+                .Options.GetTypeInfo<TResult>()
                 .Properties.Select(property => property.Name),
         ];
 

@@ -28,7 +28,10 @@ internal static class AutoBench
         var list = Path.Combine(options.Data, "tables.tsv");
         if (!File.Exists(list))
         {
-            await Console.Out.WriteLineAsync($"No tables are measured: there is no {list}.");
+            await Console.Out.WriteLineAsync(
+                $"No tables are measured: there is no {list}.",
+                CancellationToken.None
+            );
             return new BenchReport(BenchReport.DescribeMachine(), []);
         }
 
@@ -38,7 +41,8 @@ internal static class AutoBench
         var peer = await AutoGluon.FindAsync(options.Python, cancellationToken);
         if (peer is null)
             await Console.Out.WriteLineAsync(
-                $"The comparison is skipped: {options.Python} has no AutoGluon."
+                $"The comparison is skipped: {options.Python} has no AutoGluon.",
+                CancellationToken.None
             );
 
         List<BenchRow> rows = [];
@@ -98,7 +102,8 @@ internal static class AutoBench
             await Console.Error.WriteLineAsync(
                 FormattableString.Invariant(
                     $"{name}, {budget} s: {ours.Score:0.0000} in {ours.Seconds:0.0} s, {ours.Latency * 1e3:0.00} ms per row; peer {other?.Score:0.0000} in {other?.Seconds:0.0} s, {other?.Latency * 1e3:0.0} ms per row; {ours.Trials} trials, {ours.UntriedFamilies} families untried: {ours.Members}"
-                )
+                ),
+                CancellationToken.None
             );
         }
         return matches;

@@ -71,11 +71,8 @@ internal static class TextBench
         var budget =
             options.More.Length == 0 ? 120 : int.Parse(options.More, CultureInfo.InvariantCulture);
         rows.AddRange(
-            await CompareAsync(
-                $"auto, {budget} s",
-                tables,
-                SearchAsync,
-                table => peers[table].Values.Max()
+            await CompareAsync($"auto, {budget} s", tables, SearchAsync, table =>
+                peers[table].Values.Max()
             )
         );
         if (encoder.Length > 0)
@@ -101,7 +98,8 @@ internal static class TextBench
             await Console.Error.WriteLineAsync(
                 FormattableString.Invariant(
                     $"{result.Trials} trials in {result.Seconds:0} s: {result.Members}"
-                )
+                ),
+                CancellationToken.None
             );
             return result.Score;
         }

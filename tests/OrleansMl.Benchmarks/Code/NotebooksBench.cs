@@ -46,7 +46,7 @@ internal static partial class NotebooksBench
         var trivial = WriteNotebook(silo.Folder, "trivial", "print(day)");
         var killed = WriteNotebook(silo.Folder, "killed", KillKernel);
         var output = Path.Combine(silo.Folder, "out.ipynb");
-        var oml = Path.GetFullPath("src/OrleansMl.Cli/bin/Release/net10.0/oml");
+        var oml = Path.GetFullPath("src/OrleansMl.Cli/bin/Release/net11.0/oml");
 
         List<double> ours = [],
             peer = [],

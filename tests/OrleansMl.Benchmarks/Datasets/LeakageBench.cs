@@ -52,7 +52,10 @@ internal static class LeakageBench
                 {
                     planted.Add(leak);
                     if (!leak.IsDetected)
-                        await Console.Error.WriteLineAsync($"missed, {subject}: {leak.Kind}");
+                        await Console.Error.WriteLineAsync(
+                            $"missed, {subject}: {leak.Kind}",
+                            CancellationToken.None
+                        );
                 }
             }
             rows.Add(

@@ -117,7 +117,8 @@ internal static class ValidationBench
 
         static Task TellAsync(string what, string file, DataReport report) =>
             Console.Error.WriteLineAsync(
-                $"{what}, {Path.GetFileName(Path.GetDirectoryName(file))}/{Path.GetFileName(file)}: {string.Join("; ", report.Anomalies.Select(anomaly => anomaly.Text))}"
+                $"{what}, {Path.GetFileName(Path.GetDirectoryName(file))}/{Path.GetFileName(file)}: {string.Join("; ", report.Anomalies.Select(anomaly => anomaly.Text))}",
+                CancellationToken.None
             );
     }
 }

@@ -40,7 +40,8 @@ internal static class CheckInBench
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"check-ins: {figures.PerSecond:0}/s, {figures.Processor:0.0} µs CPU, p50 {figures.Median:0} µs"
-                )
+                ),
+                CancellationToken.None
             );
             if (round >= 0)
                 rounds.Add(figures);

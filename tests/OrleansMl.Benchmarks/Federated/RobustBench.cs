@@ -47,7 +47,8 @@ internal static class RobustBench
                     if (round % 2 == 0)
                         await MeasureOursAsync(rule, elements, ours, memory, processor, stop);
                     await Console.Error.WriteLineAsync(
-                        $"{rule}, round {round}: ours {ours[^1]:0} ms and {memory[^1]:0} MiB, peer {(theirs.Count > 0 ? $"{theirs[^1]:0} ms and {theirMemory[^1]:0} MiB" : "none")}"
+                        $"{rule}, round {round}: ours {ours[^1]:0} ms and {memory[^1]:0} MiB, peer {(theirs.Count > 0 ? $"{theirs[^1]:0} ms and {theirMemory[^1]:0} MiB" : "none")}",
+                        CancellationToken.None
                     );
                 }
                 rows.Add(

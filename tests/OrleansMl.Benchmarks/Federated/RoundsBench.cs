@@ -111,7 +111,8 @@ internal static class RoundsBench
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"{size} devices: {BenchRow.Median(milliseconds):0.0} ms a round, of them {Median(records, r => r.SealedAt - r.OpenedAt):0.0} until the last update and {Median(records, r => r.EndedAt - r.SealedAt):0.0} for the new weights; {spent.TotalMicroseconds / size / rounds:0} µs CPU a device"
-                )
+                ),
+                CancellationToken.None
             );
             return new(milliseconds, spent.TotalMicroseconds / size / rounds);
         }

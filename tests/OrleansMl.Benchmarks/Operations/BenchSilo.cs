@@ -196,5 +196,5 @@ internal sealed class BenchSilo : IAsyncDisposable
     }
 
     private static string Output(string project, string file) =>
-        Path.GetFullPath(Path.Combine("src", project, "bin", "Release", "net10.0", file));
+        Path.GetFullPath(Path.Combine("src", project, "bin", "Release", "net11.0", file));
 }

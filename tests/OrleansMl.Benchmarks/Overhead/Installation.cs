@@ -10,7 +10,7 @@ internal sealed record Installation(string Silo, string Oml)
         Installation[] layouts =
         [
             At("silo", "cli"),
-            At("src/OrleansMl.Silo/bin/Release/net10.0", "src/OrleansMl.Cli/bin/Release/net10.0"),
+            At("src/OrleansMl.Silo/bin/Release/net11.0", "src/OrleansMl.Cli/bin/Release/net11.0"),
         ];
         return layouts.FirstOrDefault(found => File.Exists(found.Silo) && File.Exists(found.Oml))
             ?? throw new InvalidOperationException(

@@ -37,7 +37,7 @@ internal static class ProjectsBench
 
         await using var shell = new TutorialShell(
             Directory.GetCurrentDirectory(),
-            Path.GetFullPath("src/OrleansMl.Cli/bin/Release/net10.0/oml.dll")
+            Path.GetFullPath("src/OrleansMl.Cli/bin/Release/net11.0/oml.dll")
         );
         await shell.RunAsync(
             $"cp -R {TutorialShell.Quote(Path.GetFullPath(options.Data))}/. .",
@@ -53,7 +53,7 @@ internal static class ProjectsBench
         )
         {
             var output = await shell.RunAsync(shell.ReadCommands(page), cancellationToken);
-            await Console.Error.WriteLineAsync(output);
+            await Console.Error.WriteLineAsync(output, CancellationToken.None);
 
             rows.AddRange(
                 await CompareAsync(

@@ -39,7 +39,8 @@ internal static class RunBench
             around.Add(100 * ((seconds / run.TrainingSeconds) - 1));
             longest = Math.Max(longest, seconds - run.TrainingSeconds);
             await Console.Error.WriteLineAsync(
-                $"around training, run {round}: {seconds:0.0} s from submission to registration, {run.TrainingSeconds:0.0} s of it training"
+                $"around training, run {round}: {seconds:0.0} s from submission to registration, {run.TrainingSeconds:0.0} s of it training",
+                CancellationToken.None
             );
         }
         return new BenchReport(

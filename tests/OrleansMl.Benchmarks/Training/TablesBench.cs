@@ -81,7 +81,8 @@ internal static class TablesBench
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"| {table["name"]} | {metric} | {scores.Average():0.000} | {peer:0.000} |"
-                )
+                ),
+                CancellationToken.None
             );
         }
         return rows;

@@ -127,7 +127,8 @@ internal static class TrainingBench
             if (round % 2 == 0)
                 ours.Add(Value(await MeasureSelfAsync(arguments, stop)));
             await Console.Error.WriteLineAsync(
-                $"{arguments[0]} of the {arguments[1]}, round {round}: ours {ours[^1]:0.##}, peer {theirs.LastOrDefault(double.NaN):0.##}"
+                $"{arguments[0]} of the {arguments[1]}, round {round}: ours {ours[^1]:0.##}, peer {theirs.LastOrDefault(double.NaN):0.##}",
+                CancellationToken.None
             );
         }
         return (ours, theirs, note);
@@ -144,7 +145,8 @@ internal static class TrainingBench
             var full = Value(await MeasureSelfAsync(["full", .. rest], stop));
             overheads.Add(100 * ((bare / full) - 1));
             await Console.Error.WriteLineAsync(
-                $"overhead, round {round}: {bare:0} without, {full:0} examples/s with"
+                $"overhead, round {round}: {bare:0} without, {full:0} examples/s with",
+                CancellationToken.None
             );
         }
         return BenchRow.Below(

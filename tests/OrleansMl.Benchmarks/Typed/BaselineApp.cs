@@ -10,8 +10,8 @@ internal sealed class BaselineApp(Process process, DirectoryInfo folder) : IAsyn
 {
     public const string Name = "typed-app";
 
-    private const string Output = "tests/OrleansMl.Benchmarks/bin/Release/net10.0";
-    private const string Worker = "src/OrleansMl.Worker/bin/Release/net10.0/OrleansMl.Worker.dll";
+    private const string Output = "tests/OrleansMl.Benchmarks/bin/Release/net11.0";
+    private const string Worker = "src/OrleansMl.Worker/bin/Release/net11.0/OrleansMl.Worker.dll";
 
     /// <param name="checkout">A checkout whose benchmarks and silo are built.</param>
     public static BaselineApp Start(string checkout, int trainingRows)
@@ -58,8 +58,7 @@ internal sealed class BaselineApp(Process process, DirectoryInfo folder) : IAsyn
     )
     {
         await process.StandardInput.WriteLineAsync($"{work} {count}".AsMemory(), cancellationToken);
-        var line =
-            await process.StandardOutput.ReadLineAsync(cancellationToken)
+        var line = await process.StandardOutput.ReadLineAsync(cancellationToken)
             ?? throw new InvalidOperationException("The baseline's process ended.");
         return JsonSerializer.Deserialize<TypedCost>(line)!;
     }

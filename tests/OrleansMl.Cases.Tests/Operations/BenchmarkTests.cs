@@ -57,7 +57,7 @@ public sealed partial class BenchmarkTests
         var (root, token) = (DocumentedWorld.Root(), TestContext.Current.CancellationToken);
         var program = Path.Combine(
             root,
-            "tests/OrleansMl.Benchmarks/bin/Release/net10.0/OrleansMl.Benchmarks"
+            "tests/OrleansMl.Benchmarks/bin/Release/net11.0/OrleansMl.Benchmarks"
         );
         Assert.SkipUnless(
             File.Exists(program),

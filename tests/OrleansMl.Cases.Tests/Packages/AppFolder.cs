@@ -38,10 +38,8 @@ internal sealed partial class AppFolder : IDisposable
     {
         var text = Text(page);
         if (page.StartsWith("docs/", StringComparison.Ordinal))
-            Assert.All(
-                packages,
-                package =>
-                    Assert.Contains($"dotnet add package {package} --version {Version()}\n", text)
+            Assert.All(packages, package =>
+                Assert.Contains($"dotnet add package {package} --version {Version()}\n", text)
             );
         var program = ProgramOf(page);
         foreach (var (printed, here) in places)
@@ -59,7 +57,7 @@ internal sealed partial class AppFolder : IDisposable
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
                 <JsonSerializerIsReflectionEnabledByDefault>{mayReflect}</JsonSerializerIsReflectionEnabledByDefault>

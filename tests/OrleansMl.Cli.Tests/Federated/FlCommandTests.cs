@@ -19,29 +19,24 @@ public sealed class FlCommandTests
         await using var gateway = await FakeGateway.StartAsync();
         gateway
             .OnJson("POST", Root, Job(FederatedJobPhase.Preparing, 1), 202)
-            .On(
-                "GET",
-                $"{Root}/phones",
-                (context, count) =>
-                    FakeGateway.Json(
-                        context,
-                        count switch
+            .On("GET", $"{Root}/phones", (context, count) => FakeGateway.Json(
+                    context,
+                    count switch
+                    {
+                        1 => Job(FederatedJobPhase.Preparing, 1),
+                        2 => Job(FederatedJobPhase.Running, 2),
+                        // Unchanged, as after a long poll without an event.
+                        3 => Job(FederatedJobPhase.Running, 2),
+                        4 => Job(FederatedJobPhase.Running, 3, Round(1, 0.5)),
+                        // Two rounds since the last poll.
+                        _ => Job(FederatedJobPhase.Succeeded, 9, Round(3, 0.75)) with
                         {
-                            1 => Job(FederatedJobPhase.Preparing, 1),
-                            2 => Job(FederatedJobPhase.Running, 2),
-                            // Unchanged, as after a long poll without an event.
-                            3 => Job(FederatedJobPhase.Running, 2),
-                            4 => Job(FederatedJobPhase.Running, 3, Round(1, 0.5)),
-                            // Two rounds since the last poll.
-                            _ => Job(FederatedJobPhase.Succeeded, 9, Round(3, 0.75)) with
-                            {
-                                Version = new ModelVersionId("fashion", 4),
-                                SucceededRounds = 2,
-                                Error = "The budget is exhausted.",
-                            },
-                        }
-                    )
-            )
+                            Version = new ModelVersionId("fashion", 4),
+                            SucceededRounds = 2,
+                            Error = "The budget is exhausted.",
+                        },
+                    }
+                ))
             .OnJson("GET", $"{Root}/phones/rounds", new[] { Failed(2), Round(3, 0.75) });
 
         var run = await CliRun.Of(
@@ -100,14 +95,11 @@ public sealed class FlCommandTests
     public async Task A_watch_with_json_writes_each_change()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "GET",
-            $"{Root}/phones",
-            (context, count) =>
-                FakeGateway.Json(
-                    context,
-                    Job(count == 1 ? FederatedJobPhase.Running : FederatedJobPhase.Succeeded, count)
-                )
+        gateway.On("GET", $"{Root}/phones", (context, count) =>
+            FakeGateway.Json(
+                context,
+                Job(count == 1 ? FederatedJobPhase.Running : FederatedJobPhase.Succeeded, count)
+            )
         );
 
         var run = await CliRun.Of(gateway, "federated-job", "watch", "phones", "--json");
@@ -117,10 +109,7 @@ public sealed class FlCommandTests
             run.Out.TrimEnd()
                 .Split('\n')
                 .Select(line =>
-                    System
-                        .Text.Json.JsonDocument.Parse(line)
-                        .RootElement.GetProperty("phase")
-                        .GetString()
+                    System.Text.Json.JsonElement.Parse(line).GetProperty("phase").GetString()
                 )
         );
     }

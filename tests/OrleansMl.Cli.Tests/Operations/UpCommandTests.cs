@@ -136,13 +136,13 @@ public sealed class UpCommandTests : IDisposable
     public void The_silo_is_found_in_the_source_tree_of_the_same_configuration()
     {
         Touch("OrleansMl.sln");
-        var debug = Touch("src/OrleansMl.Silo/bin/Debug/net10.0/OrleansMl.Silo.dll");
-        var release = Touch("src/OrleansMl.Silo/bin/Release/net10.0/OrleansMl.Silo.dll");
+        var debug = Touch("src/OrleansMl.Silo/bin/Debug/net11.0/OrleansMl.Silo.dll");
+        var release = Touch("src/OrleansMl.Silo/bin/Release/net11.0/OrleansMl.Silo.dll");
 
-        Assert.Equal(release, Find("src/OrleansMl.Cli/bin/Release/net10.0")[^1]);
-        Assert.Equal(debug, Find("src/OrleansMl.Cli/bin/Debug/net10.0")[^1]);
+        Assert.Equal(release, Find("src/OrleansMl.Cli/bin/Release/net11.0")[^1]);
+        Assert.Equal(debug, Find("src/OrleansMl.Cli/bin/Debug/net11.0")[^1]);
         File.Delete(release);
-        Assert.Equal(debug, Find("src/OrleansMl.Cli/bin/Release/net10.0")[^1]);
+        Assert.Equal(debug, Find("src/OrleansMl.Cli/bin/Release/net11.0")[^1]);
     }
 
     [Fact]

@@ -41,12 +41,14 @@ public sealed class ClientRegistrationTests
     [InlineData("Timeout=1", "OrleansMl:Timeout: expected a duration")]
     [InlineData("Hedging:Burst=many", "OrleansMl:Hedging:Burst: expected an integer")]
     [InlineData("MaxRetries=-1", "MaxRetries must be 0 to 1000")]
-    public void Invalid_configuration_fails_at_startup(string setting, string message)
+    public async Task Invalid_configuration_fails_at_startup(string setting, string message)
     {
-        using var services = Build(setting);
+        await using var services = Build(setting);
 
-        var error = Assert.Throws<OptionsValidationException>(
-            services.GetRequiredService<IStartupValidator>().Validate
+        var error = await Assert.ThrowsAsync<OptionsValidationException>(() =>
+            services
+                .GetRequiredService<IAsyncStartupValidator>()
+                .ValidateAsync(TestContext.Current.CancellationToken)
         );
 
         Assert.Contains(message, error.Message, StringComparison.Ordinal);
@@ -61,18 +63,14 @@ public sealed class ClientRegistrationTests
             .Where(type => type.IsClass && type.Name.EndsWith("Client", StringComparison.Ordinal))
             .Where(type => !type.IsAssignableTo(typeof(IInferenceClient)));
 
-        Assert.All(
-            clients,
-            client =>
-                Assert.Equal(Members(client), Members(client.GetInterface($"I{client.Name}")!))
+        Assert.All(clients, client =>
+            Assert.Equal(Members(client), Members(client.GetInterface($"I{client.Name}")!))
         );
-        Assert.All(
-            typeof(IOrleansMlClient).GetProperties(),
-            part =>
-                Assert.Same(
-                    part.GetValue(services.GetRequiredService<OrleansMlClient>()),
-                    services.GetService(part.PropertyType)
-                )
+        Assert.All(typeof(IOrleansMlClient).GetProperties(), part =>
+            Assert.Same(
+                part.GetValue(services.GetRequiredService<OrleansMlClient>()),
+                services.GetService(part.PropertyType)
+            )
         );
 
         static IEnumerable<string> Members(Type type) =>
@@ -91,18 +89,13 @@ public sealed class ClientRegistrationTests
         await using var ready = await FakeGateway.StartAsync();
         starting.OnJson("GET", "/health/ready", "starting", 503);
         ready
-            .On(
-                "GET",
-                "/health/ready",
-                (context, n) => FakeGateway.Json(context, "", n < 3 ? 200 : 503)
+            .On("GET", "/health/ready", (context, n) =>
+                FakeGateway.Json(context, "", n < 3 ? 200 : 503)
             )
-            .On(
-                "GET",
-                "/api/v1/gateways",
-                (context, n) =>
-                    n == 1
-                        ? FakeGateway.Json(context, "")
-                        : FakeGateway.Error(context, 401, "unauthorized", "The key was revoked.")
+            .On("GET", "/api/v1/gateways", (context, n) =>
+                n == 1
+                    ? FakeGateway.Json(context, "")
+                    : FakeGateway.Error(context, 401, "unauthorized", "The key was revoked.")
             );
         await using var services = Build($"Endpoints={starting.Address},{ready.Address}");
 
@@ -125,13 +118,10 @@ public sealed class ClientRegistrationTests
     public async Task A_call_is_one_span_that_the_gateway_continues()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "GET",
-            "/api/v1/datasets/sales",
-            (context, n) =>
-                n == 1
-                    ? FakeGateway.Error(context, 503, "unavailable", "Starting.")
-                    : FakeGateway.Error(context, 404, "not_found", "No such dataset.")
+        gateway.On("GET", "/api/v1/datasets/sales", (context, n) =>
+            n == 1
+                ? FakeGateway.Error(context, 503, "unavailable", "Starting.")
+                : FakeGateway.Error(context, 404, "not_found", "No such dataset.")
         );
         await using var services = Build($"Endpoints={gateway.Address}", "RetryDelay=00:00:00.001");
         using var request = new Activity("request").Start();
@@ -167,14 +157,12 @@ public sealed class ClientRegistrationTests
                 )
             )
         );
-        Assert.All(
-            gateway.Requests,
-            sent =>
-                Assert.Contains(
-                    $"{request.TraceId}",
-                    sent.Headers["traceparent"],
-                    StringComparison.Ordinal
-                )
+        Assert.All(gateway.Requests, sent =>
+            Assert.Contains(
+                $"{request.TraceId}",
+                sent.Headers["traceparent"],
+                StringComparison.Ordinal
+            )
         );
     }
 

@@ -85,13 +85,14 @@ public sealed class KilledImportTests(ClusterFixture cluster, ITestOutputHelper 
     {
         var random = new Random(7);
         await using var file = File.CreateText(path);
-        await file.WriteLineAsync("id,level,drift,site");
+        await file.WriteLineAsync("id,level,drift,site", Token);
         for (var row = 0; row < Rows; row++)
             await file.WriteLineAsync(
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"{row},{random.NextDouble():F6},{random.NextDouble() - 0.5:F6},site-{random.Next(20)}"
-                )
+                ),
+                Token
             );
     }
 }

@@ -193,7 +193,7 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output) : IAsyncLif
             ClusterScript.Root,
             "src/OrleansMl.Cli/bin",
             ClusterScript.Configuration,
-            "net10.0/oml"
+            "net11.0/oml"
         );
         using var oml = Process.Start(
             new ProcessStartInfo(program, arguments)

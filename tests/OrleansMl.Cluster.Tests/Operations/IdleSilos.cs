@@ -25,7 +25,8 @@ internal static class IdleSilos
                     string.Create(
                         CultureInfo.InvariantCulture,
                         $"{silo} without calls: {percent:F2} % of a core"
-                    )
+                    ),
+                    TestContext.Current.CancellationToken
                 );
             if (busy.Count > 0 && busy.Values.All(percent => percent < MostPercent))
                 return;

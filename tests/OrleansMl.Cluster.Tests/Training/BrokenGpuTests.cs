@@ -102,7 +102,7 @@ public sealed class BrokenGpuTests : IAsyncLifetime
             {
                 ["FAKE_GPU_BROKEN"] = Marker(silo),
                 ["FAKE_GPU_WORKER"] =
-                    $"{ClusterScript.Root}/src/OrleansMl.Worker/bin/{ClusterScript.Configuration}/net10.0/OrleansMl.Worker.dll",
+                    $"{ClusterScript.Root}/src/OrleansMl.Worker/bin/{ClusterScript.Configuration}/net11.0/OrleansMl.Worker.dll",
             },
         };
 

@@ -44,7 +44,7 @@ public sealed class DeviceProtocolTests(GatewayCluster cluster)
             (Weights.Length, Update.Length),
             world.Gateway.Services.GetRequiredService<WorldStepCounts>().Bytes
         );
-        var answer = JsonDocument.Parse(text).RootElement;
+        var answer = JsonElement.Parse(text);
         Assert.True(answer.GetProperty("accepted").GetBoolean());
         Assert.Equal(7, answer.GetProperty("round").GetInt32());
         var (task, body, bytes) = Assert.Single(world.Intake.Taken);
@@ -168,10 +168,7 @@ public sealed class DeviceProtocolTests(GatewayCluster cluster)
         var rest = await world.PutAsync(token, task, Update[4..], whole, "bytes 4-9/10");
 
         Assert.Equal(202, first.Status);
-        Assert.Equal(
-            4,
-            JsonDocument.Parse(first.Text).RootElement.GetProperty("received").GetInt64()
-        );
+        Assert.Equal(4, JsonElement.Parse(first.Text).GetProperty("received").GetInt64());
         Assert.Equal("4", told);
         DeviceGateway.Rejected(misplaced, 416, "range_not_satisfiable");
         Assert.True(rest.Status == 200, rest.Text);

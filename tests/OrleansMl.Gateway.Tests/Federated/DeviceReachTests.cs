@@ -101,16 +101,14 @@ public sealed partial class DeviceReachTests(GatewayCluster cluster)
     [Fact]
     public async Task Beyond_loopback_a_device_enrolls_once_and_renews_with_its_secret()
     {
-        await using var world = await DeviceGateway.StartAsync(
-            cluster,
-            secure: security =>
-                security.ApiKeys = [
-                    Convert.ToHexStringLower(
-                        System.Security.Cryptography.SHA256.HashData(
-                            System.Text.Encoding.UTF8.GetBytes(Key)
-                        )
-                    ),
-                ]
+        await using var world = await DeviceGateway.StartAsync(cluster, secure: security =>
+            security.ApiKeys = [
+                Convert.ToHexStringLower(
+                    System.Security.Cryptography.SHA256.HashData(
+                        System.Text.Encoding.UTF8.GetBytes(Key)
+                    )
+                ),
+            ]
         );
         var ask = new DeviceRegistration
         {
@@ -128,8 +126,8 @@ public sealed partial class DeviceReachTests(GatewayCluster cluster)
         );
         Assert.True(enrolment.Status == 201, enrolment.Text);
         var token = System
-            .Text.Json.JsonDocument.Parse(enrolment.Text)
-            .RootElement.GetProperty("token")
+            .Text.Json.JsonElement.Parse(enrolment.Text)
+            .GetProperty("token")
             .GetString();
 
         var first = await RegisterAsync(token);

@@ -35,15 +35,17 @@ public sealed class AppSetupTests
         );
 
     [Fact]
-    public void Only_the_OrleansMl_section_is_read()
+    public async Task Only_the_OrleansMl_section_is_read()
     {
-        using var app = Build([
+        await using var app = Build([
             "Routing:RefreshSeconds=never",
             "Storage:Bucket=photos",
             "OrleansMl:Predictor:SessionLimit=81",
         ]);
 
-        app.Services.GetRequiredService<IStartupValidator>().Validate();
+        await app
+            .Services.GetRequiredService<IAsyncStartupValidator>()
+            .ValidateAsync(TestContext.Current.CancellationToken);
         Assert.Equal(
             81,
             app.Services.GetRequiredService<IOptions<PredictorOptions>>().Value.SessionLimit
@@ -78,13 +80,11 @@ public sealed class AppSetupTests
         using var before = Build([], silo => silo.UseInMemoryReminderService().AddOrleansMl());
         using var after = Build([], silo => silo.AddOrleansMl().UseInMemoryReminderService());
 
-        Assert.All(
-            [before, after],
-            app =>
-                Assert.Equal(
-                    "InMemoryReminderTable",
-                    app.Services.GetRequiredService<IReminderTable>().GetType().Name
-                )
+        Assert.All([before, after], app =>
+            Assert.Equal(
+                "InMemoryReminderTable",
+                app.Services.GetRequiredService<IReminderTable>().GetType().Name
+            )
         );
     }
 
@@ -124,9 +124,8 @@ public sealed class AppSetupTests
     public void Unusable_prefixes_are_rejected()
     {
         using var app = Build([]);
-        Assert.All(
-            ["", "/", "/api", "/{tenant}"],
-            prefix => Assert.Throws<ArgumentException>(() => app.MapOrleansMl(prefix))
+        Assert.All(["", "/", "/api", "/{tenant}"], prefix =>
+            Assert.Throws<ArgumentException>(() => app.MapOrleansMl(prefix))
         );
 
         app.MapOrleansMl("api/ml/");

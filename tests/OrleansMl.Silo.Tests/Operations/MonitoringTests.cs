@@ -135,7 +135,7 @@ public sealed partial class MonitoringTests
             var output = promtool.StandardOutput.ReadToEndAsync(
                 TestContext.Current.CancellationToken
             );
-            await promtool.StandardInput.WriteAsync(input);
+            await promtool.StandardInput.WriteAsync(input, TestContext.Current.CancellationToken);
             promtool.StandardInput.Close();
             await promtool.WaitForExitAsync(TestContext.Current.CancellationToken);
             Assert.True(promtool.ExitCode == 0, await output + await errors);

@@ -9,7 +9,7 @@ import time
 import numpy as np
 from silos import ROOT
 
-APP = ROOT / "tests/OrleansMl.Benchmarks/bin/Release/net10.0/OrleansMl.Benchmarks.dll"
+APP = ROOT / "tests/OrleansMl.Benchmarks/bin/Release/net11.0/OrleansMl.Benchmarks.dll"
 DATABASES = ["Sqlite", "PostgreSql"]
 FACTORS = 100
 TOP = 10

@@ -12,7 +12,7 @@ import javascript_devices
 import kotlin_devices
 from silos import ROOT
 
-DOTNET_DRIVER = ROOT / "tests/OrleansMl.DeviceDriver/bin/Release/net10.0/OrleansMl.DeviceDriver.dll"
+DOTNET_DRIVER = ROOT / "tests/OrleansMl.DeviceDriver/bin/Release/net11.0/OrleansMl.DeviceDriver.dll"
 
 COMMANDS = {
     "python": lambda: [sys.executable, Path(__file__).with_name("python_driver.py")],

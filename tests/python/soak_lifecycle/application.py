@@ -10,7 +10,7 @@ from typing import Any
 
 from .api import TIMEOUT_SECONDS, Api, require
 
-PROGRAM = "tests/OrleansMl.LifecycleApp/bin/Release/net10.0/OrleansMl.LifecycleApp.dll"
+PROGRAM = "tests/OrleansMl.LifecycleApp/bin/Release/net11.0/OrleansMl.LifecycleApp.dll"
 
 
 class Application:

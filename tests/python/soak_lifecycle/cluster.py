@@ -109,7 +109,7 @@ class Cluster:
         if self._database:
             settings["Storage:Database:ConnectionString"] = self._database
 
-        command = ["dotnet", str(self._checkout / "src/OrleansMl.Silo/bin/Release/net10.0/OrleansMl.Silo.dll")]
+        command = ["dotnet", str(self._checkout / "src/OrleansMl.Silo/bin/Release/net11.0/OrleansMl.Silo.dll")]
         command += [text for key, value in settings.items() for text in (f"--{key}", value)]
         with (self._logs / f"{name}.log").open("a") as log:
             self._processes[silo] = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)

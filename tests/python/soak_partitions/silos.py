@@ -31,7 +31,7 @@ class Silos:
     def __init__(self, checkout: Path, folder: Path, silo_arguments: list[str], connection: str) -> None:
         self.key = secrets.token_hex(16)
         self.exits: list[Exit] = []
-        self._program = checkout / "src/OrleansMl.Silo/bin/Release/net10.0/OrleansMl.Silo.dll"
+        self._program = checkout / "src/OrleansMl.Silo/bin/Release/net11.0/OrleansMl.Silo.dll"
         if not self._program.exists():
             raise SetupError(f"{self._program} does not exist. Build the silo and the worker.")
 

@@ -17,7 +17,7 @@ internal sealed class LocalWorkKind<TTask, TInput, TResult>(string name, TaskTyp
     public override IReadOnlyList<string> ResultFields =>
         [
             .. ContractsJson
-                .Options.GetTypeInfo(typeof(TResult))
+                .Options.GetTypeInfo<TResult>()
                 .Properties.Select(property => property.Name),
         ];
 
@@ -46,8 +46,7 @@ internal sealed class LocalWorkKind<TTask, TInput, TResult>(string name, TaskTyp
             stop
         );
 
-        var result =
-            await services.GetRequiredService<TTask>().RunAsync(input, context, stop)
+        var result = await services.GetRequiredService<TTask>().RunAsync(input, context, stop)
             ?? throw new InvalidInputException(
                 $"{typeof(TTask).Name} returned null; expected a {typeof(TResult).Name}."
             );

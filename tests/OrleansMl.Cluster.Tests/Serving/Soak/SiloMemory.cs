@@ -33,7 +33,7 @@ internal sealed class SiloMemory(ClusterScript script, string silo, string file,
     {
         var started = time.GetTimestamp();
         await using var csv = new StreamWriter(file) { AutoFlush = true };
-        await csv.WriteLineAsync("minute,resident_bytes,heap_bytes");
+        await csv.WriteLineAsync("minute,resident_bytes,heap_bytes", CancellationToken.None);
         try
         {
             using var timer = new PeriodicTimer(Period, time);
@@ -53,7 +53,8 @@ internal sealed class SiloMemory(ClusterScript script, string silo, string file,
                     string.Create(
                         CultureInfo.InvariantCulture,
                         $"{minute:F3},{resident:F0},{heap:F0}"
-                    )
+                    ),
+                    CancellationToken.None
                 );
             }
         }

@@ -60,7 +60,7 @@ internal static class StrayRows
             var gap = gaps[i - 1];
             if (
                 gap <= 2 * horizon * step
-                || gap <= 2 * gaps[Math.Max(0, i - RecentGaps)..(i - 1)].Max()
+                || gap <= 2 * gaps.AsSpan(Math.Max(0, i - RecentGaps)..(i - 1)).Max()
             )
                 continue;
 
